@@ -174,7 +174,7 @@ export class ChainVerifier {
     for (const stored of blocks) {
       const { hash, block } = this.block(stored.block);
       requireChainPosition(block.header, from + linked.length, linked.at(-1)?.hash);
-      linked.push({ hash, block, receipts: this.#receiptsOf(block.header, stored.receipts, block.transactions) });
+      linked.push({ hash, block, receipts: this.#receiptsOf(block.header, stored.receipts, block.transactions.length) });
     }
     return linked;
   }
@@ -204,17 +204,15 @@ export class ChainVerifier {
   /**
    * Decodes a block's receipts, and checks them against the header's receipts root.
    * The root also covers the number of receipts, and the transaction type (EIP-2718) of each.
-   * Validators that run an older release send receipts without that type, so it is taken from `transactions` if they are given.
    */
-  #receiptsOf(header: BlockHeader, bytes: Uint8Array, transactions?: Block['transactions']): Receipt[] {
+  #receiptsOf(header: BlockHeader, bytes: Uint8Array, transactionCount?: number): Receipt[] {
     const mismatch = () => new VerificationError(say`the receipts of block ${header.height} do not match its header`);
     const given = decodeUntrusted(() => decodeReceipts(new Decoder(bytes)));
-    if (transactions ? given.length !== transactions.length : given.some(({ type }) => type > 2)) throw mismatch();
+    if (given.length !== (transactionCount ?? given.length) || given.some(({ type }) => type > 2)) throw mismatch();
     // The root does not cover `gasUsed` and `contractAddress`, so the node's values cannot be trusted, and are replaced.
     const receipts = given.map((receipt, index): Receipt => {
       const gasUsed = receipt.cumulativeGasUsed - (given[index - 1]?.cumulativeGasUsed ?? 0n);
-      const type = transactions ? transactionTypeOf(transactions[index] as Uint8Array) : receipt.type;
-      return { ...receipt, type, gasUsed, contractAddress: null };
+      return { ...receipt, gasUsed, contractAddress: null };
     });
     // If a block has only one receipt, the receipt's bloom filter equals the block's. Reusing it saves one hash for each address and topic.
     const bloomOf = ({ logs }: Receipt) => (receipts.length === 1 ? header.logsBloom : logsBloom(logs, this.keccak256));
@@ -249,11 +247,6 @@ export function decodeUntrusted<Value>(decode: () => Value): Value {
     if (error instanceof DecodeError) throw new VerificationError(say`the answer cannot be read: ${error.message}`);
     throw error;
   }
-}
-
-/** Returns the type of an encoded transaction (EIP-2718). */
-export function transactionTypeOf(raw: Uint8Array): Receipt['type'] {
-  return raw[0] === 1 || raw[0] === 2 ? raw[0] : 0;
 }
 
 /** Checks a block's height, and its parent if that is known. @throws VerificationError */

@@ -6,7 +6,7 @@ import { RLP } from '@ethereumjs/rlp';
 import { concatBytes, fromBigEndian, fromHex, type Hex, toHex } from '../base/bytes.ts';
 import { say } from '../base/sentence.ts';
 import type { StorableBlock } from './block-writes.ts';
-import { type LinkedBlock, transactionTypeOf, VerificationError } from './chain-verifier.ts';
+import { type LinkedBlock, VerificationError } from './chain-verifier.ts';
 import { type FinalBlock, numberedLogs, type PositionedLog } from './final-blocks.ts';
 import type { Keccak256 } from './merkle-patricia-trie.ts';
 import type { Log } from './receipt.ts';
@@ -74,4 +74,9 @@ export function storableBlockOf(linked: LinkedBlock, decodeTransaction: Transact
 
 function fieldsOf(raw: Uint8Array): Uint8Array[] {
   return RLP.decode(transactionTypeOf(raw) === 0 ? raw : raw.subarray(1)) as Uint8Array[];
+}
+
+/** Returns the type of an encoded transaction (EIP-2718). */
+function transactionTypeOf(raw: Uint8Array): 0 | 1 | 2 {
+  return raw[0] === 1 || raw[0] === 2 ? raw[0] : 0;
 }

@@ -93,7 +93,7 @@ export async function start(options: HomeOptions & MetricsOptions): Promise<void
   const { chain, checkpoint } = (await companyNetwork(home)).network;
   if (chain.genesisHash !== null && checkpoint === undefined)
     printMessage(
-      `This network has no checkpoint yet, so members cannot fully verify the answers of its servers. To see how to publish one, run: ${command('network checkpoint', home)}`,
+      `This network has no checkpoint yet, so former validators could deceive new members. To see how to publish one, run: ${command('network checkpoint', home)}`,
     );
 
   const validators = folders.validators.flat();

@@ -12,12 +12,11 @@ import { publicKeysOf } from './keys.ts';
  * @param stored The authority's card (name, URL and public keys), as stored in `service.json`.
  * A PKG that was created together with its network has no stored card.
  */
-export function addInfo(app: FastifyInstance, { followed, keys, provider }: AuthorityContext, stored: AuthorityCard | undefined): void {
+export function addInfo(app: FastifyInstance, { followed, keys }: AuthorityContext, stored: AuthorityCard | undefined): void {
   app.get('/v3/info', async (request): Promise<AuthorityInfo> => {
     const { name, chain, authorities } = followed.network;
     const listed = authorities?.members.find(({ account }) => account === keys.account.address);
     const card = stored ?? listed ?? { name, url: `${request.protocol}://${request.host}`, ...publicKeysOf(keys) };
-    const verifiesReads = (await provider.follower?.status())?.hasUnprovedState === false;
-    return { version: 3, card, verifiesReads, network: { chainId: chain.chainId, contract: authorities?.contract ?? null } };
+    return { version: 3, card, network: { chainId: chain.chainId, contract: authorities?.contract ?? null } };
   });
 }

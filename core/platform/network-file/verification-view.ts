@@ -1,6 +1,6 @@
 /**
- * Summarises whether this program verifies the responses of the chain's nodes fully, partly or not at all, and whether any node has given a
- * false response. The `status` command, the app and the metrics show this summary.
+ * Summarises whether this program verifies the responses of the chain's nodes, and whether any node has given a false response.
+ * The `status` command, the app and the metrics show this summary.
  */
 
 import { listed, type Sentence, say } from '../../base/sentence.ts';
@@ -30,7 +30,7 @@ export async function verificationOf(provider: ChainProvider): Promise<Verificat
 
 /** The name, help text and value of each gauge. Members and services report the same ones. */
 export const verificationGauges: readonly [`chain_${string}`, string, (view: VerificationView) => number][] = [
-  ['chain_verified', "1 if no single node's answer is trusted.", ({ state }) => Number(state !== 'partly' && state !== 'unverified')],
+  ['chain_verified', "1 if no single node's answer is trusted.", ({ state }) => Number(state !== 'unverified')],
   ['chain_lying_nodes', 'Nodes that gave a false answer in the last 24 hours.', ({ liars }) => liars.length],
   ['chain_stopped', '1 if blocks conflict, or if the nodes lack verified blocks.', (view) => Number(hasStopped(view))],
 ];
@@ -48,7 +48,7 @@ export async function forkErrorOf({ follower }: ChainProvider): Promise<ErrorVie
   return fork ? viewOfError(forked(fork)) : null;
 }
 
-function ofOwnChain({ fork, isAheadOfNodes, requiresProofs }: TrustStatus): Finding {
+function ofOwnChain({ fork, isAheadOfNodes }: TrustStatus): Finding {
   if (fork !== null)
     return {
       state: 'forked',
@@ -59,11 +59,7 @@ function ofOwnChain({ fork, isAheadOfNodes, requiresProofs }: TrustStatus): Find
       state: 'ahead',
       words: say`The nodes lack blocks that were verified earlier. Ask the operator whether the network was restored.`,
     };
-  if (requiresProofs) return { state: 'verified', words: say`The network's answers are verified.` };
-  return {
-    state: 'partly',
-    words: say`This computer can verify the network's answers only in part. This concerns the records of all your trades and shares. Ask the operator to publish a checkpoint.`,
-  };
+  return { state: 'verified', words: say`The network's answers are verified.` };
 }
 
 function ofExternalChain(agreement: number, nodes: number): Finding {

@@ -49,11 +49,10 @@ export type FreshnessView = z.infer<typeof freshnessView>;
 /** How far the chain's answers are checked. */
 export const verificationView = z.strictObject({
   /**
-   * `partly`: the network file names no checkpoint, the block from which to verify the chain. `agreed` and `unverified`: the network uses a
-   * chain that Vouchsafe does not run. `forked`: the program has stopped reading, because blocks conflict. `ahead`: it has stopped, because
-   * the chain's nodes lack blocks that it has already verified.
+   * `agreed` and `unverified`: the network uses a chain that Vouchsafe does not run. `forked`: the program has stopped reading, because
+   * blocks conflict. `ahead`: it has stopped, because the chain's nodes lack blocks that it has already verified.
    */
-  state: z.enum(['verified', 'partly', 'agreed', 'unverified', 'forked', 'ahead']),
+  state: z.enum(['verified', 'agreed', 'unverified', 'forked', 'ahead']),
   /** The nodes that gave a false answer in the last 24 hours, the latest first. */
   liars: z.array(z.strictObject({ url: line(300), atMs: z.number() })),
   /** The state and the latest liar, in one line. */

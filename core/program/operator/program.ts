@@ -95,7 +95,7 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
 
   /**
    * Publishes a new checkpoint (the block from which programs verify the chain) after the validators have changed. Returns the error if
-   * that fails. A network's first checkpoint is never published automatically, because the operators must update their software first.
+   * that fails. A network without a checkpoint gets its first one only when its operator asks for it.
    */
   async function advanceCheckpoint() {
     try {

@@ -12,7 +12,6 @@ import { Button, Checkbox, ConfirmDialog, ErrorPanel, Notice, Stack } from '../.
 const kinds = {
   verified: 'success',
   agreed: 'success',
-  partly: 'warning',
   unverified: 'warning',
   forked: 'danger',
   ahead: 'danger',

@@ -17,7 +17,7 @@ import { memberAt } from '../../kit/commands/cli-member.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { createCertifiedNetwork } from '../../kit/ledger/certified-network.ts';
 import { replaceValidator } from '../../kit/ledger/certified-proposer.ts';
-import { askerOf, changing, honest, without } from '../../kit/ledger/lying-node.ts';
+import { askerOf, changing, honest } from '../../kit/ledger/lying-node.ts';
 import { operatorKey, repeated } from '../../kit/networks/network-file.ts';
 import { cheapCost } from '../../kit/runner/cheap-passphrase.ts';
 
@@ -57,8 +57,6 @@ async function rulingOn(change: object): Promise<string> {
   const content = { ...JSON.parse(followed.text).network, serial: followed.network.serial + 1, ...change };
   const provider = providerOf(followed.network);
   onTestFinished(() => provider.destroy());
-  // An authority reads state before each ruling.
-  await provider.getBalance(net.treasury.address);
   const ruling = await ruleOnCheckpoint({ followed, provider }, signNetworkFile(content, operatorKey));
   return ruling.kind === 'refuse' ? english(ruling.reason) : ruling.kind;
 }
@@ -81,20 +79,12 @@ async function makeBlockAt(rpcUrl: string): Promise<void> {
   await provider.follower?.freshFromNow().finally(() => provider.destroy());
 }
 
-test('the first checkpoint waits until the validators are updated', async () => {
-  net.nodes[1].lie = without('vouchsafe_provenCall');
-  const { steps, ...survey } = await operator.cli('network', 'checkpoint');
-  expect(survey).toMatchObject({ state: 'missing', mayPublish: false });
-  expect(steps.slice(0, 2)).toMatchObject([{ isDone: false, text: expect.stringContaining(net.nodes[1].url) }, { isDone: true }]);
-  await expect(publishCheckpoint(home, lock)).rejects.toMatchObject({ code: 'CHECKPOINT_TOO_EARLY' });
-  expect(await member.cli('status')).toMatchObject({ verification: 'partly', liars: [] });
-});
-
-test("the first checkpoint needs an approval, and the authority's node must prove its state", async () => {
+test('a network without a checkpoint is verified from its genesis block, and its authority signs the first one', async () => {
+  expect(await member.cli('status')).toMatchObject({ verification: 'verified', liars: [] });
+  expect(await operator.cli('network', 'checkpoint')).toMatchObject({ state: 'missing', mayPublish: true });
   const { checkpoint } = net.network;
-  expect(await rulingOn({ checkpoint })).toBe('ask');
-  for (const node of net.nodes) node.lie = without('vouchsafe_provenCall');
-  expect(await rulingOn({ checkpoint })).toContain('must be updated');
+  expect(await rulingOn({ checkpoint })).toBe('sign');
+  expect(await rulingOn({ checkpoint: { height: 0, hash: repeated('01', 32) } })).toContain('did not begin at');
 });
 
 test('after the first checkpoint, `status` says that answers are verified, and reports a lying node', async () => {
@@ -114,7 +104,7 @@ test('an authority signs the next checkpoint only if its own chain has it, and n
   expect(await rulingOn({ checkpoint })).toBe('sign');
   expect(await rulingOn({ checkpoint: { height, hash: repeated('01', 32) } })).toContain('did not begin at');
   expect(await rulingOn({ checkpoint, name: 'Another' })).toContain('may only change');
-  expect(await rulingOn({ checkpoint: undefined })).toContain('must update Vouchsafe');
+  expect(await rulingOn({ checkpoint: undefined })).toContain('lacks the checkpoint');
   await publish();
   expect(await operator.cli('network', 'checkpoint')).toMatchObject({ state: 'current', checkpoint });
   expect(await member.cli('status')).toMatchObject({ chain: 'current' });

@@ -110,17 +110,14 @@ const batchesOf =
     call.method === 'vouchsafe_blocks' ? other.plain.send(call.method, [...call.params]) : ask(call);
 
 describe('blocks and events', () => {
-  it.each([
-    ['current', honest],
-    ['released', without('vouchsafe_head', 'vouchsafe_blocks', 'vouchsafe_headers')],
-  ])('gives the answers of an honest %s validator, across epochs', async (_, lie) => {
+  it('gives the answers of an honest validator, across epochs', async () => {
     const chain = await startChain(1);
     const { hash } = await chain.addBlock();
     await replaceValidator(chain.url);
     await replaceValidator(chain.url);
     await chain.addBlock();
     await chain.addBlock();
-    const provider = connect([await relay(chain, lie)]);
+    const provider = connect([await relay(chain, honest)]);
     const calls: [string, ...unknown[]][] = [
       ['eth_blockNumber'],
       ['eth_getTransactionReceipt', hash],
@@ -421,7 +418,7 @@ describe('forks and restores', () => {
 
     const later = connect([former, chain], { trust: home.open() });
     expect(await later.getBlockNumber()).toBe(2);
-    expect(await later.follower.status()).toMatchObject({ requiresProofs: true, fork: null, liars: [{ url: former.url }] });
+    expect(await later.follower.status()).toMatchObject({ fork: null, liars: [{ url: former.url }] });
   });
 
   it('keeps an anchor that has passed the checkpoint', async () => {
@@ -471,6 +468,5 @@ describe('forks and restores', () => {
 
     const later = connect([restored], { trust: home.open(), checkpoint });
     expect(await later.getBlockNumber()).toBe(1);
-    expect(await later.follower.requiresProofs()).toBe(true);
   });
 });

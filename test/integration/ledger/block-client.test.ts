@@ -16,7 +16,8 @@ import type { Network } from '../../../core/platform/rules/network/network-file.
 import { inspectNetwork } from '../../../core/program/operator/inspection/inspection.ts';
 import { certificateFor, certified, certifiedGenesis, replaceValidator } from '../../kit/ledger/certified-proposer.ts';
 import { testWallet } from '../../kit/ledger/ledger-network.ts';
-import { changing, startLyingNode, together, without } from '../../kit/ledger/lying-node.ts';
+import { changingReceipts } from '../../kit/ledger/lies.ts';
+import { startLyingNode } from '../../kit/ledger/lying-node.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'block-client-'));
 const genesis = certifiedGenesis();
@@ -32,11 +33,9 @@ afterAll(async () => {
 /** Returns a client of the validator. `replace` may supply the reply to a call. */
 function clientWith(replace: (method: string, first: unknown) => object | false): BlockClient {
   const reply = async (call: JsonRpcPayload) => replace(call.method, (call.params as unknown[])[0]) || (await provider._send(call))[0];
-  return new BlockClient((payload) => Promise.all([payload].flat().map(async (call) => ({ id: call.id, ...(await reply(call)) }))));
+  return new BlockClient(async (call) => [await reply(call)]);
 }
-const refuseNew = (method: string) => /^vouchsafe_(?:head|headers|blocks)$/.test(method) && { error: { code: -32_601 } };
-const current = clientWith(() => false);
-const released = clientWith(refuseNew);
+const honest = clientWith(() => false);
 
 /** Makes a block whose transaction logs `bytes` zeros. */
 async function log(bytes: number): Promise<void> {
@@ -45,7 +44,7 @@ async function log(bytes: number): Promise<void> {
   await vi.waitUntil(() => provider.getTransactionReceipt(hash), { interval: 5, timeout: 30_000 });
 }
 
-const firstHeads = [await current.head(), await released.head()];
+const firstHead = await honest.head();
 await log(1);
 await log(2);
 await replaceValidator(validator.rpcUrl);
@@ -54,47 +53,40 @@ await replaceValidator(validator.rpcUrl);
 await log(6);
 for (let count = 0; count < 5; count++) await log(1_000_000);
 
-const certifiedAt = async (height: number) => (await current.certifiedBlock(height)) as CertifiedBytes;
+const certifiedAt = async (height: number) => (await honest.certifiedBlock(height)) as CertifiedBytes;
 const blockAt = async (height: number) => verifier.block((await certifiedAt(height)).block);
 
 test('a new chain has no certified head', () => {
-  expect(firstHeads).toEqual(['genesis', 'genesis']);
+  expect(firstHead).toBe('genesis');
 });
 
-describe.each([
-  ['new', current],
-  ['released', released],
-])('with the %s methods', (_, client) => {
-  test('the head block is sent unless the client already has it', async () => {
-    expect(await client.head(validator.genesisHash)).toEqual(await certifiedAt(11));
-    expect(await client.head((await blockAt(11)).hash)).toBe('known');
-  });
-
-  test('a batch ends with its epoch or its range, and has the certificate of its last block', async () => {
-    const { blocks, certificate } = (await client.blocks(1, 99)) as BlockBatch;
-    expect(verifier.linked(1, blocks).map(({ receipts }) => receipts[0]?.logs[0]?.data.length)).toEqual([1, 2, undefined]);
-    expect(certificate).toEqual((await certifiedAt(3)).certificate);
-    expect((await client.blocks(1, 2))?.blocks).toHaveLength(2);
-  });
-
-  test('nothing is sent beyond the head', async () => {
-    expect(verifier.linkedHeaders(10, await client.headers(10, 99))).toHaveLength(2);
-    expect(await client.headers(12, 99)).toEqual([]);
-    expect(await client.blocks(12, 99)).toBeNull();
-  });
-
-  test('a block of each epoch is verified, with and without a checkpoint', async () => {
-    for (const checkpoint of [undefined, { height: 3, hash: (await blockAt(3)).hash }]) {
-      const verified = await Promise.all([1, 3, 4, 6, 12].map((height) => verifyBlock(genesis, client, height, checkpoint)));
-      expect(verified.map((each) => each?.committee.epoch)).toEqual([0, 0, 1, 2, undefined]);
-    }
-  });
+test('the head block is sent unless the client already has it', async () => {
+  expect(await honest.head(validator.genesisHash)).toEqual(await certifiedAt(11));
+  expect(await honest.head((await blockAt(11)).hash)).toBe('known');
 });
 
-test("a batch ends at 4 MB, or where a released validator's response is full", async () => {
-  expect((await current.blocks(7, 99))?.blocks.length).toBe(3);
-  const full = clientWith((method, first) => refuseNew(method) || (first === '0x3' && { error: { code: -32_005 } }));
-  expect(await full.blocks(1, 99)).toMatchObject({ blocks: { length: 2 }, certificate: (await certifiedAt(2)).certificate });
+test('a batch ends with its epoch or its range, and has the certificate of its last block', async () => {
+  const { blocks, certificate } = (await honest.blocks(1, 99)) as BlockBatch;
+  expect(verifier.linked(1, blocks).map(({ receipts }) => receipts[0]?.logs[0]?.data.length)).toEqual([1, 2, undefined]);
+  expect(certificate).toEqual((await certifiedAt(3)).certificate);
+  expect((await honest.blocks(1, 2))?.blocks).toHaveLength(2);
+});
+
+test('nothing is sent beyond the head', async () => {
+  expect(verifier.linkedHeaders(10, await honest.headers(10, 99))).toHaveLength(2);
+  expect(await honest.headers(12, 99)).toEqual([]);
+  expect(await honest.blocks(12, 99)).toBeNull();
+});
+
+test('a block of each epoch is verified, with and without a checkpoint', async () => {
+  for (const checkpoint of [undefined, { height: 3, hash: (await blockAt(3)).hash }]) {
+    const verified = await Promise.all([1, 3, 4, 6, 12].map((height) => verifyBlock(genesis, honest, height, checkpoint)));
+    expect(verified.map((each) => each?.committee.epoch)).toEqual([0, 0, 1, 2, undefined]);
+  }
+});
+
+test('a batch ends at 4 MB', async () => {
+  expect((await honest.blocks(7, 99))?.blocks.length).toBe(3);
 });
 
 test.each([
@@ -150,8 +142,7 @@ describe('a block that the first validators have invented', () => {
 test("the operator sees a block's true receipts, although the first node lies", async () => {
   const liar = await startLyingNode(validator.rpcUrl);
   onTestFinished(liar.stop);
-  const failed = changing<object[]>('eth_getBlockReceipts', (receipts) => receipts.map((receipt) => ({ ...receipt, status: '0x0' })));
-  liar.lie = together(without('vouchsafe_blocks'), failed);
+  liar.lie = changingReceipts((receipt) => ({ ...receipt, succeeded: false }));
   const blockFrom = (...rpcUrls: string[]) => inspectNetwork({ chain: { rpcUrls } } as Network, genesis).block(2);
   await expect(blockFrom(liar.url)).rejects.toMatchObject({ code: 'BLOCK_NOT_VERIFIED' });
   expect((await blockFrom(liar.url, validator.rpcUrl)).transactions).toMatchObject([{ succeeded: true, logs: 1 }]);

@@ -7,7 +7,6 @@ import { FOLLOW_MS } from '../../../core/platform/network-file/followed-network.
 import { prepare } from '../../../core/program/recovery/reconciliation/preparation.ts';
 import { stepBack } from '../../../core/program/recovery/reconciliation/step-back.ts';
 import { replaceValidator } from '../../kit/ledger/certified-proposer.ts';
-import { releasedValidator } from '../../kit/ledger/lies.ts';
 import { halted } from '../../kit/ledger/lying/cases.ts';
 import { addBlock, DAY_MS, heightAt, playStory, type Story } from '../../kit/ledger/lying/story.ts';
 import { liarsNamedBy, STALE_MS, startRoles } from '../../kit/ledger/lying/trial.ts';
@@ -78,13 +77,10 @@ test('the first node is cut off from the other validators', async () => {
   await expectWorking((await startRoles(story)).buyer);
 });
 
-test('if all validators run an older release, the member knows that the state is not proved', async () => {
+test('programs without an anchor or a checkpoint start at the genesis block', async () => {
   await story.forgetAnchors();
   story.setCheckpoint(undefined);
-  story.setLies(releasedValidator);
-  const { buyer } = await startRoles(story);
-  await expectWorking(buyer);
-  expect(await buyer.index.provider.follower?.status()).toMatchObject({ hasUnprovedState: true });
+  await expectWorking((await startRoles(story)).buyer);
 });
 
 test('a halted chain releases nothing until it records again, and the buyer is told why', async () => {

@@ -2,7 +2,7 @@
  * Tries every lie on a member, a storage node and an authority, which read the chain through two relays.
  * If the first relay lies, every step has its true outcome, and nobody accuses the honest one.
  * If both lie, a step may be delayed. After the lie, the same programs finish all steps, and the payment arrives once.
- * The exceptions are in docs/spec/verified-reads.md, "What liars can still do" and R15. One ledger signs for twelve validators.
+ * The exceptions are in docs/spec/verified-reads.md, "What liars can still do". One ledger signs for twelve validators.
  */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { RpcError, rpcErrorCodes } from '../../../core/ledger/json-rpc.ts';

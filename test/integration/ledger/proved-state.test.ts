@@ -21,10 +21,6 @@ const stranger = `0x${'77'.repeat(20)}`;
 const unreachable = { code: 'CHAIN_UNREACHABLE' };
 const word = (value: number) => toBeHex(value, 32);
 const liarsOf = async ({ follower }: VerifiedProvider) => (await follower.status()).liars.map(({ url }) => url);
-const posingAsReleased = together(
-  without(METHOD),
-  changing('eth_getBalance', () => '0x5'),
-);
 
 test('reads accounts, storage and reverts from proofs alone', async (context) => {
   const { first, second, truth, connect, deploy } = await stateScene(context);
@@ -105,50 +101,15 @@ test('proofs stay consistent while new blocks arrive', async (context) => {
   expect(await liarsOf(provider)).toEqual([]);
 });
 
-test('never believes a node without proofs after a checkpoint', async (context) => {
-  const { first, second, connect } = await stateScene(context);
-  first.lie = posingAsReleased;
-  expect(await connect().getBalance(stranger)).toBe(0n);
-  second.lie = posingAsReleased;
-  await expect(connect().getBalance(stranger)).rejects.toThrow('give no proofs');
-});
-
-test('before a checkpoint, falls back with a warning only while no node gives a proof', async (context) => {
-  const { first, second, connect } = await stateScene(context);
-  first.lie = posingAsReleased;
-  expect(await connect({ hasCheckpoint: false }).getBalance(stranger)).toBe(0n);
-  second.lie = posingAsReleased;
-  let nowMs = Date.now();
-  const provider = connect({ hasCheckpoint: false, clock: { nowMs: () => nowMs } });
-  expect(await provider.getBalance(stranger)).toBe(5n);
-  expect(await provider.follower.status()).toMatchObject({ hasUnprovedState: true, liars: [] });
-  second.lie = honest;
-  nowMs += 60_000;
-  expect(await provider.getBalance(stranger)).toBe(0n);
-  expect(await provider.follower.status()).toMatchObject({ hasUnprovedState: false });
-});
-
-test('reads from a validator of an older release although another node offers false proofs', async (context) => {
+test.for([true, false])('never believes a node that gives no proof (checkpoint: %s)', async (hasCheckpoint, context) => {
   const { first, second, connect } = await stateScene(context);
   first.lie = together(
-    changing<Proof>(METHOD, (proof) => ({ ...proof, nodes: [] })),
+    without(METHOD),
     changing('eth_getBalance', () => '0x5'),
   );
-  second.lie = without(METHOD);
-  expect(await connect({ hasCheckpoint: false }).getBalance(stranger)).toBe(0n);
-});
-
-test('skips a validator of an older release that is behind the last verified block', async (context) => {
-  const { first, second, connect, send, deploy } = await stateScene(context);
-  await send({ to: stranger, value: 1 });
-  first.lie = together(
-    posingAsReleased,
-    changing('eth_blockNumber', () => '0x0'),
-  );
-  second.lie = without(METHOD);
-  const provider = connect({ hasCheckpoint: false });
-  expect(await provider.getBalance(stranger)).toBe(1n);
-  await expect(provider.call({ to: await deploy('reverts') })).rejects.toMatchObject({ code: 'CALL_EXCEPTION' });
+  expect(await connect({ hasCheckpoint }).getBalance(stranger)).toBe(0n);
+  second.lie = first.lie;
+  await expect(connect({ hasCheckpoint }).getBalance(stranger)).rejects.toMatchObject(unreachable);
 });
 
 test('a validator gives no proof above 4 MB', async () => {

@@ -22,7 +22,7 @@ import { systemClock } from '../../../core/platform/system/system-clock.ts';
 import { feedNetwork, feedOwner } from '../../kit/feeds/feed-events.ts';
 import { certified, certifiedGenesis, replaceValidator } from '../../kit/ledger/certified-proposer.ts';
 import { testWallet } from '../../kit/ledger/ledger-network.ts';
-import { type Batch, changingBlocks, changingReceipts, releasedValidator, skippingBlock } from '../../kit/ledger/lies.ts';
+import { type Batch, changingBlocks, changingReceipts, skippingBlock } from '../../kit/ledger/lies.ts';
 import { askerOf, changing, down, honest, type Lie, type LyingNode, startLyingNode, without } from '../../kit/ledger/lying-node.ts';
 import { MemoryDocuments } from '../../kit/services/services-scene.ts';
 
@@ -105,11 +105,8 @@ afterAll(async () => {
   rmSync(root, { recursive: true });
 });
 
-test.each([
-  ['hides all logs', changing('eth_getLogs', () => [])],
-  ['has only the released methods', without('vouchsafe_head', 'vouchsafe_blocks', 'vouchsafe_headers')],
-])('finds the events of all epochs and of a new market at a node that %s', async (_, lie) => {
-  node.lie = lie;
+test('finds the events of all epochs and of a new market at a node that hides all logs', async () => {
+  node.lie = changing('eth_getLogs', () => []);
   expect(await indexedEvents(1)).toMatchObject(placesOf(1));
   expect(await indexedEvents()).toMatchObject(placesOf(3));
 });
@@ -146,12 +143,8 @@ describe('a long first build', () => {
 
   const withOtherData = (log: Log): Log => ({ ...log, data: log.data.map(() => 1) });
 
-  test.each([
-    ['sends receipts', inReceipts(honest)],
-    ['sends only whole blocks', without('vouchsafe_receipts')],
-    ['has only the first methods', releasedValidator],
-  ])('finds all events with their transactions at a node that %s', async (_, lie) => {
-    node.lie = lie;
+  test('finds all events with their transactions', async () => {
+    node.lie = inReceipts(honest);
     expect(await indexedEvents()).toMatchObject(placesOf(3));
   });
 

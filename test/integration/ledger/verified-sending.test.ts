@@ -29,10 +29,10 @@ function answering(method: string, response: unknown): Lie {
   };
 }
 
-async function scene(context: TestContext, hasCheckpoint = true) {
+async function scene(context: TestContext) {
   const chain = await stateScene(context);
   const payee = await chain.deploy('storesValue');
-  const provider = chain.connect({ hasCheckpoint });
+  const provider = chain.connect();
   const addresses = { entityRegistry: payee, dataRecords: payee, groth16Verifier: payee, sharingMarket: payee, tradeMarket: payee };
   const sender = new EthersTransactionSender(provider, addresses, 0);
   const outbox = new Outbox(new MemoryDocuments(), sender);
@@ -93,17 +93,12 @@ test.concurrent('finds its transaction in the blocks if all nodes hide the recei
   expect(await paid()).toBe(5n);
 });
 
-test.concurrent.for([true, false])(
-  'pays although a node falsely reports a revert (state proofs available: %s)',
-  async (hasProofs, context) => {
-    const { first, second, outbox, paid } = await scene(context, hasProofs);
-    const reverting = answering('eth_estimateGas', new RpcError(rpcErrorCodes.reverted, 'execution reverted', '0x'));
-    second.lie = hasProofs ? reverting : without('vouchsafe_provenCall');
-    first.lie = together(reverting, second.lie);
-    await outbox.perform('pay', account, payment());
-    expect(await paid()).toBe(5n);
-  },
-);
+test.concurrent('pays although every node falsely reports a revert', async (context) => {
+  const { lieEverywhere, outbox, paid } = await scene(context);
+  lieEverywhere(answering('eth_estimateGas', new RpcError(rpcErrorCodes.reverted, 'execution reverted', '0x')));
+  await outbox.perform('pay', account, payment());
+  expect(await paid()).toBe(5n);
+});
 
 test.concurrent('keeps a refused transaction pending, and notices if the nodes have forwarded it anyway', async (context) => {
   const { lieEverywhere, truth, outbox, paid } = await scene(context);
@@ -124,19 +119,6 @@ test.concurrent('signs again if a verified block holds another call with its non
   const { interrupt, send, outbox, paid } = await scene(context);
   await interrupt('pay', payment());
   await send({ to: address }, privateKey);
-  await outbox.perform('pay', account, payment());
-  expect(await paid()).toBe(5n);
-});
-
-test.concurrent('keeps a transaction pending while older validators claim without proof that its nonce is used', async (context) => {
-  const { interrupt, lieEverywhere, first, second, outbox, provider, paid } = await scene(context, false);
-  await interrupt('pay', payment());
-  const released = without('vouchsafe_provenCall');
-  lieEverywhere(together(released, answering('eth_getTransactionCount', '0x9')));
-  await expect(outbox.perform('pay', account, payment())).rejects.toMatchObject({ code: 'CHAIN_OUTCOME_UNKNOWN' });
-  expect(await outbox.pending()).toEqual(['pay']);
-  const current = await provider.follower.ask(async ({ url }) => url);
-  (current === first.url ? second : first).lie = released;
   await outbox.perform('pay', account, payment());
   expect(await paid()).toBe(5n);
 });

@@ -240,10 +240,7 @@ describe('a validator that is replaced', () => {
     await reached(home, await transfer(homeOf(0, 0)));
     expect(await ask(home, 'vouchsafe_validators')).toEqual(epoch);
     const document = await readGenesisFile(join(folder, 'genesis.json'));
-    const node = new BlockClient(async (payload) => {
-      const { method, params } = payload as { method: string; params: unknown[] };
-      return [{ result: await ask(home, method, ...params) }];
-    });
+    const node = new BlockClient(async ({ method, params }) => [{ result: await ask(home, method, ...(params as unknown[])) }]);
     expect((await verifyBlock(document, node, epoch.startHeight))?.committee.epoch).toBe(0);
     expect((await verifyBlock(document, node, epoch.startHeight + 1))?.committee.epoch).toBe(1);
   });

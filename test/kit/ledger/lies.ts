@@ -18,30 +18,15 @@ export interface StateProof {
 const heightOf = (block: Hex) => decodeBlock(fromHex(block)).header.height;
 export const receiptsIn = (encoded: Hex) => decodeReceipts(new Decoder(fromHex(encoded)));
 
-export const withoutBatches = without('vouchsafe_head', 'vouchsafe_headers', 'vouchsafe_blocks', 'vouchsafe_receipts');
-export const releasedValidator = together(withoutBatches, without('vouchsafe_provenCall'));
+export const withoutProofs = without('vouchsafe_provenCall');
 
-/** Changes the receipts of blocks, in batches and in the method of released validators. */
+/** Changes the receipts in batches of blocks. */
 export function changingReceipts(change: (receipt: Receipt, height: number) => Receipt): Lie {
   const changed = ({ block, receipts }: Batch['blocks'][number]) => receiptsIn(receipts).map((receipt) => change(receipt, heightOf(block)));
-  const inBatches = changing<Batch>('vouchsafe_blocks', (batch) => ({
+  return changing<Batch>('vouchsafe_blocks', (batch) => ({
     ...batch,
     blocks: batch.blocks.map((stored) => ({ ...stored, receipts: toHex(encodeReceipts(changed(stored))) })),
   }));
-  return async (call, ask) => {
-    if (call.method !== 'eth_getBlockReceipts') return inBatches(call, ask);
-    const height = Number(call.params[0]);
-    const batch = (await ask({ method: 'vouchsafe_blocks', params: [height, height] })) as Batch | null;
-    return batch === null ? null : batch.blocks.flatMap(changed).map(receiptJson);
-  };
-}
-
-function receiptJson({ succeeded, cumulativeGasUsed, logs }: Receipt) {
-  return {
-    status: succeeded ? '0x1' : '0x0',
-    cumulativeGasUsed: toQuantity(cumulativeGasUsed),
-    logs: logs.map((log) => ({ ...log, data: toHex(log.data) })),
-  };
 }
 
 /** Changes blocks, and keeps their certificates. */

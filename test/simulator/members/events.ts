@@ -10,7 +10,7 @@ import {
   lowGasEstimates,
   missingTrieNode,
   otherCode,
-  releasedValidator,
+  withoutProofs,
 } from '../../kit/ledger/lies.ts';
 import { honest } from '../../kit/ledger/lying-node.ts';
 import { channelEvents, lostKey } from './channel-events.ts';
@@ -40,7 +40,7 @@ const lies = Object.entries({
   'leaves a trie node out of its proofs': missingTrieNode(-1),
   'serves other code': otherCode,
   'claims a huge height': hugeHeight,
-  'poses as a released validator': releasedValidator,
+  'gives no proofs': withoutProofs,
 });
 
 const events: Readonly<Record<string, Event>> = {

@@ -91,7 +91,7 @@ export async function fetchPaid(member: MemberContext, offerId: string, caller: 
  * Restoring the network from a backup can make those nonces unused again, and this home must then use them up too (rule L4).
  */
 async function saveUsedNonces({ openHome: { index, trade, memory } }: MemberContext, offerId: string, signal: AbortSignal): Promise<void> {
-  const offer = (await index.provider.follower?.requiresProofs()) ? await trade.offer(BigInt(offerId)) : null;
+  const offer = index.provider.follower === null ? null : await trade.offer(BigInt(offerId));
   if (offer === null) return;
   const next = await finalNonce(index, offer.buyer, signal);
   await memory.relyOn(await index.catchUp(), { from: offer.buyer, nonce: next - 1 });

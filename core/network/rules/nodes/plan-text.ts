@@ -150,7 +150,7 @@ function describeChainChanges(effects: PlanEffects): Sentence[] {
   const { start, settled } = effects;
   const sentences = missingFrom(settled.chain.rpcUrls, start.chain.rpcUrls).map((url) => say`Remove the chain node at ${shownUrl(url)}.`);
   for (const url of missingFrom(start.chain.rpcUrls, settled.chain.rpcUrls)) sentences.push(say`Add the chain node at ${shownUrl(url)}.`);
-  if (start.checkpoint === undefined) sentences.push(say`The network gets its first checkpoint. Programs then accept only proved answers.`);
+  if (start.checkpoint === undefined) sentences.push(say`The network gets its first checkpoint.`);
   if (locksOutOlderMembers(effects)) sentences.push(lockOutWarning);
   return sentences;
 }

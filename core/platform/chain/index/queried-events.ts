@@ -98,7 +98,7 @@ export class QueriedEvents implements EventSource {
     return { logs: logs.map((log) => ({ ...log, block: blockOf(log) })), end };
   }
 
-  /** Returns the time of each block that has events. Older nodes do not send it with the logs. */
+  /** Returns the time of each block that has events. Not every Ethereum node sends it with the logs. */
   async #timesOf(logs: readonly Log[], end: BlockMark): Promise<Map<number, number>> {
     const times = new Map(logs.map(({ blockNumber, blockTimestamp }) => [blockNumber, blockTimestamp])).set(end.number, end.seconds);
     const unknown = [...times.keys()].filter((number) => times.get(number) === 0);

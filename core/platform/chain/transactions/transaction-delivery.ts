@@ -104,9 +104,6 @@ export async function finalReceipt(
         return (await isFinal(minedIn)) ? outcome.receipt : undefined;
       }
       provider.askAnother();
-      // The node said that the nonce is used, but no verified block shows that. Validators of older releases report nonces without a proof,
-      // so the node may have lied. If the next node reports the nonce as free, keep sending through that node.
-      if (provider.follower !== null && (await provider.getTransactionCount(from, 'latest')) <= nonce) return undefined;
     }
     if (delivery.onStuck === undefined) throw outcomeUnknown(transaction.hash);
     delivery.onStuck(outcomeUnknown(transaction.hash));

@@ -115,7 +115,6 @@ const paceSchema: z.ZodType<Pace> = z.object({
 });
 
 const replySchema = z.object({
-  id: z.unknown().optional(),
   result: z.unknown().optional(),
   error: z.looseObject({ message: z.string().max(4_000) }).optional(),
 });
@@ -132,7 +131,7 @@ export function reportedFault({ code, sentences, data }: z.infer<typeof fault>):
 
 /** Every method may throw `SERVICE_UNREACHABLE` or `SERVICE_ANSWER_MALFORMED`. */
 export class ValidatorClient {
-  readonly blocks = new BlockClient(async (payload) => [await this.#post(payload, z.union([replySchema, z.array(replySchema)]))].flat());
+  readonly blocks = new BlockClient(async (payload) => [await this.#post(payload, replySchema)]);
   readonly #connection: ServiceConnection;
   readonly #signal: AbortSignal | undefined;
 

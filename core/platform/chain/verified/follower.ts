@@ -33,8 +33,6 @@ interface FollowerOptions {
   readonly genesisHash: Hex;
   readonly transport: Transport;
   readonly store: TrustStore | undefined;
-  /** Makes proofs of state compulsory, also without a checkpoint. */
-  readonly requiresProofs: boolean;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: ServiceLog | undefined;
@@ -50,9 +48,6 @@ interface AskOptions {
 export interface TrustStatus {
   /** The anchor's height, or null before the first read. */
   readonly height: number | null;
-  readonly requiresProofs: boolean;
-  /** Whether the last read of state came without a proof. */
-  readonly hasUnprovedState: boolean;
   /** Whether the last read failed because the nodes lack the anchor or the checkpoint. */
   readonly isAheadOfNodes: boolean;
   /** The nodes that have lied in the last day. */
@@ -231,21 +226,11 @@ export class Follower {
     return this.#trust.avoids(url);
   }
 
-  /** Returns whether reads of balances and contract state must come with a proof (rule R15). */
-  async requiresProofs(): Promise<boolean> {
-    await this.#load();
-    return this.#options.requiresProofs || this.#trust.requiresProofs;
-  }
-
-  noteStateRead(isProved: boolean): void {
-    this.#trust.hasUnprovedState = !isProved;
-  }
-
   /** Reports what is known about the chain. It contacts no node, and works after a fork too. */
   async status(): Promise<TrustStatus> {
-    const requiresProofs = await this.requiresProofs();
-    const { chain, hasUnprovedState, liars, fork } = this.#trust;
-    return { height: chain?.anchor.height ?? null, requiresProofs, hasUnprovedState, isAheadOfNodes: this.#isAheadOfNodes, liars, fork };
+    await this.#load();
+    const { chain, liars, fork } = this.#trust;
+    return { height: chain?.anchor.height ?? null, isAheadOfNodes: this.#isAheadOfNodes, liars, fork };
   }
 
   /** Starts again from the checkpoint, or from the genesis document if the checkpoint is dropped. Only the user may decide this. */

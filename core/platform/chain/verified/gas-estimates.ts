@@ -18,11 +18,8 @@ import { limitReached } from '../transactions/transaction-broadcast.ts';
 import { askAll, commonRefusal, isOneNodesFailure } from './all-nodes.ts';
 import type { MethodContext } from './method-table.ts';
 
-/**
- * Runs the call locally on state that a node has proved, with our clock (`latest`) or the block's time (`finalized`).
- * Returns null if the nodes give no proofs.
- */
-type ProvedCall = (tag: 'latest' | 'finalized') => Promise<CallOutcome | null>;
+/** Runs the call locally on state that a node has proved, with our clock (`latest`) or the block's time (`finalized`). */
+type ProvedCall = (tag: 'latest' | 'finalized') => Promise<CallOutcome>;
 
 /**
  * Returns the current node's estimate. If the node refuses, runs the call locally.
@@ -63,10 +60,10 @@ async function requireBalance(provider: ChainProvider, from: string, value: bigi
  */
 async function provedEstimates(provedCall: ProvedCall): Promise<bigint[]> {
   const outcome = await provedCall('latest');
-  if (outcome?.kind === 'reverted') throw callError(outcome);
+  if (outcome.kind === 'reverted') throw callError(outcome);
   // The call must also succeed at the block's time.
   // If it succeeds only at our clock's time, our clock may be wrong, and the node may have been right to refuse.
-  if (outcome?.kind !== 'returned' || (await provedCall('finalized'))?.kind !== 'returned') return [];
+  if (outcome.kind !== 'returned' || (await provedCall('finalized')).kind !== 'returned') return [];
   return [(outcome.gasUsed * 5n) / 4n];
 }
 

@@ -34,7 +34,6 @@ export class Nodes {
   readonly #transport: Transport;
   readonly #trust: Trust;
   readonly #log: ServiceLog | undefined;
-  readonly #versions = new Map<string, { isReleased: boolean }>();
 
   constructor(transport: Transport, trust: Trust, log: ServiceLog | undefined) {
     this.#transport = transport;
@@ -55,9 +54,7 @@ export class Nodes {
   }
 
   withClient(link: NodeLink): BlockNode {
-    const version = this.#versions.get(link.url) ?? { isReleased: false };
-    this.#versions.set(link.url, version);
-    return { ...link, client: new BlockClient(link.send, version) };
+    return { ...link, client: new BlockClient(link.send) };
   }
 
   async one<Result>(link: NodeLink, work: Work<Result>): Promise<Result> {

@@ -1,7 +1,7 @@
 /**
  * Implements the JSON-RPC methods for balances, nonces, contract calls and gas on the client's side. A chain node sends a proof of the
- * state, and these methods compute the result from it. They trust a node's own result only if the network does not require proofs and no
- * node gives one. Gas estimates cannot be proved (docs/spec/verified-reads.md, rules R12 and R13).
+ * state, and these methods compute the result from it. Gas estimates cannot be proved
+ * (docs/spec/verified-reads.md, rules R12 and R13).
  */
 import { toHex } from '../../../base/bytes.ts';
 import { callError, provedRequest } from '../../../ledger/ethereum-calls.ts';
@@ -12,17 +12,16 @@ import type { TrieState } from '../../../ledger/state-proof.ts';
 import { RETURN_BLOCK_TIME } from '../connection/node-time.ts';
 import { estimateGas } from './gas-estimates.ts';
 import type { MethodContext, MethodTable } from './method-table.ts';
-import { ProofReader } from './proof-reader.ts';
+import { readProved } from './proof-reader.ts';
 
 export function stateMethods(context: MethodContext): MethodTable {
   const { follower, clock, hint } = context;
-  const proofs = new ProofReader(context);
 
   /** With the tag `finalized`, the call runs at the block's time. Otherwise our clock counts too, because the chain may be idle. */
   const provedCall = (fields: unknown, tag: unknown) => {
     const request = provedRequest(call.parse(fields));
     const seconds = tag === 'finalized' ? 0 : Math.floor(clock.nowMs() / 1000);
-    return proofs.read({ call: fields, seconds }, async (state) => {
+    return readProved(follower, { call: fields, seconds }, async (state) => {
       const { callLocally } = await import('./local-call.ts');
       return callLocally(state, request, seconds);
     });
@@ -30,25 +29,21 @@ export function stateMethods(context: MethodContext): MethodTable {
 
   /** Pending transactions cannot be proved, so the tag `pending` gives the newest block too. */
   const accountMethod =
-    (method: string, pick: (account: ReturnType<TrieState['accountAt']>) => string) =>
+    (pick: (account: ReturnType<TrieState['accountAt']>) => string) =>
     async ([of, tag]: readonly unknown[]) => {
       requireNewest(tag);
       const account = address.parse(of);
-      const proved = await proofs.read({ accounts: [account] }, async (state) => pick(state.accountAt(account)));
-      follower.noteStateRead(proved !== null);
-      return proved ?? proofs.readUnproved(method, [account, 'latest']);
+      return readProved(follower, { accounts: [account] }, async (state) => pick(state.accountAt(account)));
     };
 
   return {
-    eth_getBalance: accountMethod('eth_getBalance', ({ balance }) => quantity(balance)),
-    eth_getCode: accountMethod('eth_getCode', ({ code }) => toHex(code)),
-    eth_getTransactionCount: accountMethod('eth_getTransactionCount', ({ nonce }) => quantity(nonce)),
+    eth_getBalance: accountMethod(({ balance }) => quantity(balance)),
+    eth_getCode: accountMethod(({ code }) => toHex(code)),
+    eth_getTransactionCount: accountMethod(({ nonce }) => quantity(nonce)),
     async eth_call([fields, tag]) {
       requireNewest(tag);
       if (tag === 'pending' && (fields as { data?: unknown }).data === RETURN_BLOCK_TIME) return hint('eth_call', [fields, tag]);
       const outcome = await provedCall(fields, tag);
-      follower.noteStateRead(outcome !== null);
-      if (outcome === null) return proofs.readUnproved('eth_call', [fields, 'latest']);
       if (outcome.kind !== 'returned') throw callError(outcome);
       return toHex(outcome.data);
     },

@@ -31,7 +31,6 @@ export class Trust {
   /** Null until a node has shown the first block that we trust. */
   chain: KnownChain | null = null;
   fork: Fork | null = null;
-  hasUnprovedState = false;
   /** For each list of nodes, when their newest blocks were last compared. */
   readonly comparedAtMs = new Map<string, number>();
   readonly #genesis: BlockId;
@@ -62,10 +61,6 @@ export class Trust {
   /** The first block that we trust. */
   get root(): BlockId {
     return this.#checkpoint ?? this.#genesis;
-  }
-
-  get requiresProofs(): boolean {
-    return this.#checkpoint !== null;
   }
 
   get liars(): Liar[] {

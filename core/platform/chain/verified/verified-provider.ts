@@ -34,7 +34,7 @@ export interface VerifiedOptions {
    * Without a store, verification starts at the network's checkpoint (a trusted block) or at the genesis document.
    */
   readonly trust?: TrustStore | undefined;
-  /** Skips the check of TLS certificates, and makes proofs of state compulsory. External chains ignore it. */
+  /** Skips the check of TLS certificates. External chains ignore it. */
   readonly acceptsAnyCertificate?: boolean | undefined;
   /** Fetches access tokens, for a network that restricts who may read its chain. */
   readonly access?: ChainAccess | undefined;
@@ -62,16 +62,7 @@ export class VerifiedProvider extends ChainProvider {
       withFailover: (work) => this.withFailover(work),
       isClosed: () => this.destroyed,
     };
-    this.follower = new Follower({
-      chainId,
-      genesisHash,
-      transport,
-      store: trust,
-      requiresProofs: acceptsAnyCertificate,
-      clock,
-      random,
-      log,
-    });
+    this.follower = new Follower({ chainId, genesisHash, transport, store: trust, clock, random, log });
     this.follower.setCheckpoint(network.checkpoint);
     const context: MethodContext = {
       follower: this.follower,

@@ -17,10 +17,6 @@ export const authorityInfoSchema = z.object({
   version: z.literal(3),
   card: authorityCard,
   network: z.object({ chainId: z.int().positive(), contract: hexOfLength(20).nullable() }).nullable(),
-  /**
-   * Whether the authority verifies the answers of its chain nodes with state proofs. Older releases, which verify nothing, omit this field.
-   */
-  verifiesReads: z.boolean().optional(),
 });
 export type AuthorityInfo = z.infer<typeof authorityInfoSchema>;
 

@@ -54,7 +54,7 @@ export function describeMarketChange(present: TradeMarket, next: TradeMarket): S
   return listed([market, ...before, ...removed, ...added], ' ');
 }
 
-export function describeChainNodeChange(present: readonly string[], { chain, checkpoint, agreement = 1 }: Network): Sentence {
+export function describeChainNodeChange(present: readonly string[], { chain, agreement = 1 }: Network): Sentence {
   const next = chain.rpcUrls;
   const removed = missingFrom(next, present).map((url) => say`Remove the chain node at ${shownUrl(url)}.`);
   const added = missingFrom(present, next).map((url) => say`Add the chain node at ${shownUrl(url)}.`);
@@ -62,7 +62,7 @@ export function describeChainNodeChange(present: readonly string[], { chain, che
     agreement > 1
       ? say`Members trust an answer if ${agreement} of the ${next.length} chain nodes give it.`
       : say`Members trust the answers of every listed chain node.`;
-  return listed([...removed, ...added, ...(checkpoint === undefined ? [trust] : [])], ' ');
+  return listed([...removed, ...added, ...(chain.genesisHash === null ? [trust] : [])], ' ');
 }
 
 export function describeRateChange(present: Rates | undefined, next: Rates | undefined): Sentence {

@@ -45,7 +45,7 @@ export function certifiedUrls(network: Network): string[] {
 
 /**
  * Whether the network runs its own chain, but its file has no checkpoint, the block from which clients verify the chain.
- * A change of the CA needs one: members fetch the new file over unchecked connections, so the validators must prove their answers.
+ * A change of the CA needs one: members fetch the new file over unchecked connections, where anybody can pose as a chain node.
  */
 export function lacksCheckpoint({ chain, checkpoint }: Network): boolean {
   return chain.genesisHash !== null && checkpoint === undefined;

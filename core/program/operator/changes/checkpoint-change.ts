@@ -14,14 +14,12 @@ import { changeNetworkFile } from './publishing.ts';
  * @throws AppError `CHECKPOINT_*`, `AUTHORITIES_WAITING`, `CHAIN_*`
  */
 export async function publishCheckpoint(home: string, lock: DocumentLock): Promise<{ isNew: boolean }> {
-  let isFirst = true;
   const { isNew } = await changeNetworkFile(home, lock, async ({ network }) => {
-    isFirst = network.checkpoint === undefined;
     const checkpoint = await nextCheckpoint(home, network);
     if (checkpoint === null) return null;
     return { isFree: true, intent: JSON.stringify({ checkpoint }), build: async (content) => ({ ...content, checkpoint }) };
   }).catch((error: unknown) => {
-    throw !isFirst && isAppError(error, 'AUTHORITIES_WAITING') ? notConfirmed(error) : error;
+    throw isAppError(error, 'AUTHORITIES_WAITING') ? notConfirmed(error) : error;
   });
   return { isNew };
 }
@@ -44,7 +42,7 @@ async function nextCheckpoint(home: string, network: Network): Promise<Checkpoin
 
 /**
  * Replaces the usual error about missing approvals.
- * The authorities sign every checkpoint after the first automatically, so there is no proposal for their operators to approve.
+ * The authorities sign a checkpoint automatically, so there is no proposal for their operators to approve.
  */
 function notConfirmed({ data }: AppError): AppError {
   return new AppError('CHECKPOINT_NOT_CONFIRMED', {

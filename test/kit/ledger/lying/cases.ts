@@ -22,9 +22,8 @@ import {
   missingTrieNode,
   otherCode,
   receiptsIn,
-  releasedValidator,
   skippingBlock,
-  withoutBatches,
+  withoutProofs,
 } from '../lies.ts';
 import { alone, LocalProposer } from '../local-proposer.ts';
 import { type Ask, changing, endless, type Lie, together } from '../lying-node.ts';
@@ -39,8 +38,6 @@ export interface LieCase {
   readonly showsOldState?: true;
   /** A member that reaches only such nodes reports this error for a payment that takes effect. */
   readonly falseRefusal?: string;
-  /** A payment through such nodes stays pending until the account's next transaction. */
-  readonly leavesNonceGap?: true;
 }
 
 const STATE_PAID = 3;
@@ -78,13 +75,6 @@ const eventLies: Readonly<Record<string, LieCase['prepare']>> = {
   'a skipped block': ({ heights }) => skippingBlock(heights.refund),
 };
 
-function inBothProtocols([name, prepare]: [string, LieCase['prepare']]): [string, LieCase][] {
-  return [
-    [name, { prepare, isNamed: true }],
-    [`${name}, without batches`, { prepare: async (story) => together(withoutBatches, await prepare(story)), isNamed: true }],
-  ];
-}
-
 export const halted: StartOrdering = async () => ({ status: () => ({}), stop: async () => undefined });
 
 function signing(sign: (ledger: OrderedLedger, header: BlockHeader) => BlockCertificate): StartOrdering {
@@ -121,24 +111,12 @@ const replacedShares = changing<Hex>('eth_call', (result, { params }) => {
   return abi.encodeFunctionResult('state', [changes + 1n, accounts, threshold, '0x00', file]);
 });
 
-/** Only a network without a checkpoint asks a node for a nonce. */
-function falseNonce(error: number): LieCase {
-  const lie = changing<Hex>('eth_getTransactionCount', (nonce) => toQuantity(Math.max(0, Number(nonce) + error)));
-  return {
-    async prepare(story) {
-      await story.forgetAnchors();
-      story.setCheckpoint(undefined);
-      return together(lie, releasedValidator);
-    },
-  };
-}
-
 function refusing(methods: readonly string[], message: string): LieCase {
   return { prepare: () => answering(methods, () => Promise.reject(new RpcError(rpcErrorCodes.server, message))) };
 }
 
 export const lieCases: Readonly<Record<string, LieCase>> = {
-  ...Object.fromEntries(Object.entries(eventLies).flatMap(inBothProtocols)),
+  ...Object.fromEntries(Object.entries(eventLies).map(([name, prepare]) => [name, { prepare, isNamed: true }])),
 
   'a short certificate': forged(
     signing(({ genesisHash, epoch }, header) => certificateFor(genesisHash, epoch, header, { groups: [0, 1] })),
@@ -195,8 +173,6 @@ export const lieCases: Readonly<Record<string, LieCase>> = {
     },
     isNamed: true,
   },
-  'a nonce that is too high': { ...falseNonce(1), leavesNonceGap: true },
-  'a nonce that is too low': falseNonce(-1),
   'a refused gas estimate': refusing(['eth_estimateGas'], 'execution reverted'),
   'a transaction that is refused, but passed on': {
     prepare: () =>
@@ -217,9 +193,9 @@ export const lieCases: Readonly<Record<string, LieCase>> = {
   'an endless answer': { prepare: () => () => endless },
   '"method not available", and false calls': {
     async prepare(story) {
-      // A released operator drops the checkpoint, but the homes remember it.
+      await story.forgetAnchors();
       story.setCheckpoint(undefined);
-      return together(releasedValidator, replacedShares, answering(['eth_call', 'eth_getLogs'], await frozen(story)));
+      return together(withoutProofs, replacedShares, answering(['eth_call', 'eth_getLogs'], await frozen(story)));
     },
   },
 };

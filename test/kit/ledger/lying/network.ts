@@ -108,7 +108,7 @@ export async function startLyingNetwork({ withQualityKey = false } = {}) {
     setCheckpoint(checkpoint: Network['checkpoint']): void {
       for (const home of homes) writeFileSync(join(home, 'network.json'), fileWith(checkpoint));
     },
-    /** Leaves the stopped homes without an anchor, as a released program does. */
+    /** Leaves the stopped homes without an anchor. */
     async forgetAnchors(): Promise<void> {
       for (const home of homes) {
         const store = await HomeStore.open(home, lock);

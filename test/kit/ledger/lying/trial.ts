@@ -36,7 +36,7 @@ export async function tryWithOneHonestNode(story: Story, name: string): Promise<
 }
 
 export async function tryWithNoHonestNode(story: Story, name: string): Promise<void> {
-  const { prepare, showsOldState, falseRefusal, leavesNonceGap } = lieCases[name] as LieCase;
+  const { prepare, showsOldState, falseRefusal } = lieCases[name] as LieCase;
   const watched = watching(await prepare(story));
   story.setLies(watched.lie);
   const { buyer, work } = await startRoles(story);
@@ -50,7 +50,6 @@ export async function tryWithNoHonestNode(story: Story, name: string): Promise<v
   // This shows that no lie was stored, that the data and the share are still there, and that the payment arrives once.
   story.setLies(honest);
   story.skip(STALE_MS);
-  if (leavesNonceGap) await workOf(story, buyer)['member: payment']();
   deepStrictEqual(await outcomesOf(work), truth);
 }
 
