@@ -25,7 +25,7 @@ export type DurableRecord =
    * It signs nothing in views below `view`.
    */
   | { readonly kind: 'asked'; readonly view: number }
-  /** Older releases wrote this if a peer sent back a signature that the log lacks. The member never signs with this log again. */
+  /** Only read, never written: a peer has sent back a signature that the log lacks. The member never signs with this log again. */
   | { readonly kind: 'lost' }
   /** Starts an epoch, which is a run of blocks with the same members. The following records belong to this epoch. */
   | { readonly kind: 'epoch'; readonly epoch: number; readonly start: EpochStart; readonly members: Members };

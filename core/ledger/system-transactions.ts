@@ -69,9 +69,8 @@ export interface MembershipOrder {
 }
 
 /** The format versions that introduced `authorities` and `changesGroups`. */
-export const handOverOrderVersion = 2;
-export const groupOrderVersion = 3;
-export const orderVersionMax = groupOrderVersion;
+const handOverOrderVersion = 2;
+const groupOrderVersion = 3;
 
 function versionOf({ authorities, changesGroups }: MembershipOrder): number {
   if (changesGroups) return groupOrderVersion;
@@ -80,7 +79,7 @@ function versionOf({ authorities, changesGroups }: MembershipOrder): number {
 
 const membershipOrderFormat = withAuthorities(
   fields<Omit<MembershipOrder, 'authorities' | 'changesGroups'> & { readonly version: number }>({
-    version: uint(2, orderVersionMax),
+    version: uint(2, groupOrderVersion),
     genesisHash: hash,
     epoch: uint(8),
     validators: validatorListFormat,
@@ -204,8 +203,7 @@ export function orderFault(order: MembershipOrder, genesisHash: Hex, epoch: Ledg
 
 /**
  * Checks that a membership change uses format version 3 if, and only if, it adds or removes a group of validators.
- * Older releases sign a change without verifying its validator list, but they never write version 3.
- * This rule therefore keeps a forged list from tricking them into changing the groups.
+ * A signer who has not asked for a change of the groups therefore cannot be tricked into one by a forged list.
  */
 function versionFault({ changesGroups, validators }: MembershipOrder, epoch: LedgerEpoch): Sentence | null {
   const keepsGroups = validators.length === epoch.validators.length;

@@ -38,8 +38,8 @@ const texts: Readonly<Record<VoteBlocker, { readonly what: Sentence; readonly re
     remedy: say`It continues by itself once the other companies' nodes run. If one is gone for good, the validator's operator can stop the wait under Validators, or with \`vouchsafe node stop-waiting\`.`,
   },
   'votes-lost': {
-    what: say`A validator runs an older version of Vouchsafe, and does not vote because it has lost the record of its earlier votes.`,
-    remedy: say`Update Vouchsafe on that computer. If the validator still does not vote, restore its backup again, or replace it.`,
+    what: say`A validator does not vote, because its vote log says that earlier votes were lost.`,
+    remedy: say`Restore the validator's backup again, or replace the validator.`,
   },
   unwritable: {
     what: say`A validator cannot write to its disk, so it cannot vote.`,
@@ -63,16 +63,10 @@ export function voteBlockerText(blocker: VoteBlocker): (typeof texts)[VoteBlocke
   return texts[blocker];
 }
 
-/** Describes a recovery that waits for `companies`. Of those, the `outdated` ones answer, but run version 0.6.0 or older. */
-export function recoveryText(companies: Sentence | null, outdated: Sentence | null): (typeof texts)[VoteBlocker] {
-  const { what, remedy } = texts.recovering;
-  return {
-    what: companies === null ? what : say`A validator is recovering its earlier votes, and waits for ${companies}.`,
-    remedy:
-      outdated === null
-        ? remedy
-        : say`If the chain has stopped, ${outdated} must update Vouchsafe first, because version 0.6.0 and older cannot restart it with a recovering validator.`,
-  };
+/** Describes a recovery that waits for `companies`. */
+export function recoveryText(companies: Sentence | null): (typeof texts)[VoteBlocker] {
+  if (companies === null) return texts.recovering;
+  return { ...texts.recovering, what: say`A validator is recovering its earlier votes, and waits for ${companies}.` };
 }
 
 /** Names the companies that run these validators, or returns null for none. A validator outside the `nodes` is named by its group. */

@@ -28,7 +28,6 @@ export const validatorCodes = {
   PEER_WRONG_KEY: 'The other side of a connection did not present the key of the expected validator.',
   TRANSPORT_NOT_LISTENING: 'The validator cannot listen for other validators on its address and port.',
   TRANSPORT_PORT_TAKEN: 'Another program uses the port on which the validator listens for other validators.',
-  VALIDATORS_OUTDATED: 'Some validators need an update before this change is possible.',
   VALIDATOR_FILE_INVALID: "The file does not contain a validator's keys and address.",
   VALIDATOR_KEYS_MISSING: 'The home contains no keys of a validator.',
   VALIDATOR_NOT_WAITING: 'The decision to stop waiting has reached no validator, because none runs that recovery any more.',

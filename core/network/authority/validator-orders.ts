@@ -31,7 +31,7 @@ export function orderIn({ followed }: OrderContext, call: AuthoritiesCall): Memb
 
 /**
  * Checks that the chain keeps its quorum after an order that is one step of a larger approved change.
- * @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `VALIDATORS_OUTDATED`
+ * @throws AppError `MEMBERSHIP_CHANGE_REFUSED`
  */
 export async function requireStepReady(context: OrderContext, order: MembershipOrder): Promise<void> {
   const { present, next } = await listsToDial(context, order);

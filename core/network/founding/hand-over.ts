@@ -5,11 +5,9 @@
  */
 
 import { getCreateAddress, Wallet } from 'ethers';
-import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
-import { say } from '../../base/sentence.ts';
-import { encodeMembershipOrder, handOverOrderVersion } from '../../ledger/system-transactions.ts';
+import { encodeMembershipOrder } from '../../ledger/system-transactions.ts';
 import type { ConnectedNetwork } from '../../platform/chain/connection/connect.ts';
 import type { ChainProvider } from '../../platform/chain/connection/ethers-provider.ts';
 import { nameEffect } from '../../platform/chain/contracts/call-effects.ts';
@@ -19,32 +17,27 @@ import { createAuthoritiesReader } from '../../platform/chain/readers/ethers-aut
 import { sendAndWait } from '../../platform/chain/transactions/ethers-transaction-sender.ts';
 import { askValidators } from '../../platform/chain/validators/epoch-reader.ts';
 import { sendOrder } from '../../platform/chain/validators/membership-orders.ts';
-import { ValidatorClient } from '../../platform/chain/validators/validator-client.ts';
 import { withProvider } from '../../platform/network-file/home-provider.ts';
 import { renewedNetwork } from '../../platform/network-file/renewal.ts';
-import { issuerAt } from '../../platform/rules/network/network-certificates.ts';
 import { type Network, networkFileHash } from '../../platform/rules/network/network-file.ts';
 import { Majority } from '../company/majority.ts';
 import { ownAuthority } from '../company/own-authority.ts';
 
 /** The operator keeps one coin, to pay for the deployment of later markets. */
 const KEPT_WEI = 10n ** 18n;
-const VALIDATOR_MS = 5000;
 
 /**
  * Completes the hand-over.
  * The authorities first record the network file's hash on the chain, and then get control of the validators and the treasury.
  * `home` is the network's folder. Any operator may repeat the call.
- * @throws AppError `VALIDATORS_OUTDATED`, `AUTHORITIES_WAITING`, `CHAIN_*`
+ * @throws AppError `AUTHORITIES_WAITING`, `CHAIN_*`
  */
 export async function handOver(home: string, keys: { decisionKey: Hex; treasuryKey: Hex }, signal?: AbortSignal): Promise<void> {
   const { network, text } = await renewedNetwork(home);
   await withProvider(home, network, async (provider) => {
     const majority = new Majority(provider, network, await ownAuthority(home, keys.decisionKey));
-    if ((await majority.reader.state()).networkFile === null) {
-      await requireUpdatedValidators(network);
+    if ((await majority.reader.state()).networkFile === null)
       await majority.make(nameEffect(majority.contract, null, networkFileHash(text)), text, signal);
-    }
     await transferControlToAuthorities(provider, keys.treasuryKey, network);
   });
 }
@@ -76,7 +69,6 @@ export async function transferValidatorControl(
   if (genesisHash === null) return;
   const { number: epoch, validators, authorities } = await askValidators(provider, network);
   if (authorities !== undefined) return;
-  await requireUpdatedValidators(network);
   await sendOrder(provider, operatorKey, encodeMembershipOrder({ genesisHash, epoch, validators, authorities: contract }));
 }
 
@@ -96,32 +88,4 @@ export const isHandOverPending = withChainErrors(async (provider: ChainProvider,
 export async function hasDeployed(wallet: Wallet, contract: Hex): Promise<boolean> {
   const nonces = Array.from({ length: await wallet.getNonce('latest') }, (_, nonce) => nonce);
   return nonces.some((nonce) => getCreateAddress({ from: wallet.address, nonce }).toLowerCase() === contract);
-}
-
-/**
- * Checks that all reachable validators run a release that supports authorities.
- * A validator with an older release would refuse the block that contains the hand-over, and all later blocks.
- * @throws AppError `VALIDATORS_OUTDATED`
- */
-export async function requireUpdatedValidators(network: ConnectedNetwork): Promise<void> {
-  const { chain } = network;
-  if (chain.genesisHash === null) return;
-  const versionChecks = chain.rpcUrls.map(async (url) => {
-    try {
-      const { orderVersion = 1 } = await new ValidatorClient(url, VALIDATOR_MS, issuerAt(network, url)).status();
-      return orderVersion >= handOverOrderVersion ? [] : [url];
-    } catch (error) {
-      // A validator that was removed is still listed in the network file.
-      // So skip validators that do not answer. Otherwise a removed validator would block the hand-over.
-      if (isAppError(error, 'SERVICE_UNREACHABLE')) return [];
-      throw error;
-    }
-  });
-  const outdated = (await Promise.all(versionChecks)).flat();
-  if (outdated.length === 0) return;
-  throw new AppError('VALIDATORS_OUTDATED', {
-    what: say`Control of these validators cannot pass to the authority services, because the validators run a version of Vouchsafe that is too old: ${outdated.join(', ')}.`,
-    consequence: "The validators and the treasury stay under the operator's control.",
-    remedy: 'Update all validators, including stopped ones. Then repeat the step.',
-  });
 }

@@ -9,7 +9,6 @@ import { RpcError, type RpcMethod, rpcErrorCodes } from '../../ledger/json-rpc.t
 import type { Ledger } from '../../ledger/ledger.ts';
 import type { Ordering } from '../../ledger/ordering.ts';
 import type { PaceHistory } from '../../ledger/pace.ts';
-import { orderVersionMax } from '../../ledger/system-transactions.ts';
 import { blockMethods } from './block-methods.ts';
 
 const epochOrNone = z.union([z.tuple([]), z.tuple([z.int().min(0).max(Number.MAX_SAFE_INTEGER)])]);
@@ -26,7 +25,7 @@ export interface OrderedChain {
 export function orderingMethods({ genesis, ledger, ordering, pace }: OrderedChain): ReadonlyMap<string, RpcMethod> {
   return new Map<string, RpcMethod>([
     ['vouchsafe_genesis', () => genesis],
-    ['vouchsafe_status', () => ({ ...ordering.status(), orderVersion: orderVersionMax })],
+    ['vouchsafe_status', () => ordering.status()],
     [
       'vouchsafe_pace',
       (params) => {

@@ -72,10 +72,7 @@ export interface ValidatorHealth {
   readonly state: MemberState;
   /** What prevents the validator from voting, or null. A validator with a nearly full disk has a blocker, but still runs. */
   readonly blocker: ({ readonly code: VoteBlocker } & ReturnType<typeof voteBlockerText>) | null;
-  /**
-   * Whether the validator's own process has reported that it can vote and write to its disk.
-   * Validators of older releases do not report this.
-   */
+  /** Whether the validator's own process has reported that it can vote and write to its disk. */
   readonly isConfirmed: boolean;
   /**
    * How far the validator's clock is ahead of the median of all validators (negative if behind).
@@ -234,16 +231,12 @@ export function surveyOf(
   const clocks = { commonMs: median(voters.map((status) => status.nowMs)) ?? nowMs, errorMs: Math.abs(nowMs - askedMs) };
   const progressOf = (key: Hex): VotingProgress | undefined => {
     const reporter = reporterOf(key, statuses, nodes);
-    return reporter?.key === key ? reporter : reporter?.colocated?.find((each) => each.key === key)?.progress;
+    return reporter?.key === key ? reporter : reporter?.colocated.find((each) => each.key === key)?.progress;
   };
   const describeRecovery = (awaitedPeers: readonly Hex[]) => {
     const all = (newest?.groups ?? []).flatMap((keys, group) => keys.map((key) => ({ key, group })));
     const awaited = all.filter(({ key }) => awaitedPeers.includes(key));
-    const outdated = awaited.filter(({ key }) => {
-      const reporter = reporterOf(key, statuses, nodes);
-      return reporter !== undefined && reporter.awaitedPeers === undefined;
-    });
-    return recoveryText(companiesOf(awaited, nodes), companiesOf(outdated, nodes));
+    return recoveryText(companiesOf(awaited, nodes));
   };
   const groups = (newest?.groups ?? members).map((group) => {
     const leaderReport = group
@@ -254,7 +247,7 @@ export function surveyOf(
       const observed = observeMember(key, queried, {
         leads: leaderReport,
         progress: progressOf(key),
-        connections: reporterOf(key, statuses, nodes)?.colocated?.find((each) => each.key === key)?.connections ?? null,
+        connections: reporterOf(key, statuses, nodes)?.colocated.find((each) => each.key === key)?.connections ?? null,
         height,
         responding,
         seen: stateSeenBy(witnesses, key),
@@ -270,7 +263,7 @@ export function surveyOf(
   const resilience = resilienceOf(strengths);
   // If the chain works, ignore the waiting times at validators that are cut off from it.
   const isRunning = ({ key }: ValidatorStatus) => groups.flat().some((member) => member.key === key && member.state === 'running');
-  const waits = (resilience.makesBlocks ? statuses.filter(isRunning) : statuses).flatMap(({ waitingMs }) => waitingMs ?? []);
+  const waits = (resilience.makesBlocks ? statuses.filter(isRunning) : statuses).map(({ waitingMs }) => waitingMs);
   const waitingMs = waits.length === 0 ? null : Math.max(...waits);
   const turn = view % groups.length;
   const primary = resilience.makesBlocks && resilience.groups[turn]?.canVote ? turn : null;
@@ -293,7 +286,7 @@ function reporterOf(
 ): ValidatorStatus | undefined {
   const node = nodes.find(({ validators }) => validators.includes(key));
   const isNeighbour = (status: ValidatorStatus) =>
-    node?.validators.includes(status.key) ?? status.colocated?.some((each) => each.key === key);
+    node?.validators.includes(status.key) ?? status.colocated.some((each) => each.key === key);
   return statuses.find((status) => status.key === key) ?? statuses.find(isNeighbour);
 }
 
@@ -311,19 +304,18 @@ function withVotingAbility(
 ): ValidatorHealth {
   if (reporter === undefined || observed.state === 'unreachable')
     return { ...observed, blocker: null, isConfirmed: false, clockSkewSeconds: null };
-  const report = reporter.key === observed.key ? reporter : reporter.colocated?.find(({ key }) => key === observed.key);
+  const report = reporter.key === observed.key ? reporter : reporter.colocated.find(({ key }) => key === observed.key);
   const reported = report?.cannotVote;
   const skew = Math.round((reporter.nowMs - clocks.commonMs) / 1000);
   const isFarOff = Math.abs(skew) > clockLagSecondsMax;
   const isOff = Math.abs(skew) > clockDriftSecondsMax + clocks.errorMs / 1000;
-  const ownReason = reported ?? (observed.state === 'mute' ? 'votes-lost' : null);
-  const code = isFarOff && ownReason !== 'clock-jumped' ? 'clock' : ownReason;
+  const code = isFarOff && reported !== 'clock-jumped' ? 'clock' : (reported ?? null);
   const isStopped = observed.state === 'running' && code !== null && code !== 'disk';
   return {
     ...observed,
     state: isStopped ? (code === 'behind' ? 'behind' : 'mute') : observed.state,
     blocker: code && { code, ...(code === 'recovering' ? describeRecovery(report?.awaitedPeers ?? []) : voteBlockerText(code)) },
-    isConfirmed: reported === null && reporter.probesWrites === true,
+    isConfirmed: reported === null,
     clockSkewSeconds: isFarOff || isOff ? skew : null,
   };
 }
@@ -345,9 +337,7 @@ interface ObservationContext {
 function stateSeenBy(witnesses: readonly ValidatorStatus[], key: Hex): MemberState {
   const connections = witnesses.flatMap(({ peers }) => peers.find(({ name, state }) => name === key && state === 'connected') ?? []);
   if (2 * connections.length <= witnesses.length) return 'unreachable';
-  // Older releases do not report whether a peer has caught up.
-  const opinions = connections.flatMap(({ isCaughtUp }) => isCaughtUp ?? []);
-  return opinions.length === 0 || 2 * opinions.filter(Boolean).length > opinions.length ? 'running' : 'behind';
+  return 2 * connections.filter(({ isCaughtUp }) => isCaughtUp).length > connections.length ? 'running' : 'behind';
 }
 
 function observeMember(key: Hex, queried: readonly AskedValidator[], context: ObservationContext): Observed {

@@ -11,7 +11,7 @@ import { hostAndPort } from '../../../base/hosts.ts';
 import { listed, type Sentence, say, sentenceOf } from '../../../base/sentence.ts';
 import { pollMs } from '../../../consensus/limits.ts';
 import { resilienceOf } from '../../../consensus/resilience.ts';
-import { groupOrderVersion, type MembershipOrder } from '../../../ledger/system-transactions.ts';
+import type { MembershipOrder } from '../../../ledger/system-transactions.ts';
 import { isSameValidator, type ListedValidator, type ValidatorList } from '../../../ledger/validators.ts';
 import type { ChainProvider } from '../../../platform/chain/connection/ethers-provider.ts';
 import { withChainErrors } from '../../../platform/chain/contracts/contract-events.ts';
@@ -19,7 +19,7 @@ import { poll } from '../../../platform/system/polling.ts';
 import type { PeerFault } from './peer-faults.ts';
 import { heightShownBy, pollFor } from './peer-progress.ts';
 import { type PeerAddress, PeerTransport } from './peer-transport.ts';
-import { certifiedOrderVersion, publicKeyName } from './transport-certificate.ts';
+import { publicKeyName } from './transport-certificate.ts';
 
 /** How long we wait for a validator, which may have just started. This is less than the timeout of a request between authorities. */
 const WAIT_MS = 8_000;
@@ -34,41 +34,33 @@ interface Report {
   hasShownKey: boolean;
   hasConnected: boolean;
   hasBlock: boolean;
-  isOutdated: boolean;
   fault: PeerFault | null;
 }
 
-const isReady = ({ hasBlock, isOutdated }: Report): boolean => hasBlock && !isOutdated;
-
 /**
  * Checks that the validator which `order` adds to `present` has the newest block.
- * If the order adds or removes a group of validators, all validators of the next list must have that block, and must run a version of
- * Vouchsafe that supports such orders.
- * @param knownHeight a height that other nodes report, in case the node of `chain` lags @throws AppError `MEMBERSHIP_CHANGE_REFUSED`,
- * `VALIDATORS_OUTDATED`, `CHAIN_UNREACHABLE`
+ * If the order adds or removes a group of validators, all validators of the next list must have that block.
+ * @param knownHeight a height that other nodes report, in case the node of `chain` lags
+ * @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `CHAIN_UNREACHABLE`
  */
 export async function requireCaughtUp(chain: Chain, present: ValidatorList, order: MembershipOrder, knownHeight = 0): Promise<void> {
   const keys = new Set(present.flat().map(({ key }) => key));
   const needed = order.validators.flat().filter(({ key }) => order.changesGroups || !keys.has(key));
   if (needed.length === 0) return;
   const newest = Math.max(knownHeight, await withChainErrors(() => chain.getBlockNumber())());
-  const [blocking] = await probe(needed, order.genesisHash, newest, (reports) =>
-    reports.filter((report) => !(order.changesGroups ? isReady(report) : report.hasBlock)),
-  );
+  const [blocking] = await probe(needed, order.genesisHash, newest, (reports) => reports.filter(({ hasBlock }) => !hasBlock));
   if (blocking !== undefined) throw order.changesGroups ? notReady(blocking, newest) : learnerNotReady(blocking, newest);
 }
 
 /**
- * Checks that a quorum of the next list is ready, and also each validator that the order adds or moves.
- * A validator is ready if it has the newest block and runs a recent version of Vouchsafe.
- * Older versions cannot connect to validators that share a port.
- * @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `VALIDATORS_OUTDATED`, `CHAIN_UNREACHABLE`
+ * Checks that a quorum of the next list has the newest block, and also each validator that the order adds or moves.
+ * @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `CHAIN_UNREACHABLE`
  */
 export async function requireQuorumAfter(chain: Chain, present: ValidatorList, order: MembershipOrder): Promise<void> {
   const newest = await withChainErrors(() => chain.getBlockNumber())();
   const next = withMovedPort(present, order.validators);
   const [blocking] = await probe(next.flat(), order.genesisHash, newest, (reports) => {
-    const missing = reports.filter((report) => !isReady(report));
+    const missing = reports.filter(({ hasBlock }) => !hasBlock);
     const changed = missing.filter(({ validator }) => !present.flat().some((known) => isSameValidator(known, validator)));
     const strengths = next.map((group) => ({
       members: group.length,
@@ -121,7 +113,7 @@ async function probe(
   selectBlocking: (reports: readonly Report[]) => Report[],
 ): Promise<Report[]> {
   const reports = validators.map(
-    (validator): Report => ({ validator, hasShownKey: false, hasConnected: false, hasBlock: false, isOutdated: false, fault: null }),
+    (validator): Report => ({ validator, hasShownKey: false, hasConnected: false, hasBlock: false, fault: null }),
   );
   const reportOf = (name: Hex) => reports.find(({ validator }) => validator.key === name) as Report;
   const { privateKey } = generateKeyPairSync('ed25519');
@@ -133,9 +125,8 @@ async function probe(
     port: 0,
     limits: { observersMax: 0, retryMaxMs: 500 },
     random: () => 1,
-    onCertificate: (name, certificate) => {
+    onCertificate: (name) => {
       reportOf(name).hasShownKey = true;
-      reportOf(name).isOutdated = certifiedOrderVersion(certificate) < groupOrderVersion;
     },
     onEnvelope: (name, { messages }) => {
       reportOf(name).hasBlock ||= messages.some((message) => (heightShownBy(message) ?? 0) >= requiredHeight);
@@ -176,14 +167,8 @@ function learnerNotReady({ hasConnected, fault }: Report, newest: number): AppEr
   );
 }
 
-function notReady({ validator, hasConnected, isOutdated, fault }: Report, newest: number): AppError {
+function notReady({ validator, hasConnected, fault }: Report, newest: number): AppError {
   const address = hostAndPort(validator);
-  if (isOutdated)
-    return new AppError('VALIDATORS_OUTDATED', {
-      what: say`The validator at ${address} runs a version of Vouchsafe that cannot follow this change.`,
-      consequence,
-      remedy: 'Update all validators, including stopped ones. Then repeat the step.',
-    });
   if (hasConnected)
     return refused(
       say`The validator at ${address} has not caught up: it lacks block ${newest}.`,

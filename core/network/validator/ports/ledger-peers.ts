@@ -23,7 +23,7 @@ export type SyncState = 'alone' | 'catching-up' | 'caught-up';
 
 /**
  * After fetching many blocks at once, this node counts as behind for at least this long.
- * Older versions of Vouchsafe do not report their height, so a large fetch is the only sign that such a peer is ahead.
+ * Peers report their heights only now and then, so a large fetch can be the only sign that they are ahead.
  */
 const FETCHING_MS = 2_000;
 /**

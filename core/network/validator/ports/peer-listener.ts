@@ -66,10 +66,7 @@ export class PeerListener {
   readonly #server: Server;
   readonly #host: string;
   readonly #limits: ListenerLimits;
-  /**
-   * The validators by TLS server name.
-   * Older versions of Vouchsafe do not select a validator by name, so the first validator gets all clients that name none.
-   */
+  /** The validators by TLS server name. */
   readonly #callees = new Map<string, ListeningCallee>();
   /** Unfinished handshakes by remote address, oldest first. */
   readonly #strangers = new Map<string, Socket>();
@@ -92,8 +89,7 @@ export class PeerListener {
     this.#server.on('secureConnection', (socket) => {
       this.#strangers.delete(remoteOf(socket));
       socket.on('error', () => socket.destroy());
-      const name = socket.servername || '';
-      const callee = name.endsWith(SERVER_NAME_SUFFIX) ? this.#callees.get(name) : this.#first;
+      const callee = this.#callees.get(socket.servername || '');
       if (callee === undefined) this.refuse(socket, 'PEER_WRONG_KEY');
       else callee.onCaller(socket);
     });
@@ -147,14 +143,12 @@ export class PeerListener {
   /** Removes a validator. The port closes with the last one. */
   async leave(transportKey: Hex): Promise<void> {
     this.#callees.delete(serverNameOf(transportKey));
-    if (this.#first !== undefined) return this.#server.setSecureContext(this.#first.security);
+    // A client that names no listed validator sees the default certificate, which must not be that of a stopped validator.
+    const [remaining] = this.#callees.values();
+    if (remaining !== undefined) return this.#server.setSecureContext(remaining.security);
     listeners.delete(this);
     for (const socket of this.#strangers.values()) socket.destroy();
     await new Promise<void>((resolve) => this.#server.close(() => resolve()));
-  }
-
-  get #first(): Callee | undefined {
-    return this.#callees.values().next().value;
   }
 
   #has(transportKey: Hex): boolean {

@@ -1,7 +1,7 @@
 /**
  * Tracks the block height of a validator's peers, to find out which of them have caught up. Being connected proves nothing, because a node
  * at block 0 accepts connections too. A node reveals its height when it polls us for blocks, or when it answers a *probe*, a poll in which
- * we ask for the block at our own height. Every release answers probes.
+ * we ask for the block at our own height.
  * The heights are unverified. They are used for the status and to find blocks, but never for a decision of the consensus.
  */
 import type { Hex } from '../../../base/bytes.ts';

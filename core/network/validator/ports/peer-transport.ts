@@ -107,7 +107,7 @@ interface TransportOptions {
   readonly port: number;
   readonly onEnvelope: (from: Hex, envelope: Envelope) => void;
   /** Receives the certificate of each peer that this node has dialled, before any of its envelopes. */
-  readonly onCertificate?: (from: Hex, certificate: X509Certificate) => void;
+  readonly onCertificate?: (from: Hex) => void;
   /** Returns a random number from 0 to 1, for the jitter of the reconnect delay. */
   readonly random: () => number;
   readonly limits?: Partial<TransportLimits>;
@@ -319,7 +319,7 @@ export class PeerTransport {
       peer.calling = null;
       const certificate = socket.getPeerX509Certificate();
       if (certificate !== undefined && certifiedKey(certificate) === peer.address.transportKey) {
-        this.#options.onCertificate?.(peer.address.name, certificate);
+        this.#options.onCertificate?.(peer.address.name);
         this.#connect(peer, socket);
       } else {
         socket.destroy();

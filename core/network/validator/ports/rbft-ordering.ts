@@ -106,7 +106,6 @@ export type OrderingEvent =
 export interface OrderingStatus extends VotingStatus {
   /** All validators of this chain in this process, including this one. */
   readonly colocated: readonly (VotingStatus & { readonly progress: VotingProgress; readonly connections: Connections })[];
-  readonly probesWrites: boolean;
   /** How long the oldest executable transaction has waited, or 0. */
   readonly waitingMs: number;
   readonly epoch: number;

@@ -242,8 +242,8 @@ export class SnapshotClient {
     const askAfter = (after: Uint8Array) => this.#ask(node, { kind: 'state-wanted', after });
     let part: StatePart | null;
     let missingBlocks: number;
-    // When we ask for the first part, the peer freezes its state for our download. We then fetch the blocks up to that state. A peer with
-    // an older release lets the frozen state expire while it serves those blocks. So if many blocks were missing, we ask for a fresh state.
+    // When we ask for the first part, the peer freezes its state for our download. We then fetch the blocks up to that state. The frozen
+    // state can expire during a long download of blocks. So if many blocks were missing, we ask for a fresh state.
     do {
       part = await this.#waitFor(askAfter(new Uint8Array(0)));
       // Refuse a state that is itself far behind, because we would then need a second snapshot.

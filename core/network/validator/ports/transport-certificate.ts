@@ -7,7 +7,6 @@ import { createPublicKey, type KeyObject, sign, type X509Certificate } from 'nod
 import { assert } from '../../../base/assert.ts';
 import { type Hex, toHex, utf8 } from '../../../base/bytes.ts';
 import { publicKeyBytes } from '../../../consensus/limits.ts';
-import { orderVersionMax } from '../../../ledger/system-transactions.ts';
 import { bytesOf, element, pem, sequence } from '../../../platform/system/der.ts';
 
 const commonName = 'Vouchsafe validator';
@@ -30,7 +29,7 @@ export function transportIdentity(privateKey: KeyObject, card?: string): Transpo
   const validity = sequence(element(0x18, utf8('19700101000000Z')), element(0x18, utf8('99991231235959Z')));
   const keyInfo = new Uint8Array(createPublicKey(privateKey).export({ format: 'der', type: 'spki' }));
   const version3 = element(0xa0, bytesOf('020102'));
-  const serialNumber = element(0x02, Uint8Array.of(orderVersionMax));
+  const serialNumber = element(0x02, Uint8Array.of(1));
   const content = sequence(
     version3,
     serialNumber,
@@ -64,15 +63,6 @@ export function certifiedCard(certificate: X509Certificate | undefined): string 
 export function certifiedKey(certificate: X509Certificate | undefined): Hex | null {
   const key = certificate?.publicKey;
   return key?.asymmetricKeyType === 'ed25519' ? publicKeyName(key) : null;
-}
-
-/**
- * Returns the newest format of membership orders (changes to the validator list) that a validator accepts. Older releases have version 1.
- * The version travels as the certificate's serial number, because the peers' greeting has no room for it, and an older peer bans the sender
- * of an unknown message.
- */
-export function certifiedOrderVersion({ serialNumber }: X509Certificate): number {
-  return Number.parseInt(serialNumber, 16);
 }
 
 /** Returns the 32-byte public key of a private or public Ed25519 key object. */

@@ -38,15 +38,12 @@ const cannotVote = z
   .string()
   .transform((name) => voteBlockers.find((known) => known === name) ?? 'other')
   .nullable();
-/** A validator's position in the consensus protocol. Older releases do not report it. */
-const progress = z.object({ height: count, view: count, term: count, leader: key.nullable(), supervisor: key.nullable() }).optional();
-/** How many of the other validators a validator is connected to. Older releases do not report it. */
-const connections = z.object({ connected: count, others: count }).optional();
-/** The validators that a recovery of lost votes waits for. Only version 0.6.0 and older omit the field. */
-const awaitedPeers = z
-  .array(key)
-  .max(groupsMax * groupMembersMax)
-  .optional();
+/** A validator's position in the consensus protocol. */
+const progress = z.object({ height: count, view: count, term: count, leader: key.nullable(), supervisor: key.nullable() });
+/** How many of the other validators a validator is connected to. */
+const connections = z.object({ connected: count, others: count });
+/** The validators that a recovery of lost votes waits for. */
+const awaitedPeers = z.array(key).max(groupsMax * groupMembersMax);
 const statusSchema = z.object({
   key,
   epoch: count,
@@ -55,24 +52,14 @@ const statusSchema = z.object({
   view: count,
   isViewEntered: z.boolean(),
   isMute: z.boolean(),
-  /**
-   * The next three fields say why the validator cannot vote, how the other validators on its computer are doing, and how long the oldest
-   * transaction has waited. Older releases omit them.
-   */
-  cannotVote: cannotVote.optional(),
-  colocated: z
-    .array(z.object({ key, cannotVote, awaitedPeers, progress, connections }))
-    .max(groupsMax * groupMembersMax)
-    .optional(),
-  waitingMs: count.optional(),
+  cannotVote,
+  /** How the validators on this validator's computer are doing. */
+  colocated: z.array(z.object({ key, cannotVote, awaitedPeers, progress, connections })).max(groupsMax * groupMembersMax),
+  /** How long the oldest transaction has waited. */
+  waitingMs: count,
   awaitedPeers,
-  /**
-   * Whether the validator has recently tested a write to its disk, to determine `cannotVote`.
-   * Version 0.3.0 makes no such test, and omits this field.
-   */
-  probesWrites: z.boolean().optional(),
-  /** Whether the validator has caught up with the chain. Older releases omit this field, both here and in `peers`. */
-  isCaughtUp: z.boolean().optional(),
+  /** Whether the validator has caught up with the chain. */
+  isCaughtUp: z.boolean(),
   term: count,
   leader: key.nullable(),
   supervisor: key.nullable(),
@@ -82,7 +69,7 @@ const statusSchema = z.object({
         name: key,
         address: z.string().max(300),
         state: z.enum(['waiting', 'calling', 'greeting', 'connected', 'cut-off']),
-        isCaughtUp: z.boolean().optional(),
+        isCaughtUp: z.boolean(),
         sent: count,
         received: count,
         dropped: count,
@@ -95,13 +82,8 @@ const statusSchema = z.object({
     .max(groupsMax * groupMembersMax),
   strangers: z.object({ refused: count, fault: fault.nullable() }),
   nowMs: z.int(),
-  /** Whether the validator's computer has booted without the date. Older releases omit this field. */
-  isDateUnset: z.boolean().optional(),
-  /**
-   * The newest format version of membership orders (changes to the validator list) that the validator accepts.
-   * The field is absent if the validator accepts only version 1.
-   */
-  orderVersion: count.optional(),
+  /** Whether the validator's computer has booted without the date. */
+  isDateUnset: z.boolean(),
 });
 /** The status that a validator reports. It is the wire format of `OrderingStatus` in core/network/validator. */
 export type ValidatorStatus = z.infer<typeof statusSchema>;

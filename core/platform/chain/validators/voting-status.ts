@@ -54,7 +54,6 @@ export function reportVoting(voter: Voter) {
     status: () => ({
       cannotVote: blockerOf(voter),
       awaitedPeers: voter.runtime.awaitedPeers,
-      probesWrites: true,
       colocated: [...voters]
         .filter(({ genesisHash }) => genesisHash === voter.genesisHash)
         .map((each) => ({

@@ -17,7 +17,7 @@ import { cardAt, infoAt, ownDestination } from '../../../network/company/authori
 import { authoritiesOf } from '../../../network/company/majority.ts';
 import { inOperatorHome, openOperatorKeys } from '../../../network/company/operator-keys.ts';
 import { JUDGE_WEI } from '../../../network/founding/deployment.ts';
-import { handOver, hasDeployed, requireUpdatedValidators } from '../../../network/founding/hand-over.ts';
+import { handOver, hasDeployed } from '../../../network/founding/hand-over.ts';
 import { changeInvalid } from '../../../network/rules/changes/document.ts';
 import { contentWithList, hasCard, nextList, requireDistinct } from '../../../network/rules/changes/list.ts';
 import type { ChainProvider } from '../../../platform/chain/connection/ethers-provider.ts';
@@ -137,7 +137,6 @@ async function applyChange(session: OperatorSession, change: AuthoritiesChange):
     const registry = createEthersChainReader(provider, known.network.contracts, known.network.chain.confirmations);
     const index = new ChainIndex(provider, known, operator.folder);
     await requireJudgeStays(known.network, next, indexedMarkets(index), registry).finally(() => index.close());
-    if (state.networkFile === null) await requireUpdatedValidators(known.network);
     await documents.save(lastChangeDocument, { version: 1, removed, renewal: renews ? number : null });
     const file = signNetworkFile(contentWithList(known.text, next), fromHex(keys.networkKey));
     // Store a copy of the proposed file for the operator, because the change may remove every authority in the current file.

@@ -5,6 +5,7 @@
  */
 
 import { AppError, isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { ValidatorStatus } from '../../../platform/chain/validators/validator-client.ts';
@@ -66,9 +67,9 @@ async function requireUpdatedNodes(network: Network): Promise<void> {
  */
 export function requireValidatorsInNodes(
   { nodes = [] }: Pick<Network, 'nodes'>,
-  statuses: readonly Pick<ValidatorStatus, 'groups' | 'colocated'>[],
+  statuses: readonly { readonly groups: ValidatorStatus['groups']; readonly colocated: readonly { readonly key: Hex }[] }[],
 ): void {
-  const running = statuses.flatMap(({ colocated = [] }) => colocated.map(({ key }) => key));
+  const running = statuses.flatMap(({ colocated }) => colocated.map(({ key }) => key));
   const inside = new Set([...running, ...nodes.flatMap(({ validators }) => validators)]);
   const outside = statuses.flatMap(({ groups }) => groups.flat()).find((key) => !inside.has(key));
   if (outside !== undefined)

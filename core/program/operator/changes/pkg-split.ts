@@ -11,7 +11,6 @@ import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { type KnownBackup, knownBackups } from '../../../network/authority/pkg/backups.ts';
 import { infoAt, ownDestination } from '../../../network/company/authority-cards.ts';
 import { inOperatorHome, openOperatorKeys } from '../../../network/company/operator-keys.ts';
-import { requireUpdatedValidators } from '../../../network/founding/hand-over.ts';
 import { changeInvalid } from '../../../network/rules/changes/document.ts';
 import { type Deployer, deployAuthorities, deployMarket, deployRegisters } from '../../../platform/chain/contracts/contract-deployment.ts';
 import { withChainErrors } from '../../../platform/chain/contracts/contract-events.ts';
@@ -93,7 +92,6 @@ const moveToNewContracts = withChainErrors(async (home: string, operator: HomeSt
  */
 async function checkedPkgCard(home: string, network: Network, split: PkgSplit, signal: AbortSignal | undefined): Promise<AuthorityCard> {
   if (network.markets.length >= MARKETS_MAX) throw changeInvalid(say`A network can have at most ${MARKETS_MAX} markets.`);
-  await requireUpdatedValidators(network);
   const card = { ...(await infoAt(await ownDestination(home), signal)).card, url: network.pkg.url };
   const next = await authoritiesAfterChange({ home, signal }, [card], split);
   const pkg = next.find(({ account }) => account === network.pkg.enrolmentAddress);

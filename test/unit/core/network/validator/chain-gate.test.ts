@@ -64,7 +64,7 @@ test('is closed until it knows the network, and an older file does not open it a
 test('the closing refuses a validator that runs in no node', () => {
   const nodes = [networkNodeOf(alder.card)];
   const [listed, first, outside] = [alder, birch, cedar].map(({ card }) => card.validators[0]?.key) as [Hex, Hex, Hex];
-  const colocated = [{ key: first, cannotVote: null }];
+  const colocated = [{ key: first }];
   requireValidatorsInNodes({ nodes }, [{ groups: [[listed, first]], colocated }]);
   expect(() => requireValidatorsInNodes({ nodes }, [{ groups: [[listed, first, outside]], colocated }])).toThrow(outside);
 });

@@ -9,7 +9,8 @@ import type { Network } from '../../../../../core/platform/rules/network/network
 const NOW = Date.UTC(2030, 0);
 const key = `0x${'1'.repeat(64)}`;
 const consensus = { key, epoch: 0, groups: [[key]], height: 1, view: 0, isViewEntered: true, isMute: false, term: 0 };
-const status = { ...consensus, leader: null, supervisor: null, peers: [], strangers: { refused: 0, fault: null } };
+const voting = { cannotVote: null, awaitedPeers: [], colocated: [], waitingMs: 0, isCaughtUp: true, isDateUnset: false };
+const status = { ...consensus, ...voting, leader: null, supervisor: null, peers: [], strangers: { refused: 0, fault: null } };
 
 async function validator(time: object | null): Promise<string> {
   const reply = JSON.stringify({ result: time && { ...status, ...time } });
@@ -20,8 +21,7 @@ async function validator(time: object | null): Promise<string> {
 }
 
 test.each([
-  ['the same time', 1, [{ nowMs: NOW + 2000, isDateUnset: false }], true],
-  ['the same time from an older release', 1, [{ nowMs: NOW }], true],
+  ['the same time', 1, [{ nowMs: NOW + 2000 }], true],
   ['the same time from a validator without the date', 60, [{ nowMs: NOW, isDateUnset: true }], false],
   ['a minute of difference while sources wait', 1, [{ nowMs: NOW + 60_000 }], false],
   ['a minute of difference after the wait', 5, [{ nowMs: NOW + 60_000 }], true],

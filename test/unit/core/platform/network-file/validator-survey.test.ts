@@ -19,7 +19,7 @@ const gone: ReportedFault = { code: 'SERVICE_UNREACHABLE', what: 'It does not an
 
 function peerOf(name: Hex, change: Partial<ValidatorStatus['peers'][number]> = {}): ValidatorStatus['peers'][number] {
   const counters = { sent: 1, received: 1, dropped: 0, refused: 0, queuedBytes: 0, connections: 1 };
-  return { name, address: '127.0.0.1:1', state: 'connected', fault: null, ...counters, ...change };
+  return { name, address: '127.0.0.1:1', state: 'connected', isCaughtUp: true, fault: null, ...counters, ...change };
 }
 
 function statusOf(key: Hex, change: Partial<ValidatorStatus> = {}): ValidatorStatus {
@@ -32,6 +32,12 @@ function statusOf(key: Hex, change: Partial<ValidatorStatus> = {}): ValidatorSta
     view: 1,
     isViewEntered: true,
     isMute: false,
+    cannotVote: null,
+    awaitedPeers: [],
+    colocated: [],
+    waitingMs: 0,
+    isCaughtUp: true,
+    isDateUnset: false,
     term: 3,
     leader: own[1]!,
     supervisor: own[2]!,
@@ -65,7 +71,7 @@ describe('a survey', () => {
 
   test("takes roles, blocks and connections from a node's endpoint, but only for that node's validators", () => {
     const connections = { connected: 10, others: 11 };
-    const colocated = groups.flat().map((key) => ({ key, cannotVote: null, progress: statusOf(key, { height: 99 }), connections }));
+    const colocated = groups.flat().map((key) => ({ key, cannotVote: null, awaitedPeers: [], progress: statusOf(key, { height: 99 }), connections }));
     const asked = [{ key: null, url: 'http://node', answer: { status: statusOf(keyOf(0, 0), { colocated }) } }];
     const found = surveyOf(groups, asked, nowMs, { nodes: [{ name: 'Dogwood', validators: groups[3] as Hex[] }] }).groups;
     expect(found[2]).toMatchObject(
@@ -197,10 +203,10 @@ test('uses the answer of a validator on this computer only if it has the expecte
   expect(localMembers([local(keyOf(3, 1)), { key: newcomer, url: '', answer: { fault: gone } }], listing(grown))).toEqual([]);
 });
 
-test('a connected validator is behind if the witnesses that can tell say so', () => {
+test('a connected validator is behind unless most witnesses have seen it catch up', () => {
   const stuck = keyOf(3, 2);
-  const asked = [{}, {}, { isCaughtUp: false }].map((opinion, member) => {
-    const status = statusOf(keyOf(0, member), { peers: [peerOf(stuck, opinion)] });
+  const asked = [true, false, false].map((isCaughtUp, member) => {
+    const status = statusOf(keyOf(0, member), { peers: [peerOf(stuck, { isCaughtUp })] });
     return { key: null, url: `http://${member}`, answer: { status } };
   });
   expect(surveyOf(groups, asked, nowMs).groups[3]?.[2]?.state).toBe('behind');

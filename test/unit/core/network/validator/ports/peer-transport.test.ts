@@ -23,6 +23,7 @@ import {
   partCostBytes,
 } from '../../../../../../core/network/validator/ports/peer-connection.ts';
 import { type PeerStatus, PeerTransport, type TransportLimits } from '../../../../../../core/network/validator/ports/peer-transport.ts';
+import { serverNameOf } from '../../../../../../core/network/validator/ports/peer-listener.ts';
 import { certifiedKey, publicKeyName, transportIdentity } from '../../../../../../core/network/validator/ports/transport-certificate.ts';
 import { fuzz } from '../../../../../kit/runner/mutation.ts';
 import { Seeded } from '../../../../../simulator/seeded.ts';
@@ -106,7 +107,8 @@ const poll = (finalHeight: number): Envelope => ({ epoch: 0, messages: [{ kind: 
 /** Connects a raw TLS client to the node. The client presents a certificate for `key`, or no certificate if `key` is null. */
 function call(node: Node, key: KeyObject | null, options: ConnectionOptions = {}): TLSSocket {
   const identity = key === null ? {} : transportIdentity(key);
-  const socket = connect({ host, port: node.transport.port, ...identity, sigalgs: 'ed25519', rejectUnauthorized: false, ...options });
+  const target = { host, port: node.transport.port, servername: serverNameOf(node.name) };
+  const socket = connect({ ...target, ...identity, sigalgs: 'ed25519', rejectUnauthorized: false, ...options });
   socket.on('error', () => socket.destroy());
   sockets.push(socket);
   return socket;
@@ -289,12 +291,15 @@ describe('validators on one port', () => {
     await connected(first, second);
   });
 
-  it('pass a caller that names none of them to the first that runs', async () => {
+  it('refuse a caller that names none of them, and never show it the key of a stopped one', async () => {
     const { peer, first, second } = await company();
     await first.transport.close();
     second.transport.setPeers([callerOf(peer.key)]);
-    const socket = await connectAsMember(second, peer.key);
+    const socket = call(second, peer.key, { servername: '' });
+    await once(socket, 'secureConnect');
     expect(certifiedKey(socket.getPeerX509Certificate())).toBe(second.name);
+    await closed(socket.resume());
+    expect(second.transport.strangers.fault?.code).toBe('PEER_WRONG_KEY');
   });
 });
 
