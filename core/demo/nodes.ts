@@ -51,7 +51,7 @@ export async function playNodes(story: NodeStory): Promise<void> {
 
     listener.stage(8, 'The first founder is switched off for good, and removed');
     await operators.switchOff('Alder');
-    await operators.change('Birch', ['node', 'remove', 'Alder', '--lock-out-older-members'], ['Cedar', 'Elm']);
+    await operators.change('Birch', ['node', 'remove', 'Alder'], ['Cedar', 'Elm']);
     await checkLayout(story, remainingCompanies);
 
     listener.stage(9, 'A new member buys an old period');

@@ -18,6 +18,5 @@ export const chainCodes = {
   CHAIN_TRANSACTION_REJECTED: 'A transaction failed, or the contract refuses it.',
   CHAIN_UNREACHABLE: 'The chain nodes do not answer, are busy, or give answers that cannot be trusted.',
   CHAIN_WITHOUT_VALIDATORS: 'This network uses an external chain, so it has no validators of its own.',
-  CLOSING_NEEDS_CONFIRMATION: 'Restricting the chain to members could lock out those with an older version, so you must confirm it.',
   FEE_LIMIT_INVALID: 'The variable `VOUCHSAFE_FEE_LIMIT` is not an amount of coins.',
 };

@@ -37,7 +37,6 @@ export const networkCodes = {
   PLAN_DELAYED: "A change of the network's nodes cannot continue yet. Its finished steps stay in effect.",
   PLAN_ENDED: "The proposal to change the network's nodes is unknown to your authority, or was dropped.",
   PLAN_INVALID: "The proposed change of the network's nodes is not possible.",
-  PLAN_NEEDS_CONFIRMATION: 'The change would lock out members with an older version, so you must confirm it.',
   PORTS_NOT_FREE: "This computer has too few free ports for the network's services.",
   QUALITY_KEY_REFUSED: 'The network cannot get a key for quality tests yet, for example because a company must update first.',
   RATE_REFUSED: 'The rate between coins and a currency cannot be set in this way.',

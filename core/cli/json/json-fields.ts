@@ -62,7 +62,7 @@ import { errorView, localizedText, seconds, wei } from '../../platform/operation
 import { scheduleView } from '../../platform/operations/unattended.ts';
 import { viewerOutline, viewerStatistics } from '../../platform/operations/viewer.ts';
 import { webhookView } from '../../platform/operations/webhook.ts';
-import { auditorSchema, chainReadersSchema } from '../../platform/rules/chain/auditors.ts';
+import { auditorSchema } from '../../platform/rules/chain/auditors.ts';
 import { evidenceView } from '../../program/operations/evidence.ts';
 import { activityView, outboxView, personView } from '../../program/operations/history.ts';
 import { holderView } from '../../program/operations/holders.ts';
@@ -507,10 +507,7 @@ const declarations = {
   'node remove': plan,
   'node move': plan,
   'node close-old-ports': object({ port: int }),
-  'node close-chain': object(
-    { withoutToken: chainReadersSchema.shape.withoutToken, changed: flag },
-    '`withoutToken` lists the approved members who have never fetched a token from your node.',
-  ),
+  'node close-chain': object({ changed: flag }),
   'node auditor add': object({ ...auditorSchema.shape, path: named('file', file), node: z.string() }),
   'node auditor list': list(auditorSchema.shape),
   'node auditor remove': object(pick(auditorSchema, 'auditorId', 'name')),

@@ -141,9 +141,9 @@ export function networkCommand(): Command {
     .option('--remove <day>', 'remove the rate that begins on this day')
     .action(async (options) => (await import('./rate-action.ts')).rate(options));
   const certificates = network.command('certificates').description("manage the network's own TLS certificates");
-  homeCommand(certificates, 'renew', 'replace the certificates; all members must update Vouchsafe first', { home: 'folder of the network' })
-    .option('--members-updated', 'confirm that all members and companies have updated')
-    .action(async (options) => (await import('./certificates-action.ts')).renew(options));
+  homeCommand(certificates, 'renew', 'replace the certificates, for example if the key of a service may be stolen', {
+    home: 'folder of the network',
+  }).action(async (options) => (await import('./certificates-action.ts')).renew(options));
   network
     .command('misbehaviour')
     .description('list the recorded proofs that validators broke the rules')

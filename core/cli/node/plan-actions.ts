@@ -15,18 +15,15 @@ import { firewallLines } from './next-step.ts';
 import { type EndpointFlags, parseEndpoints } from './up-action.ts';
 
 interface PlanOptions extends HomeOptions {
-  readonly lockOutOlderMembers?: boolean;
   readonly handOver?: boolean;
   readonly wait: boolean;
 }
-
-type Propose = (plan: { locksOutOlderMembers: boolean }) => Promise<PlanProgress | null>;
 
 export const noPlan = { id: null, code: null, words: null, missing: [] };
 
 export function add(addresses: string[], options: PlanOptions, leaving: string[] = []): Promise<void> {
   const change = { add: addresses, remove: leaving, handsOver: options.handOver };
-  return run(options, (plan) => withOperator(options, (call) => call('ownNetwork.changeNodes', { ...plan, ...change })));
+  return run(options, () => withOperator(options, (call) => call('ownNetwork.changeNodes', change)));
 }
 
 export function remove(company: string, options: PlanOptions & { readonly successor?: string[] }): Promise<void> {
@@ -36,21 +33,18 @@ export function remove(company: string, options: PlanOptions & { readonly succes
 export async function move(options: PlanOptions & EndpointFlags & { readonly newCertificate?: boolean }): Promise<void> {
   const endpoints = { ...parseEndpoints(options), newCertificate: options.newCertificate };
   await lockOf(options); // A stop signal must still end the prompt for the passphrase.
-  await run(options, (plan) =>
-    abortingOnStop((signal) => withOperator(options, (call) => call('ownNetwork.move', { ...plan, ...endpoints }), signal)),
-  );
+  await run(options, () => abortingOnStop((signal) => withOperator(options, (call) => call('ownNetwork.move', endpoints), signal)));
 }
 
-export async function closeOldPorts(options: Omit<PlanOptions, 'wait'>): Promise<void> {
-  const locksOutOlderMembers = options.lockOutOlderMembers === true;
-  await withOperator(options, (call) => call('ownNetwork.closeOldPorts', { locksOutOlderMembers }));
+export async function closeOldPorts(options: HomeOptions): Promise<void> {
+  await withOperator(options, (call) => call('ownNetwork.closeOldPorts', {}));
   const { place } = await readNode(options.home);
   addResult('node close-old-ports', { port: place.port });
   print(`Members now reach the network only at port ${place.port}. A member who was offline since the move needs the new network.json.`);
 }
 
-async function run(options: PlanOptions, propose: Propose): Promise<void> {
-  const proposed = await propose({ locksOutOlderMembers: options.lockOutOlderMembers === true });
+async function run(options: PlanOptions, propose: () => Promise<PlanProgress | null>): Promise<void> {
+  const proposed = await propose();
   if (proposed === null) {
     addResult('node add', { ...noPlan, state: 'done' });
     return print('The change is already in effect.');

@@ -13,9 +13,10 @@ const handOverHelp =
 
 export function addPlanCommands(node: Command): void {
   const planCommand = (name: string, description: string) =>
-    homeCommand(node, name, description, own)
-      .option('--lock-out-older-members', 'go ahead although members with an older Vouchsafe will be unable to connect until they update')
-      .option('--no-wait', 'exit as soon as the proposal is made; once it is approved, the running nodes carry it out');
+    homeCommand(node, name, description, own).option(
+      '--no-wait',
+      'exit as soon as the proposal is made; once it is approved, the running nodes carry it out',
+    );
 
   planCommand('add', "propose to add other companies' nodes to the network, or to accept a node that was restored from a backup")
     .argument('<addresses...>', 'the addresses of the nodes to add, as `node up` prints them')
@@ -40,9 +41,12 @@ export function addPlanCommands(node: Command): void {
     .option('--validator-port <number>', "a new port for other companies' validators")
     .action(async (options) => (await import('./plan-actions.ts')).move(options));
 
-  homeCommand(node, 'close-old-ports', 'close the ports of single services, after `node up --found` has turned them into a node', own)
-    .option('--lock-out-older-members', 'go ahead although members with an older Vouchsafe will be unable to connect until they update')
-    .action(async (options) => (await import('./plan-actions.ts')).closeOldPorts(options));
+  homeCommand(
+    node,
+    'close-old-ports',
+    'close the ports of single services, after `node up --found` has turned them into a node',
+    own,
+  ).action(async (options) => (await import('./plan-actions.ts')).closeOldPorts(options));
 
   homeCommand(node, 'ceremony', 'propose a ceremony, in which all nodes together make new keys for creating and checking proofs', own)
     .argument(

@@ -11,19 +11,10 @@ import { withOperator } from '../network/with-operator.ts';
 import { command } from '../output/command-hints.ts';
 import { addEntries, addResult, formatMs, print } from '../output/output.ts';
 
-export async function closeChain(options: HomeOptions & { readonly lockOutOlderMembers?: boolean }): Promise<void> {
-  await withOperator(options, async (call) => {
-    const { withoutToken } = await call('ownNetwork.chainReaders', {});
-    addResult('node close-chain', { withoutToken });
-    if (withoutToken.length === 0)
-      print('Every member has fetched an access token from your node, so all are ready for a members-only chain.');
-    else print('These members have never fetched an access token from your node, so they may need to update Vouchsafe:');
-    for (const { applicationId, name, contact } of withoutToken) print(`  ${applicationId}  ${JSON.stringify(name)}  ${contact}`.trimEnd());
-
-    const { isNew } = await call('ownNetwork.closeChain', { locksOutOlderMembers: options.lockOutOlderMembers === true });
-    addResult('node close-chain', { changed: isNew });
-    print(isNew ? 'The chain is closed. Only members, services and auditors can read it.' : 'The chain is closed already.');
-  });
+export async function closeChain(options: HomeOptions): Promise<void> {
+  const { isNew } = await withOperator(options, (call) => call('ownNetwork.closeChain', {}));
+  addResult('node close-chain', { changed: isNew });
+  print(isNew ? 'The chain is closed. Only members, services and auditors can read it.' : 'The chain is closed already.');
 }
 
 export async function addAuditor(options: HomeOptions & Readonly<Record<'for' | 'out' | 'days', string>>): Promise<void> {

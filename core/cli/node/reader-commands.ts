@@ -11,14 +11,7 @@ const actions = lazyActions(() => import('./reader-actions.ts'));
 const own = { home: "your node's folder" };
 
 export function addReaderCommands(node: Command): void {
-  homeCommand(
-    node,
-    'close-chain',
-    'permanently stop outsiders from reading the blockchain; the command first lists the members who may need to update Vouchsafe',
-    own,
-  )
-    .option('--lock-out-older-members', 'go ahead although the listed members will be unable to trade until they update Vouchsafe')
-    .action(actions.closeChain);
+  homeCommand(node, 'close-chain', 'permanently stop outsiders from reading the blockchain', own).action(actions.closeChain);
 
   const auditor = node
     .command('auditor')

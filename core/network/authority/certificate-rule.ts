@@ -19,7 +19,6 @@ export function ruleOnCertificates(known: Pick<AuthorityContext['followed'], 'ne
     return { kind: 'refuse', reason: say`the network file needs a checkpoint before it gets new certificates` };
   const sentences = [
     say`Replace the TLS certificates of the network's services on ${authority.host}.`,
-    say`Members with an older version of Vouchsafe cannot reach the network until they update.`,
     // The operator must compare the code, because any company could propose a CA of its own, and then pose as that host.
     say`Before you approve, call the company that runs this host. Check that it sees the code ${issuerCode(authority)}.`,
   ];

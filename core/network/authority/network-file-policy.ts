@@ -37,9 +37,8 @@ const refuse = (reason: Sentence): Ruling => ({ kind: 'refuse', reason });
 /**
  * Creates the policy for calls of the contract function `name`, which records the hash of a new network file.
  * A ruling of the kind `ask` shows its `words` to the operator for approval.
- * `countUnready` returns how many members have never fetched an access token for the chain, because closing the chain could lock them out.
  */
-export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysCheck, countUnready: () => number): CallPolicy {
+export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysCheck): CallPolicy {
   const { followed, home } = context;
   const recordsNetworkFile = (call: AuthoritiesCall) =>
     argumentsOf(call, 'authorities', followed.network.authorities?.contract, 'name') !== null;
@@ -59,7 +58,7 @@ export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysChec
       if (addedCeremonyKey(followed.network, proposed) !== undefined) return ruleOnCeremonyKey(context, text, checkKeys);
       if (!isDeepStrictEqual(proposed.quality, followed.network.quality))
         return ruleOnQualityKey(followed, text, (next) => hasGenuineQualityKeys(context.provider, next));
-      if (proposed.closed !== followed.network.closed) return ruleOnClosing(followed, text, countUnready());
+      if (proposed.closed !== followed.network.closed) return ruleOnClosing(followed, text);
       if (!isDeepStrictEqual(proposed.checkpoint, followed.network.checkpoint)) return ruleOnCheckpoint(context, text);
       if (!isDeepStrictEqual(proposed.rates, followed.network.rates)) return ruleOnRates(followed, text);
       if (!isDeepStrictEqual(proposed.authority, followed.network.authority)) return ruleOnCertificates(followed, text);
@@ -96,15 +95,11 @@ export function ruleOnRates({ network, text: presentText }: Pick<AuthorityContex
   return changesOnly(presentText, text, { rates }) ? { kind: 'ask', words: describeRateChange(known, rates) } : refusal;
 }
 
-function ruleOnClosing({ network, text: presentText }: AuthorityContext['followed'], text: string, unready: number): Ruling {
+function ruleOnClosing({ network, text: presentText }: AuthorityContext['followed'], text: string): Ruling {
   const fault = closingFault(network);
   if (fault !== null) return refuse(fault);
   if (!changesOnly(presentText, text, closingChange(network))) return refuse(say`the proposed network file may only close the chain`);
-  const sentences = [
-    say`Close the chain for good, so that only members, services and auditors can read it.`,
-    say`Members who have never fetched a token from your node: ${unready}. With an older Vouchsafe, they could not trade until they update.`,
-  ];
-  return { kind: 'ask', words: listed(sentences, ' ') };
+  return { kind: 'ask', words: say`Close the chain for good, so that only members, services and auditors can read it.` };
 }
 
 async function ruleOnNodes({ network, text: presentText }: AuthorityContext['followed'], text: string): Promise<Ruling> {

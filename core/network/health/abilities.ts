@@ -39,14 +39,14 @@ export interface ServiceSurvey {
    * Null if a storage node's release does not replicate files.
    */
   readonly storage: ReadonlyMap<Hex, CopyStatus | null>;
-  /** The readiness reports of authorities and storage nodes, keyed by URL. Older releases send none. */
+  /** The readiness reports of authorities and storage nodes, keyed by URL. */
   readonly readiness: ReadonlyMap<string, Readiness>;
   /** The validators, by consensus group. Empty if no validator responds. */
   readonly groups: readonly (readonly SurveyedValidator[])[];
   readonly waitingMs: number | null;
   /**
    * Set if the survey is run by a node that the network file lists.
-   * `reachedBy` says, by account, which other authorities could connect to that node. Authorities with older releases are missing from it.
+   * `reachedBy` says, by account, which other authorities could connect to that node. Those that did not answer are missing.
    */
   readonly own?: { readonly account: Hex; readonly reachedBy: ReadonlyMap<Hex, boolean> } | undefined;
   /** Whether other computers have reached our node. Set only if the survey is run by the network's only node. */
@@ -143,23 +143,10 @@ function reachOf(node: NetworkNode, network: Network, survey: ServiceSurvey, rep
   const attempts = authoritiesOf(network)
     .filter(({ account }) => account !== node.account)
     .flatMap(({ name, account }): Attempt[] => {
-      const hasSucceeded = reachedBy.get(account) ?? inferReachability(name, node.name, network, survey, storage);
+      const hasSucceeded = reachedBy.get(account);
       return hasSucceeded === undefined ? [] : [{ company: name, hasSucceeded }];
     });
   return reachOfOwn(seen, attempts);
-}
-
-/**
- * Infers whether the company `reader` can connect to the company `source`, or returns undefined if that is unclear. An older release cannot
- * be asked to test the connection, but its storage nodes read the other storage nodes' inventories every few seconds.
- */
-function inferReachability(reader: string, source: string, { serial }: Network, survey: ServiceSurvey, storage: readonly Service[]) {
-  const readers = storage.filter(({ company }) => company === reader);
-  const sources = storage.filter(({ company }) => company === source);
-  const rounds = readers.flatMap(({ key }) => survey.storage.get(key as Hex) ?? []).filter((round) => round.serial >= serial);
-  if (rounds.some(({ unread }) => sources.some(({ key }) => !unread.includes(key as Hex)))) return true;
-  const hasOtherCause = [...readers, ...sources].some(({ ability }) => ability === 'unable');
-  return rounds.length === 0 || sources.length === 0 || hasOtherCause ? undefined : false;
 }
 
 function reportedAbilities(network: Network, survey: ServiceSurvey): Abilities {
@@ -247,5 +234,5 @@ function clockAbility(readiness: Readiness | undefined, referenceTimeMs: number 
   if (readiness === undefined) return unknown(problems.unreported);
   const skewMs = readiness.nowMs - (referenceTimeMs ?? readiness.nowMs);
   if (Math.abs(skewMs) > signatureWindowMs) return unable(problems.clock(Math.round(skewMs / 1000)));
-  return readiness.probesWrites ? able : unknown(problems.unreported);
+  return able;
 }

@@ -138,7 +138,7 @@ export const problems = {
   unreported: problem(
     'unknown',
     say`A service does not report whether it can work.`,
-    say`If it runs an older release, update it. Until then, ask its operator to check its clock, its disk and its log.`,
+    say`Ask its operator to check its clock, its disk and its log.`,
   ),
   validatorUnlisted: problem(
     'unknown',

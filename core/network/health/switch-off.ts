@@ -6,7 +6,6 @@
 import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { hasCopiesOf } from '../../platform/rules/messages/copies.ts';
-import { unpinnedEndpoints } from '../../platform/rules/network/network-certificates.ts';
 import type { Network } from '../../platform/rules/network/network-file.ts';
 import { everyProxy } from '../../platform/rules/network/network-proxies.ts';
 import type { NodeStatusView } from '../operations/node-status.ts';
@@ -42,9 +41,7 @@ export function switchOffAdvice(network: Network, survey: ServiceSurvey, own: Ow
   const refusals = shortages(spareOf(network, abilities, mayRemain));
   // Skip this check if our company has left the network, because trading then does not depend on it.
   if (isStillInNetwork && refusals.length === 0 && !isEnough(spareOf(network, abilities, remains)))
-    refusals.push(
-      say`It is unknown whether the others can work without you. Ask them to update their nodes and to check their clocks and disks.`,
-    );
+    refusals.push(say`It is unknown whether the others can work without you. Ask them to check their nodes, clocks and disks.`);
   if (paceOf(survey.waitingMs) !== 'normal') refusals.push(say`Transactions are already waiting for a block.`);
   const holders = abilities.storage.filter(mayRemain).flatMap(({ key }) => survey.storage.get(key as Hex) ?? []);
   const lacksCopies = (key: Hex) =>
@@ -56,12 +53,6 @@ export function switchOffAdvice(network: Network, survey: ServiceSurvey, own: Ow
   if (!isStillInNetwork)
     return { answer: 'for-good', reasons: [say`Your company has left the network, and the others have copied your files.`] };
   const reasons = [say`The other companies keep the network working. Tell them first, so that nobody else switches off meanwhile.`];
-  const endpointsForOlderReleases = unpinnedEndpoints(network);
-  if (
-    endpointsForOlderReleases.length > 0 &&
-    !abilities.endpoints.filter(remains).some(({ url }) => endpointsForOlderReleases.includes(url))
-  )
-    reasons.push(say`Members with an older release could not reach the chain in that time.`);
   return { answer: 'for-now', reasons };
 }
 

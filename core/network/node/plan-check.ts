@@ -27,7 +27,7 @@ export async function checkPlanRequest(home: string, request: PlanRequest, hands
   if (unknown !== undefined) throw companyUnknown(unknown);
   const plan = { version: 1 as const, start, proposer: own.authority.account, cards, leaving, renewsShares: false, until: 0 };
   const effects = effectsOf(plan);
-  requireReachableNetwork(effects, request);
+  requireReachableNetwork(effects);
   const alone = { ...plan, cards: [own], leaving: [] };
   if (isFounded(home) && effects.authorities.length > 1 && isOfLoneCompany(alone, effects.start)) requireListed(effectsOf(alone), own);
   if (isHandedOver || handsOver) return;

@@ -35,11 +35,6 @@ const START_MS = 15_000;
 interface ProposalOptions {
   readonly home: string;
   readonly lock: DocumentLock;
-  /**
-   * Older releases of the member's program do not support nodes, so a plan can leave them without a server from which to read the chain.
-   * True confirms that the operator accepts this.
-   */
-  readonly locksOutOlderMembers?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -60,14 +55,14 @@ interface NodeChange extends ProposalOptions {
  * @throws AppError `HAND_OVER_NEEDS_CONFIRMATION`, `PLAN_*`, `CHANGE_*`, `NODE_*`, `CHAIN_*`, `SERVICE_*`
  */
 export async function proposePlan(change: NodeChange): Promise<PlanProgress | null> {
-  const { home, lock, add = [], remove = [], locksOutOlderMembers = false, signal } = change;
+  const { home, lock, add = [], remove = [], signal } = change;
   const { own, content } = await joinedNode(home);
   const keys = await readOperatorKeys(home, lock);
   const cards = await Promise.all([...new Set(add)].map((address) => nodeCardAt(address, signal)));
   const hasOthers = cards.some(({ authority }) => authority.account !== own.authority.account);
   if (content.authorities.members.length === 1 && !hasOthers && !isFounded(home)) throw notFounded();
   const { connection, signer } = await ownAuthority(home, keys.decisionKey);
-  const value: PlanRequest = { version: 3, cards, remove: remove.map(withoutJoiners), locksOutOlderMembers };
+  const value: PlanRequest = { version: 3, cards, remove: remove.map(withoutJoiners) };
   const request = { method: 'POST', path: '/v3/plans', value, signer, signal, isSlow: true };
   const send = async () => {
     if (content.authorities.members.length === 1 || content.nodes === undefined) await checkPlanRequest(home, value, change.handsOver);
@@ -83,11 +78,11 @@ export async function proposePlan(change: NodeChange): Promise<PlanProgress | nu
  * @throws AppError as {@link proposePlan}
  */
 export async function proposeMove(move: ProposalOptions & Parameters<typeof prepareMove>[0]): Promise<PlanProgress | null> {
-  const { home, locksOutOlderMembers = false, signal } = move;
+  const { home, signal } = move;
   await joinedNode(home);
   const { card, apply, undo } = await prepareMove(move);
   const retryOptions = { everyMs: 2 * POLL_MS, forMs: RESTART_MS, signal, awaited: 'your node to restart' };
-  await retry(() => checkPlanRequest(home, { version: 3, cards: [card], remove: [], locksOutOlderMembers }), isRestarting, retryOptions);
+  await retry(() => checkPlanRequest(home, { version: 3, cards: [card], remove: [] }), isRestarting, retryOptions);
   try {
     // Apply the move before proposing it, because only trying shows whether the node responds at the new address.
     const add = [nodeAddress(await apply())];

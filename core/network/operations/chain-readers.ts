@@ -1,6 +1,6 @@
 /**
  * An operator can close a network, so that only members, services and named auditors may read its chain (docs/spec/chain-access.md).
- * This file declares the calls that list the readers, close the network, and add or remove auditors.
+ * This file declares the calls that close the network, and list, add or remove auditors.
  * `noWindow` means that the app's windows cannot make these calls (see operation.ts).
  */
 import { z } from 'zod';
@@ -10,11 +10,8 @@ import { auditorOrderSchema, auditorSchema, chainReadersSchema } from '../../pla
 
 export const chainReaderOperations = {
   'ownNetwork.chainReaders': noWindow.query(nothing, chainReadersSchema, []),
-  /**
-   * Closes the network. Safe to repeat. Members who have never fetched an access token may run an older version and lose access, so the
-   * operator must then confirm with `locksOutOlderMembers`.
-   */
-  'ownNetwork.closeChain': noWindow.action(z.strictObject({ locksOutOlderMembers: z.boolean() }), z.strictObject({ isNew: z.boolean() })),
+  /** Closes the network. Safe to repeat. */
+  'ownNetwork.closeChain': noWindow.action(nothing, z.strictObject({ isNew: z.boolean() })),
   /** Writes the auditor's access file. `node` is the chain endpoint at which it works. */
   'ownNetwork.addAuditor': noWindow.action(auditorOrderSchema.extend({ path }), auditorSchema.extend({ path, node: line(400) })),
   'ownNetwork.removeAuditor': noWindow.action(auditorSchema.pick({ auditorId: true }), auditorSchema),

@@ -20,7 +20,6 @@ const reach = z.strictObject({ host, tls: z.strictObject({ certificate: path, pr
 const nodeLocation = reach
   .extend({ ...nodePorts, listen: z.strictObject({ host, port }), reverseProxy: line(2000), direct: z.boolean() })
   .partial();
-const plan = z.strictObject({ locksOutOlderMembers: z.boolean() });
 const shape = z.strictObject({ name: z.string(), proxies: z.int(), threshold: z.int() });
 const newNetwork = reach.extend({
   ...shape.shape,
@@ -41,7 +40,7 @@ export const foundingOperations = {
    * With `startsLater`, a port that cannot be opened now is only a warning.
    */
   'ownNetwork.foundNode': noWindow.task(nodeLocation.extend({ name: shortName.optional(), startsLater: z.boolean().optional() }), done),
-  'ownNetwork.closeOldPorts': noWindow.task(plan, done),
+  'ownNetwork.closeOldPorts': noWindow.task(nothing, done),
   'ownNetwork.initAuthority': noWindow.task(
     reach.extend({ name: shortName, port }),
     z.strictObject({ name: shortName, address: line(400), account: address }),
@@ -56,18 +55,14 @@ export const foundingOperations = {
     foundingProgressSchema.nullable(),
   ),
   'ownNetwork.changeNodes': operator.task(
-    plan.extend({ add: authorityAddresses, remove: z.array(shortName).max(authoritiesMax), handsOver: z.boolean().optional() }),
+    z.strictObject({ add: authorityAddresses, remove: z.array(shortName).max(authoritiesMax), handsOver: z.boolean().optional() }),
     planProgressSchema.nullable(),
     { cancellable: false },
   ),
-  'ownNetwork.move': operator.task(
-    plan.extend({ ...nodeLocation.shape, newCertificate: z.boolean().optional() }),
-    planProgressSchema.nullable(),
-    {
-      cancellable: false,
-      windowRequest: () => plan.extend({ host, ...nodePorts, newCertificate: z.boolean().optional() }),
-    },
-  ),
+  'ownNetwork.move': operator.task(nodeLocation.extend({ newCertificate: z.boolean().optional() }), planProgressSchema.nullable(), {
+    cancellable: false,
+    windowRequest: () => z.strictObject({ host, ...nodePorts, newCertificate: z.boolean().optional() }),
+  }),
   /**
    * This call and the next wait until a proposed change has finished. They report progress in the format that the proposing call returned.
    */

@@ -155,7 +155,7 @@ export const operatorOperations = {
   'ownNetwork.checkpoint': operator.query(nothing, views.checkpointView, ['operator']),
   'ownNetwork.publishCheckpoint': operator.action(nothing, z.strictObject({ isNew: z.boolean() })),
   /**
-   * Replaces the network's TLS certificates, which locks out members with version 0.1.0.
+   * Replaces the network's TLS certificates.
    * `unswitched` lists the running services that still present an old certificate.
    */
   'ownNetwork.renewCertificates': operator.action(

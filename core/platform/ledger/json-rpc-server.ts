@@ -198,14 +198,14 @@ function createServer({ tls, front }: ListenAddress): FastifyInstance {
 }
 
 /**
- * Checks a guest's token, and sets the header `WWW-Authenticate` if the token is missing or invalid. In a closed network, such a request is
- * also refused with status 401, unless its method is public. Returns whether the request was refused.
+ * In a closed network, refuses a guest's request with status 401 and the header `WWW-Authenticate`, unless it has a valid token or its
+ * method is public. Returns whether the request was refused.
  */
 function refuseIfUnauthorised(gate: RpcGate, { headers, body }: FastifyRequest, reply: FastifyReply): boolean {
+  if (!gate.isClosed) return false;
   const challenge = gate.challengeFor(headers.authorization?.replace(/^Bearer /, '') ?? '');
-  if (challenge === null) return false;
+  if (challenge === null || isPublicCall(body)) return false;
   reply.header('www-authenticate', challenge);
-  if (!gate.isClosed || isPublicCall(body)) return false;
   const { code, text } = tokenNeeded();
   reply.code(401).send({ error: { code, ...text } });
   return true;

@@ -37,7 +37,7 @@ export function addReadinessRoute(app: FastifyInstance, { clock, world }: Report
     const blocker = (Object.keys(checks) as ServiceBlocker[])[failed] ?? null;
     const nowMs = Math.round(clock.nowMs());
     const hasBlockedTask = world?.parent?.blockedTasks().some((task) => hasLasted(task, nowMs)) ?? false;
-    return { version: 2, nowMs, blocker, hasBlockedTask, probesWrites: true };
+    return { version: 2, nowMs, blocker, hasBlockedTask };
   });
 }
 

@@ -131,9 +131,9 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
       await operator.whileClosed(() => foundNode({ ...node, home, lock, host: publicHost(node, context) }, log, context));
       return {};
     },
-    'ownNetwork.closeOldPorts': async ({ locksOutOlderMembers }) => {
+    'ownNetwork.closeOldPorts': async () => {
       const { closeOldPorts } = await import('./changes/old-ports.ts');
-      await operator.whileClosed(() => closeOldPorts(home, lock, locksOutOlderMembers));
+      await operator.whileClosed(() => closeOldPorts(home, lock));
       return {};
     },
     'ownNetwork.initAuthority': async ({ tls, ...plan }, context) => {
@@ -192,10 +192,9 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     'ownNetwork.setPseudonymLimit': async ({ applicationId, pseudonymsMax }) =>
       pseudonymLimitAt(await ownAuthority(), applicationId, pseudonymsMax),
     'ownNetwork.chainReaders': async () => (await ownAuthority()).chainReaders(),
-    'ownNetwork.closeChain': async ({ locksOutOlderMembers }) => {
+    'ownNetwork.closeChain': async () => {
       const { closeChain } = await import('./changes/closing.ts');
-      const authority = await ownAuthority();
-      return operator.whileClosed(() => closeChain(home, lock, authority, locksOutOlderMembers));
+      return operator.whileClosed(() => closeChain(home, lock));
     },
     'ownNetwork.addAuditor': async (order) => (await import('./auditors.ts')).addAuditor(home, await ownAuthority(), order),
     'ownNetwork.removeAuditor': async ({ auditorId }) => (await ownAuthority()).removeAuditor(auditorId),

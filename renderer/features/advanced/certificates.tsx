@@ -5,13 +5,12 @@
 import { useState } from 'react';
 import { useAction, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Checkbox, ErrorPanel, Notice, Row, Section, Stack } from '../../ui/index.ts';
+import { Button, ErrorPanel, Notice, Row, Section, Stack } from '../../ui/index.ts';
 
 export function Certificates({ networkId }: { readonly networkId: string }) {
   const t = useTexts('certificates');
   const reach = useCall('ownNetwork.file', { networkId }).data?.reach;
   const renewing = useAction('ownNetwork.renewCertificates');
-  const [isUpdated, setUpdated] = useState(false);
   const [unswitched, setUnswitched] = useState<readonly string[] | null>(null);
   if (!reach) return null;
   const renew = () => {
@@ -24,11 +23,8 @@ export function Certificates({ networkId }: { readonly networkId: string }) {
   return (
     <Section title={t('title')} lead={t('lead')}>
       <Stack gap={3}>
-        <Checkbox isSelected={isUpdated} onChange={setUpdated}>
-          {t('updated')}
-        </Checkbox>
         <Row>
-          <Button busy={renewing.running} isDisabled={!isUpdated} onPress={renew}>
+          <Button busy={renewing.running} onPress={renew}>
             {t('renew')}
           </Button>
         </Row>

@@ -48,9 +48,9 @@ export function ChangeNodes({ network, seen, title, names, change: { add, remove
     );
   const propose =
     ports &&
-    (async (locksOutOlderMembers: boolean) => {
+    (async () => {
       if (!isNode) await call('ownNetwork.becomeNode', { networkId, ...ports, ...(name !== undefined && { name }) });
-      return call('ownNetwork.changeNodes', { networkId, add, remove, locksOutOlderMembers, handsOver });
+      return call('ownNetwork.changeNodes', { networkId, add, remove, handsOver });
     });
   const limits = layoutLimits(next.length).map((limit) => localize(limit));
   return (

@@ -42,9 +42,7 @@ function MoveDialog({ networkId, seen, isAlone, onClose }: MoveProps & { readonl
     <PlanDialog
       title={t('move')}
       isAlone={isAlone}
-      onPropose={
-        ports && ((locksOutOlderMembers) => call('ownNetwork.move', { networkId, host, ...ports, newCertificate, locksOutOlderMembers }))
-      }
+      onPropose={ports && (() => call('ownNetwork.move', { networkId, host, ...ports, newCertificate }))}
       onClose={onClose}
     >
       <Text>{t(isAlone ? 'move.text.alone' : 'move.text')}</Text>

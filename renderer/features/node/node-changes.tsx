@@ -19,8 +19,7 @@ export function NodeChanges({ network }: { readonly network: OwnNetworkView }) {
   if (status === undefined) return null;
   const explanation = t(isAlone ? 'outdated.text.alone' : 'outdated.text');
   const action = t(isAlone ? 'announce.alone' : 'announce');
-  const announce = (locksOutOlderMembers: boolean) =>
-    call('ownNetwork.changeNodes', { networkId: network.id, add: [status.address], remove: [], locksOutOlderMembers });
+  const announce = () => call('ownNetwork.changeNodes', { networkId: network.id, add: [status.address], remove: [] });
   return (
     <>
       {status.changes.map(({ id, code, isApproved, step, error }) => (

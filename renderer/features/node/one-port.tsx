@@ -29,10 +29,10 @@ function OnePortDialog({ network, onClose }: { readonly network: OwnNetworkView;
   const [typed, setTyped] = useState(freePorts);
   const [handsOver, setHandsOver] = useState(false);
   const ports = parsePorts(typed);
-  const move = async (locksOutOlderMembers: boolean) => {
+  const move = async () => {
     if (ports !== null) await call('ownNetwork.becomeNode', { networkId, ...ports, ...(!isNode && { name }), staysAlone: true });
     const { address } = await call('ownNetwork.status', { networkId });
-    return call('ownNetwork.changeNodes', { networkId, add: [address], remove: [], locksOutOlderMembers, handsOver });
+    return call('ownNetwork.changeNodes', { networkId, add: [address], remove: [], handsOver });
   };
   const isComplete = handsOver && ports !== null && name.trim() !== '';
   return (

@@ -88,19 +88,14 @@ export async function moved(company: RunningApp): Promise<RunningApp> {
 
 export const networkOf = async ({ window }: RunningApp) => ({ networkId: (await ask(window, 'app.get', {})).networks[0]?.id ?? '' });
 
-/** Changes a lone node's address. `locksOut` is set if members with an older version cannot follow, which the operator must confirm. */
-export async function moveTo(running: RunningApp, host: string, { locksOut = false } = {}): Promise<void> {
+/** Changes a lone node's address. */
+export async function moveTo(running: RunningApp, host: string): Promise<void> {
   const { open, press, type, agree } = handsAt(running.window);
   await open('Overview');
   await press('Change the address');
   await type({ 'New name or address of this computer': host });
   await expectGoodLayout(running, 'host-move');
   await agree('Make the change');
-  if (locksOut) {
-    await says(running, /^Members with an older version of Vouchsafe lose their last chain node/);
-    await running.window.getByText('Lock out members who have not updated').click();
-    await agree('Make the change');
-  }
   await says(running, 'The change has started.');
   await listedAt(running, host);
 }

@@ -170,7 +170,6 @@ test('in a new installation, a backup restores the network’s TLS certificates 
 test('the operator replaces the certificates, and the buyer follows', async () => {
   const { window } = operator;
   await window.evaluate(() => location.assign('#/advanced/services'));
-  await window.getByText(/still uses Vouchsafe 0.1.0/).click();
   await handsAt(window).press('Replace the certificates');
   await says(operator, /^The certificates are replaced/, 120_000);
   await expectGoodLayout(operator, 'certificates');
@@ -190,7 +189,7 @@ test('the network moves to one port, and then to a public name', async () => {
   await agree('Make the change');
   await says(operator, 'The change has started.');
   await listedAt(operator, '127.0.0.2');
-  await moveTo(operator, 'data.maker.example', { locksOut: true });
+  await moveTo(operator, 'data.maker.example');
 });
 
 test('the operator adds a profile to its own network, without a file or an approval, although this computer cannot reach that name', async () => {

@@ -122,18 +122,14 @@ test('the app warns before it stops a node that the network needs', async () => 
   await screen.check('node-stop');
 });
 
-test('a company changes its address, after confirming that this locks out older members', async () => {
-  const screen = await showNode('/authorities', {
-    'ownNetwork.move': ({ locksOutOlderMembers }) => (locksOutOlderMembers ? proposed : failure('PLAN_NEEDS_CONFIRMATION')),
-  });
+test('a company changes its address', async () => {
+  const screen = await showNode('/authorities', { 'ownNetwork.move': proposed });
   await screen.sees('2 of 2 authorities work, and 2 are needed');
   await screen.press('Change the address');
   await screen.type({ 'New name or address of this computer': 'data.example.org' });
-  await screen.agree('Propose the change');
-  await clickText(screen, 'Lock out members who have not updated');
   await screen.check('node-move');
   await confirm(screen, 'Propose the change');
-  await expectCalls(screen, 'ownNetwork.move', { locksOutOlderMembers: false }, { host: 'data.example.org', locksOutOlderMembers: true });
+  await expectCalls(screen, 'ownNetwork.move', { host: 'data.example.org' });
 });
 
 test('a company cannot leave without a successor, but can be replaced', async () => {

@@ -21,7 +21,7 @@ import { type VerifiedOptions, VerifiedProvider } from '../../../core/platform/c
 import { poll } from '../../../core/platform/system/polling.ts';
 import { systemRandom } from '../../../core/platform/system/system-random.ts';
 import { certificateFor, certified, certifiedGenesis, replaceValidator } from '../../kit/ledger/certified-proposer.ts';
-import { changing, down, endless, honest, type Lie, type RpcCall, startLyingNode, without } from '../../kit/ledger/lying-node.ts';
+import { changing, down, endless, honest, type Lie, type RpcCall, startLyingNode } from '../../kit/ledger/lying-node.ts';
 
 const genesis = certifiedGenesis();
 const { chainId } = genesis;

@@ -23,7 +23,7 @@ import { feedNetwork, feedOwner } from '../../kit/feeds/feed-events.ts';
 import { certified, certifiedGenesis, replaceValidator } from '../../kit/ledger/certified-proposer.ts';
 import { testWallet } from '../../kit/ledger/ledger-network.ts';
 import { type Batch, changingBlocks, changingReceipts, skippingBlock } from '../../kit/ledger/lies.ts';
-import { askerOf, changing, down, honest, type Lie, type LyingNode, startLyingNode, without } from '../../kit/ledger/lying-node.ts';
+import { askerOf, changing, down, honest, type Lie, type LyingNode, startLyingNode } from '../../kit/ledger/lying-node.ts';
 import { MemoryDocuments } from '../../kit/services/services-scene.ts';
 
 const genesis = certifiedGenesis();

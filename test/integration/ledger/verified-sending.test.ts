@@ -11,7 +11,7 @@ import {
 import type { ContractCall } from '../../../core/platform/rules/chain/chain.ts';
 import { Outbox } from '../../../core/platform/rules/workflows/outbox.ts';
 import { testWallet } from '../../kit/ledger/ledger-network.ts';
-import { changing, down, honest, type Lie, together, without } from '../../kit/ledger/lying-node.ts';
+import { changing, down, honest, type Lie, together } from '../../kit/ledger/lying-node.ts';
 import { stateScene } from '../../kit/ledger/state-scene.ts';
 import { freshPseudonym, MemoryDocuments } from '../../kit/services/services-scene.ts';
 

@@ -37,7 +37,7 @@ const running = new Map<string, Running>();
 let first: HeldNetwork;
 
 const start = async (home: string) => void running.set(home, await startService(home, lock, () => undefined));
-const renew = (home: string) => vouchsafe(['network', 'certificates', 'renew', '--members-updated', '--json', '--home', home], lock);
+const renew = (home: string) => vouchsafe(['network', 'certificates', 'renew', '--json', '--home', home], lock);
 
 async function probes({ authority }: Network): Promise<string[]> {
   return [...new Set(await Promise.all(certifiedUrls(first.network).map((url) => probeCertificate({ url, authority }))))];

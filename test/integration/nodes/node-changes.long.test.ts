@@ -113,8 +113,7 @@ describe('four companies', () => {
   });
 
   it('remove the founder, which proposes that and is then switched off', async () => {
-    expect((await attempt(alder, 'node', 'remove', 'Alder')).output).toContain('PLAN_NEEDS_CONFIRMATION');
-    const { id } = await run(alder, 'node', 'remove', 'Alder', '--lock-out-older-members', '--no-wait');
+    const { id } = await run(alder, 'node', 'remove', 'Alder', '--no-wait');
     await approve(id, birch);
     await alder.stop();
     await approve(id, cedar, elm);

@@ -42,8 +42,7 @@ export function addChainTokens(app: FastifyInstance, context: AuthorityContext, 
   const { keys, clock, followed } = context;
   app.post(chainTokenPath, async (request) => {
     const isPseudonym = context.authentication.claimedSigner(request).length === 42;
-    const member = await (isPseudonym ? authorisePseudonym : authoriseKey)(context, parts, request);
-    if (member !== undefined) await parts.readers.noteFetched(member.applicationId);
+    await (isPseudonym ? authorisePseudonym : authoriseKey)(context, parts, request);
     return { version: 3, token: chainToken(keys.requestKey, clock.nowMs()) };
   });
 
@@ -55,11 +54,8 @@ export function addChainTokens(app: FastifyInstance, context: AuthorityContext, 
   addOperatorRoutes(app, context, parts.readers);
 }
 
-/**
- * Authorises a request that is signed by a pseudonym (a member's account on the chain), and throws if its access has ended.
- * Returns the member's application, if this authority knows it.
- */
-async function authorisePseudonym(context: AuthorityContext, { index }: Parts, request: FastifyRequest): Promise<Application | undefined> {
+/** Authorises a request that is signed by a pseudonym (a member's account on the chain), and throws if its access has ended. */
+async function authorisePseudonym(context: AuthorityContext, { index }: Parts, request: FastifyRequest): Promise<void> {
   const { authentication, chain, applications, clock } = context;
   const entity = await authentication.entity(request, chain, { roles: 0, expiredAllowed: true, revokedAllowed: true });
   if (await hasLostAccess(index, entity, clock.nowMs())) throw accessEnded();
@@ -68,18 +64,17 @@ async function authorisePseudonym(context: AuthorityContext, { index }: Parts, r
   // Its access then ends when that enrolment expires.
   const hasLapsed = !entity.revoked && BigInt(Math.floor(clock.nowMs() / 1000)) > entity.expiry;
   if (hasLapsed && member !== undefined) requireNotRejected(member);
-  return member;
 }
 
 /**
  * Authorises a request that is signed with the key of a service, an auditor or an applicant, and throws if the signer may not read the
- * chain. Returns the application if the signer is an applicant.
+ * chain.
  */
-async function authoriseKey(context: AuthorityContext, parts: Parts, request: FastifyRequest): Promise<Application | undefined> {
+async function authoriseKey(context: AuthorityContext, parts: Parts, request: FastifyRequest): Promise<void> {
   const { authentication, applications, clock } = context;
   const key = await authentication.signer(request, (keyId) => keyId);
   if (isService(context, parts.plans, key) || currentAuditors(parts.readers.auditors, clock.nowMs()).some((each) => each.key === key))
-    return undefined;
+    return;
   const application = applications.byApplicant(key);
   if (application === undefined)
     throw new AppError('REQUEST_KEY_UNKNOWN', {
@@ -94,7 +89,6 @@ async function authoriseKey(context: AuthorityContext, parts: Parts, request: Fa
     );
   requireNotRejected(application);
   if (await isRevokedByMajority(context, parts, application)) throw accessEnded();
-  return application;
 }
 
 function requireNotRejected({ state }: Application): void {
@@ -136,12 +130,7 @@ function addOperatorRoutes(app: FastifyInstance, context: AuthorityContext, read
   const { requireOperator, clock, log } = context;
   app.get('/v3/chain-readers', async (request): Promise<ChainReaders & { version: 3 }> => {
     await requireOperator(request);
-    const withoutToken = membersWithoutToken(context, readers).map(({ applicationId, name, contact }) => ({
-      applicationId,
-      name,
-      contact,
-    }));
-    return { version: 3, auditors: currentAuditors(readers.auditors, clock.nowMs()).map(describeAuditor), withoutToken };
+    return { version: 3, auditors: currentAuditors(readers.auditors, clock.nowMs()).map(describeAuditor) };
   });
 
   app.post('/v3/auditors', async (request) => {
@@ -175,10 +164,6 @@ function addOperatorRoutes(app: FastifyInstance, context: AuthorityContext, read
     log({ event: 'auditor-removed', data: { auditorId } });
     return { version: 3, auditor: describeAuditor(auditor) };
   });
-}
-
-export function membersWithoutToken({ applications }: AuthorityContext, readers: ReaderStore): Application[] {
-  return applications.all().filter(({ state, applicationId }) => state === 'approved' && !readers.hasFetched(applicationId));
 }
 
 function currentAuditors(auditors: readonly StoredAuditor[], nowMs: number): StoredAuditor[] {

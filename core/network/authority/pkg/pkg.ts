@@ -34,7 +34,7 @@ import { Signatures } from '../signatures.ts';
 import { StartingSignatures } from '../starting-signatures.ts';
 import { AdmissionStore } from './admission-store.ts';
 import { PkgAdmissions } from './admissions.ts';
-import { addChainTokens, membersWithoutToken } from './chain-tokens.ts';
+import { addChainTokens } from './chain-tokens.ts';
 import { type EnrolmentLimits, PkgEnrolments } from './enrolments.ts';
 import { addGrantedCoinsRoutes } from './granted-coins.ts';
 import { KeptMembers } from './kept-members.ts';
@@ -93,7 +93,7 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   signatures.addPolicy(paymentPolicy(context, startingSignatures));
   for (const policy of [revocationPolicy, validatorPolicy]) signatures.addPolicy(policy(context, signatures));
   const readers = await ReaderStore.open(context.documents);
-  signatures.addPolicy(networkFilePolicy(context, ceremonies.checkKeys, () => membersWithoutToken(context, readers).length));
+  signatures.addPolicy(networkFilePolicy(context, ceremonies.checkKeys));
   tasks.push(startingPayments, proposals, ceremonies);
   const changes = addMemberChanges(app, context, approvals, signatures, planDecision(plans, context));
   tasks.push(changes, addMemberPlans(app, context, { store: plans, signatures, changes, ceremonies }));

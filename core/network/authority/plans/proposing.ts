@@ -14,8 +14,7 @@ import { authorityNodeCard } from '../../company/node-cards.ts';
 import { JUDGE_WEI } from '../../founding/deployment.ts';
 import { nodeFingerprint } from '../../rules/nodes/card.ts';
 import { type Plan, type PlanRequest, planInvalid } from '../../rules/nodes/plan.ts';
-import { companiesIn, effectsOf, locksOutOlderMembers, type PlanEffects, sharedContentOf } from '../../rules/nodes/plan-effects.ts';
-import { confirmationNeeded } from '../../rules/nodes/plan-text.ts';
+import { companiesIn, effectsOf, type PlanEffects, sharedContentOf } from '../../rules/nodes/plan-effects.ts';
 import type { AuthorityContext } from '../context.ts';
 import { readStep, verifiedState } from './state.ts';
 import { isAgreed, type PlanStore, type StoredPlan } from './store.ts';
@@ -49,7 +48,7 @@ export async function propose(context: AuthorityContext, store: PlanStore, reque
   const effects = open?.effects ?? effectsOf({ version: 1, start, proposer: keys.account.address, cards, leaving, renewsShares, until });
   if ((await readStep(context, effects)).step.kind === 'done') return null;
   await requirePossible(context, effects);
-  requireReachableNetwork(effects, request);
+  requireReachableNetwork(effects);
   const stored = await store.add(effects);
   await store.approve(stored);
   return stored;
@@ -83,16 +82,11 @@ export function companyUnknown(name: string): Error {
   return planInvalid(say`No company of this network has the name "${name}".`);
 }
 
-/**
- * Throws if other companies could not reach one of the plan's authorities.
- * Also throws if the plan locks out members with an older release, unless the operator has confirmed that.
- */
-export function requireReachableNetwork(effects: PlanEffects, request: PlanRequest): void {
-  const { authorities } = effects;
+/** Throws if other companies could not reach one of the plan's authorities. */
+export function requireReachableNetwork({ authorities }: PlanEffects): void {
   const local = authorities.filter(({ url }) => loopbackHosts.includes(new URL(url).hostname));
   if (local[0] && local.length < authorities.length)
     throw planInvalid(say`Other machines cannot reach the authority service at ${local[0].url}.`);
-  if (locksOutOlderMembers(effects) && !request.locksOutOlderMembers) throw confirmationNeeded();
 }
 
 /** Refuses a plan that would stop halfway. */

@@ -35,7 +35,7 @@ export function movedContent(content: Content, node: NetworkNode): Content {
     moved.authorities = { ...authorities, members: replaced(authorities.members, card, relocated(card, urls.authority, node)) };
     if (content.pkg.url === card.url) moved.pkg = { ...content.pkg, url: urls.authority };
   }
-  // If this node's root certificate was also the network's, update both. Older releases trust only the network's root for chain endpoints.
+  // If this node's root certificate was also the network's, update both, so that the replaced root is trusted nowhere.
   if (former !== undefined && node.authority !== undefined && isSameIssuer(former.authority, content.authority))
     moved.authority = node.authority;
   return moved;

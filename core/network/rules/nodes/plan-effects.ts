@@ -13,7 +13,6 @@ import { nameSkeleton } from '../../../base/names.ts';
 import { say } from '../../../base/sentence.ts';
 import { type ListedValidator, type ValidatorList, validatorListFault } from '../../../ledger/validators.ts';
 import { noContract } from '../../../platform/rules/chain/chain.ts';
-import { isSameIssuer, unpinnedEndpoints } from '../../../platform/rules/network/network-certificates.ts';
 import {
   type AuthorityCard,
   CHAIN_NODES_MAX,
@@ -155,20 +154,6 @@ function ceremonyEffects(plan: Plan, start: SharedContent): PlanEffects {
   if (start.contracts.markets.length >= MARKETS_MAX) throw planInvalid(say`A network can have at most ${MARKETS_MAX} markets.`);
   const authorities = start.authorities.members;
   return { plan, start, listed: start, payees: [], validatorLists: [], market: null, settled: start, authorities, changesShares: false };
-}
-
-/**
- * Whether the plan would cut off members who run an older release.
- * Those releases do not know the nodes' own TLS certificates, so they need a chain endpoint that they can verify without them.
- */
-export function locksOutOlderMembers({ start, settled, authorities }: PlanEffects): boolean {
-  // A closed network, whose chain outsiders cannot read, already requires a newer release. So the plan locks nobody out.
-  if (start.closed) return false;
-  const before = unpinnedEndpoints(start);
-  const keepsIssuer = (url: string) => isSameIssuer(start.authority, settled.authority) || hostOf(url) !== start.authority?.host;
-  // A lone node still serves its former address, where members find the new one.
-  const isFound = (url: string) => before.includes(url) || authorities.length === 1;
-  return before.length > 0 && !unpinnedEndpoints(settled).some((url) => isFound(url) && keepsIssuer(url));
 }
 
 export function withAccount<Entry extends { readonly account: Hex }>(entries: readonly Entry[] = [], wanted: Hex): Entry | undefined {

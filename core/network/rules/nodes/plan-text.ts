@@ -5,7 +5,6 @@
  * The description compares the network before and after the plan. It must name every effect, because one approval covers all steps.
  */
 
-import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { hostAndPort } from '../../../base/hosts.ts';
 import { majorityOf } from '../../../base/quorums.ts';
@@ -19,10 +18,8 @@ import { lostNamesWarnings } from '../changes/list.ts';
 import type { NodeCard } from './card.ts';
 import { layoutLimits } from './layout.ts';
 import { planCode, planId } from './plan.ts';
-import { companiesIn, locksOutOlderMembers, type PlanEffects, withAccount } from './plan-effects.ts';
+import { companiesIn, type PlanEffects, withAccount } from './plan-effects.ts';
 import { approversOf, type PlanStep } from './plan-steps.ts';
-
-const lockOutWarning = say`Members with an older version of Vouchsafe lose their last chain node. They cannot trade until they update.`;
 
 export function describePlan(effects: PlanEffects): Sentence {
   const { plan, start, authorities, payees } = effects;
@@ -90,14 +87,6 @@ export function describePlanStep({ plan, validatorLists }: PlanEffects, step: Pl
   }
 }
 
-export function confirmationNeeded(): AppError {
-  return new AppError('PLAN_NEEDS_CONFIRMATION', {
-    what: lockOutWarning,
-    consequence: 'Nothing was proposed.',
-    remedy: 'Ask all members to update. Then confirm the change, in the app or with `--lock-out-older-members`.',
-  });
-}
-
 function nameOf(effects: PlanEffects, account: Hex): string {
   return (withAccount(approversOf(effects), account) as AuthorityCard).name;
 }
@@ -146,11 +135,9 @@ function describeStorageChanges({ start, listed: { contracts }, market }: PlanEf
   return sentences;
 }
 
-function describeChainChanges(effects: PlanEffects): Sentence[] {
-  const { start, settled } = effects;
+function describeChainChanges({ start, settled }: PlanEffects): Sentence[] {
   const sentences = missingFrom(settled.chain.rpcUrls, start.chain.rpcUrls).map((url) => say`Remove the chain node at ${shownUrl(url)}.`);
   for (const url of missingFrom(start.chain.rpcUrls, settled.chain.rpcUrls)) sentences.push(say`Add the chain node at ${shownUrl(url)}.`);
   if (start.checkpoint === undefined) sentences.push(say`The network gets its first checkpoint.`);
-  if (locksOutOlderMembers(effects)) sentences.push(lockOutWarning);
   return sentences;
 }

@@ -73,7 +73,6 @@ export const planRequestSchema = z.strictObject({
   version,
   cards,
   remove: z.array(z.string().max(networkNameMax)).max(authoritiesMax),
-  locksOutOlderMembers: z.boolean(),
 });
 export type PlanRequest = z.infer<typeof planRequestSchema>;
 /** `progress` is null if there is nothing to change. */

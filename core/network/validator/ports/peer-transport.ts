@@ -4,7 +4,7 @@
  * chain is not public, an observer without the right to read it learns only block heights.
  * Delivery is not guaranteed: the transport drops messages for slow or offline peers, and counts them.
  */
-import { constants, type KeyObject, type X509Certificate } from 'node:crypto';
+import { constants, type KeyObject } from 'node:crypto';
 import { connect, type SecureContextOptions, type TLSSocket } from 'node:tls';
 import type { Hex } from '../../../base/bytes.ts';
 import { hostAndPort } from '../../../base/hosts.ts';
@@ -106,7 +106,7 @@ interface TransportOptions {
   readonly host: string;
   readonly port: number;
   readonly onEnvelope: (from: Hex, envelope: Envelope) => void;
-  /** Receives the certificate of each peer that this node has dialled, before any of its envelopes. */
+  /** Called when a peer that this node has dialled has shown its transport key, before any of its envelopes. */
   readonly onCertificate?: (from: Hex) => void;
   /** Returns a random number from 0 to 1, for the jitter of the reconnect delay. */
   readonly random: () => number;
@@ -317,8 +317,7 @@ export class PeerTransport {
       if (peer.calling !== socket) return;
       socket.setTimeout(0);
       peer.calling = null;
-      const certificate = socket.getPeerX509Certificate();
-      if (certificate !== undefined && certifiedKey(certificate) === peer.address.transportKey) {
+      if (certifiedKey(socket.getPeerX509Certificate()) === peer.address.transportKey) {
         this.#options.onCertificate?.(peer.address.name);
         this.#connect(peer, socket);
       } else {

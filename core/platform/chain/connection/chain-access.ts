@@ -11,7 +11,7 @@ import { say } from '../../../base/sentence.ts';
 import type { Destination } from '../../http/connection/outgoing.ts';
 import { ServiceConnection } from '../../http/connection/service-connection.ts';
 import type { RequestSigner } from '../../http/request-signature.ts';
-import { chainTokenPath, chainTokenSchema, TOKEN_MS_MAX, tokenNeeded } from '../../rules/chain/chain-access.ts';
+import { chainTokenPath, chainTokenSchema, tokenNeeded } from '../../rules/chain/chain-access.ts';
 import { nodeUrls } from '../../rules/nodes/urls.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { systemRandom } from '../../system/system-random.ts';
@@ -19,10 +19,6 @@ import { systemRandom } from '../../system/system-random.ts';
 /** Returns the keys that can sign a request for a token, in order. The next key is tried only if the authority refuses the previous one. */
 export type Signers = () => Iterable<RequestSigner> | AsyncIterable<RequestSigner>;
 
-/**
- * The timeout for a token that the node does not require. It is short, so an unresponsive authority does not keep a command from exiting.
- */
-const OPTIONAL_MS = 4000;
 /**
  * A request is signed with the node's time, but at most this far ahead of our clock.
  * Otherwise a malicious node could report a time in the far future, and keep the signed request until then.
@@ -56,7 +52,6 @@ export class NodeAccess {
   readonly #signers: Signers;
   #token: string | undefined;
   #fetching: Promise<string> | undefined;
-  #offeredAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(issuer: Destination, signers: Signers) {
     this.#issuer = issuer;
@@ -68,32 +63,21 @@ export class NodeAccess {
   }
 
   /** Returns a token in place of one that the node has refused. Concurrent callers share one request. @throws AppError */
-  async renew(refused: string | undefined, nodeMs: number, timeoutMs?: number): Promise<string> {
+  async renew(refused: string | undefined, nodeMs: number): Promise<string> {
     if (this.#token !== undefined && this.#token !== refused) return this.#token;
-    this.#fetching ??= this.#fetch(nodeMs, timeoutMs).finally(() => {
+    this.#fetching ??= this.#fetch(nodeMs).finally(() => {
       this.#fetching = undefined;
     });
     return this.#fetching;
   }
 
   /**
-   * Fetches a token from a node that does not require tokens yet. This shows the node's operator which programs will keep working once the
-   * network is closed. A failure is ignored, because no read depends on the token. `sent` is the token of the request that
-   * the node has answered.
-   */
-  fetchInBackground(sent: string | undefined, nodeMs: number): void {
-    if (performance.now() - this.#offeredAtMs < TOKEN_MS_MAX) return;
-    this.#offeredAtMs = performance.now();
-    void Promise.allSettled([this.renew(sent, nodeMs, OPTIONAL_MS)]);
-  }
-
-  /**
    * Tries each key until one gets a token.
    * If all are refused, prefers to throw the refusal of a key that the authority knows, because it gives the most detail.
    */
-  async #fetch(nodeMs: number, timeoutMs: number | undefined): Promise<string> {
+  async #fetch(nodeMs: number): Promise<string> {
     const ports = { clock: { nowMs: () => Math.min(nodeMs, systemClock.nowMs() + AHEAD_MS_MAX) }, random: systemRandom };
-    const connection = new ServiceConnection({ ...this.#issuer, ...ports, serviceName: say`node`, ...(timeoutMs && { timeoutMs }) });
+    const connection = new ServiceConnection({ ...this.#issuer, ...ports, serviceName: say`node` });
     let refusal: unknown = tokenNeeded();
     for await (const signer of this.#signers()) {
       try {

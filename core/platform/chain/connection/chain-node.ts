@@ -142,11 +142,7 @@ export class ChainNode {
     const token = access?.token;
     const response = await this.#send(payload, timeoutMs, token);
     const nodeMs = challengeTimeMs(response.headers['www-authenticate']);
-    if (nodeMs === undefined) return response;
-    if (response.statusCode !== 401) {
-      access?.fetchInBackground(token, nodeMs);
-      return response;
-    }
+    if (response.statusCode !== 401 || nodeMs === undefined) return response;
 
     if (access === undefined) throw accessFailure(tokenNeeded());
     const renewed = await access.renew(token, nodeMs).catch((error: unknown) => {

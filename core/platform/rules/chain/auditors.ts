@@ -1,7 +1,7 @@
 /**
  * The HTTP bodies with which an operator manages who can read the chain of a closed network (docs/spec/chain-access.md).
  * Such a chain is open only to members, services and auditors.
- * The operator can add an auditor for a limited number of days, remove one, and list the readers.
+ * The operator can add an auditor for a limited number of days, remove one, and list them.
  */
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
@@ -20,11 +20,7 @@ export type NewAuditor = Omit<z.infer<typeof newAuditorSchema>, 'version'>;
 export const auditorResponseSchema = z.object({ version: z.literal(3), auditor: auditorSchema });
 export const auditorRemovalSchema = z.strictObject({ version: z.literal(3), auditorId: auditorIdSchema });
 
-export const chainReadersSchema = z.object({
-  auditors: z.array(auditorSchema),
-  /** The approved members who have never fetched an access token for the chain from this node. */
-  withoutToken: z.array(z.strictObject({ applicationId: hexOfLength(16), name: z.string(), contact: z.string() })),
-});
+export const chainReadersSchema = z.object({ auditors: z.array(auditorSchema) });
 export type ChainReaders = z.infer<typeof chainReadersSchema>;
 
 export function auditorIdOf(key: Hex): Hex {

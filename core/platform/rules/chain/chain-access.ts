@@ -109,6 +109,6 @@ export function tokenNeeded(): AppError {
     what: 'Only members may read this network, and this program did not prove that it has access (it sent no valid token).',
     consequence: 'Nothing was read.',
     remedy:
-      "If you are a member, use Vouchsafe 0.4.0 or later. If you are an operator, start your own node. Otherwise, ask the operator for an auditor's access file.",
+      "If you are a member, read the chain with your Vouchsafe profile. If you are an operator, start your own node. Otherwise, ask the operator for an auditor's access file.",
   });
 }

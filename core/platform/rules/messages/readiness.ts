@@ -16,8 +16,6 @@ export const readinessSchema = z.object({
     .nullable(),
   /** Whether a background task has been failing for a minute. */
   hasBlockedTask: z.boolean(),
-  /** Whether the service has recently tested that it can write. Version 0.3.0 has no such test, and omits the field. */
-  probesWrites: z.boolean().optional(),
 });
 export type Readiness = z.infer<typeof readinessSchema>;
 export type ServiceBlocker = NonNullable<Readiness['blocker']>;

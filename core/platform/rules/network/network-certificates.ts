@@ -26,10 +26,7 @@ export function issuerAt({ authority, nodes }: Pick<Network, 'authority' | 'node
   return nodes?.findLast((node) => node.url === origin)?.authority ?? authority;
 }
 
-/**
- * Returns the chain endpoints that use the network's own CA.
- * Older releases ignore the CAs in `nodes`, so they can use only these endpoints.
- */
+/** Returns the chain endpoints that use the network's own CA. */
 export function unpinnedEndpoints(network: Pick<Network, 'chain' | 'authority' | 'nodes'>): string[] {
   return network.chain.rpcUrls.filter((url) => isSameIssuer(issuerAt(network, url), network.authority));
 }

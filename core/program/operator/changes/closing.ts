@@ -9,21 +9,17 @@ import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { ValidatorStatus } from '../../../platform/chain/validators/validator-client.ts';
-import type { AuthorityOperatorClient } from '../../../platform/clients/authority.ts';
 import { validatorAt } from '../../../platform/network-file/validator-survey.ts';
 import { closingChange, closingFault } from '../../../platform/rules/chain/chain-access.ts';
-import type { Network } from '../../../platform/rules/network/network-file.ts';
+import type { Network, NetworkNode } from '../../../platform/rules/network/network-file.ts';
 import { nodeUrls } from '../../../platform/rules/nodes/urls.ts';
 import { changeNetworkFile } from './publishing.ts';
 
-/** Matches the releases without access tokens, whose nodes would stay open to everybody. */
-const withoutTokens = /^0\.[0-3]\./;
-
 /**
  * Publishes a network file that closes the chain. Safe to repeat.
- * @throws AppError `CHAIN_NOT_CLOSED`, `CLOSING_NEEDS_CONFIRMATION`, `AUTHORITIES_WAITING`, `CHAIN_*`, `SERVICE_*`
+ * @throws AppError `CHAIN_NOT_CLOSED`, `AUTHORITIES_WAITING`, `CHAIN_*`, `SERVICE_*`
  */
-export async function closeChain(home: string, lock: DocumentLock, own: AuthorityOperatorClient, locksOutOlderMembers: boolean) {
+export async function closeChain(home: string, lock: DocumentLock) {
   const { isNew } = await changeNetworkFile(home, lock, async ({ network }) => {
     if (network.closed) return null;
     const fault = closingFault(network);
@@ -32,32 +28,22 @@ export async function closeChain(home: string, lock: DocumentLock, own: Authorit
         say`The chain cannot be closed to outsiders, because ${fault}.`,
         say`Finish the steps that \`vouchsafe node status\` and \`vouchsafe network checkpoint\` show. Then repeat this step.`,
       );
-    await requireUpdatedNodes(network);
-    const statuses = await Promise.all((network.nodes ?? []).map(({ url }) => validatorAt(network, nodeUrls(url).chain).status()));
+    const statuses = await Promise.all((network.nodes ?? []).map((node) => statusOf(network, node)));
     requireValidatorsInNodes(network, statuses);
-    const { withoutToken } = await own.chainReaders();
-    if (withoutToken.length > 0 && !locksOutOlderMembers)
-      throw new AppError('CLOSING_NEEDS_CONFIRMATION', {
-        what: say`Members who have never fetched a token from your node: ${withoutToken.length}. With an older Vouchsafe, they could not trade until they update.`,
-        consequence: 'The chain stays open, so outsiders can still read it.',
-        remedy:
-          'Ask these members to update Vouchsafe and to start it once. To close the chain to outsiders without waiting for these members, add `--lock-out-older-members`.',
-      });
     return { isFree: true, intent: 'close', build: async (content) => ({ ...content, ...closingChange(network) }) };
   });
   return { isNew };
 }
 
-async function requireUpdatedNodes(network: Network): Promise<void> {
-  for (const { name, url } of network.nodes ?? []) {
-    const release = await validatorAt(network, nodeUrls(url).chain)
-      .release()
-      .catch((error: unknown) => (isAppError(error) ? null : Promise.reject(error)));
-    if (release === null || withoutTokens.test(release))
-      throw notClosed(
-        say`The node of ${name} does not answer with Vouchsafe 0.4.0 or later, so it might still let anybody read the chain.`,
-        say`Ask that company to update and start its node. Then repeat this step.`,
-      );
+async function statusOf(network: Network, { name, url }: NetworkNode): Promise<ValidatorStatus> {
+  try {
+    return await validatorAt(network, nodeUrls(url).chain).status();
+  } catch (error) {
+    if (!isAppError(error)) throw error;
+    throw notClosed(
+      say`The node of ${name} does not answer, so it might still let anybody read the chain.`,
+      say`Ask that company to start its node. Then repeat this step.`,
+    );
   }
 }
 

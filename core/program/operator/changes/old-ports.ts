@@ -10,18 +10,16 @@ import { settingsInvalid } from '../../../network/company/node-endpoint.ts';
 import { foundersValidators, readNode } from '../../../network/company/node-folder.ts';
 import { saveNode } from '../../../network/node/creation.ts';
 import { membershipOf } from '../../../network/node/membership.ts';
-import { confirmationNeeded } from '../../../network/rules/nodes/plan-text.ts';
 import { readServiceDescription } from '../../../platform/hosting/service-description.ts';
 import { renewedNetwork } from '../../../platform/network-file/renewal.ts';
-import { unpinnedEndpoints } from '../../../platform/rules/network/network-certificates.ts';
 import { nodeUrls } from '../../../platform/rules/nodes/urls.ts';
 import { changeNodes } from './chain-node-change.ts';
 
 /**
  * Removes the old chain addresses from the network file, and then binds the services' own ports to loopback. Safe to repeat.
- * @throws AppError `NODE_SETTINGS_INVALID`, `PLAN_NEEDS_CONFIRMATION`, `AUTHORITIES_WAITING`, `CHAIN_*`
+ * @throws AppError `NODE_SETTINGS_INVALID`, `AUTHORITIES_WAITING`, `CHAIN_*`
  */
-export async function closeOldPorts(home: string, lock: DocumentLock, locksOutOlderMembers: boolean): Promise<void> {
+export async function closeOldPorts(home: string, lock: DocumentLock): Promise<void> {
   const settings = await readNode(home);
   const { card, founded } = settings;
   const { network } = await renewedNetwork(home);
@@ -35,8 +33,6 @@ export async function closeOldPorts(home: string, lock: DocumentLock, locksOutOl
   const oldPorts = descriptions.map(({ listen }) => String(listen.port));
   const endpoints = network.nodes?.map(({ url }) => nodeUrls(url).chain);
   const remove = network.chain.rpcUrls.filter((url) => !endpoints?.includes(url) && oldPorts.includes(new URL(url).port));
-  const unpinned = unpinnedEndpoints(network);
-  if (unpinned.length > 0 && unpinned.every((url) => remove.includes(url)) && !locksOutOlderMembers) throw confirmationNeeded();
 
   await changeNodes(home, lock, { add: [], remove });
   await saveNode(home, { ...settings, founded: { ...founded, closesOldPorts: true } });

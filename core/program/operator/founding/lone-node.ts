@@ -144,8 +144,7 @@ async function listAndHandOver(home: string, lock: DocumentLock, known: HeldNetw
   const { networkKey } = await readOperatorKeys(home, lock);
   const listed = listedAlone(sharedContentOf(known.text), card);
   // The network is new, so no member knows the validators' individual ports, and the file lists only the node's endpoint.
-  // The node's root certificate also becomes the network's root (`authority`), because version 0.1.0 accepts no other root certificate when
-  // it reads the chain.
+  // The node's root certificate also becomes the network's root (`authority`).
   const chain = { ...listed.chain, rpcUrls: listed.chain.rpcUrls.slice(0, 1) };
   const content = { ...listed, serial: listed.serial + 1, chain, authority: card.authority.authority, closed: true as const };
   const file = signNetworkFile(content, fromHex(networkKey));

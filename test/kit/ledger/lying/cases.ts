@@ -1,5 +1,5 @@
 /** The table of lies about the story. Most would release a key, delete data or repeat a payment if they were believed. */
-import { toBeHex, toQuantity } from 'ethers';
+import { toBeHex } from 'ethers';
 import { fromHex, type Hex } from '../../../../core/base/bytes.ts';
 import type { BlockCertificate, BlockHeader } from '../../../../core/ledger/block.ts';
 import { RpcError, rpcErrorCodes } from '../../../../core/ledger/json-rpc.ts';

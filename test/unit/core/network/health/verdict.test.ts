@@ -42,9 +42,8 @@ interface Fault {
   readonly waitingMs?: number;
   readonly storage?: ServiceBlocker;
   readonly authority?: ServiceBlocker;
-  readonly isOlder?: boolean;
-  /** Version 0.3.0 reports without having written. */
-  readonly isUnprobed?: boolean;
+  /** The node's authority and storage nodes send no readiness report. */
+  readonly isUnreported?: boolean;
   /** The node dials out, but nobody can dial it. */
   readonly isClosed?: boolean;
 }
@@ -53,14 +52,16 @@ const clockOf = ({ aheadSeconds = 0 }: Fault = {}) => Date.UTC(2030, 0) + 1000 *
 
 /** Returns what a node's endpoint answers. Every validator that is up follows the chain. */
 function statusOf(own: readonly Hex[], groups: Hex[][], isUp: (key: Hex) => boolean, fault: Fault = {}): ValidatorStatus {
-  const { cannotVote = null, awaited = '', waitingMs = 0, isOlder, isUnprobed } = fault;
+  const { cannotVote = null, awaited = '', waitingMs = 0 } = fault;
   const link = { address: '', sent: 0, received: 0, dropped: 0, refused: 0, queuedBytes: 0, connections: 1, fault: null, isCaughtUp: true };
   const peers = groups.flat().map((name) => ({ ...link, name, state: isUp(name) ? ('connected' as const) : ('waiting' as const) }));
   const place = { epoch: 0, height: 9, view: 0, isViewEntered: true, isMute: false, term: 1, leader: null, supervisor: null };
-  const older = { ...place, key: own[0] as Hex, groups, peers, strangers: { refused: 0, fault: null }, nowMs: clockOf(fault) };
   const awaitedPeers = groups.flat().filter((key) => awaited.includes(key.charAt(2)));
-  const colocated = own.map((key) => ({ key, cannotVote, awaitedPeers }));
-  return isOlder ? older : { ...older, cannotVote, awaitedPeers, waitingMs, colocated, ...(!isUnprobed && { probesWrites: true }) };
+  const connections = { connected: peers.filter(({ name }) => isUp(name)).length, others: peers.length };
+  const colocated = own.map((key) => ({ key, cannotVote, awaitedPeers, progress: place, connections }));
+  const voting = { cannotVote, awaitedPeers, waitingMs, colocated, isCaughtUp: true };
+  const clock = { nowMs: clockOf(fault), isDateUnset: false };
+  return { ...place, ...voting, ...clock, key: own[0] as Hex, groups, peers, strangers: { refused: 0, fault: null } };
 }
 
 /** Each letter is a company. The company `a` founded the network, and may have left it. */
@@ -92,7 +93,7 @@ function scene(names: string, offline = '', faults: Readonly<Record<string, Faul
     ...proxies
       .filter(({ signingKey }) => answers(signingKey))
       .map(({ url, signingKey }) => ({ url, fault: faults[signingKey.charAt(2)], isStorage: true })),
-  ].filter(({ fault }) => !fault?.isOlder);
+  ].filter(({ fault }) => !fault?.isUnreported);
   const survey = {
     // The clock of the computer that asks is wrong.
     ...surveyOf([], asked, 0, { nodes }),
@@ -103,7 +104,6 @@ function scene(names: string, offline = '', faults: Readonly<Record<string, Faul
           nowMs: clockOf(fault),
           blocker: (isStorage ? fault?.storage : fault?.authority) ?? null,
           hasBlockedTask: false,
-          ...(!fault?.isUnprobed && { probesWrites: true }),
         },
       ]),
     ),
@@ -174,11 +174,6 @@ test('an authority without its share does not count', () => {
   survey.authorities.set('0xc', false);
   expect(codes()).toEqual(['c share-missing']);
   expect(adviceFor('b')).toMatch(/^no: Without your authority/);
-});
-
-test('only the founder is told that older members depend on it', () => {
-  expect(scene('abcd').adviceFor('a')).toContain('older release');
-  expect(scene('abcd').adviceFor('b')).not.toContain('older release');
 });
 
 test.each<CopyStatus | null>([null, { ...complete, missing: 1 }, { ...complete, serial: 2 }, { ...complete, unread: ['0xa50'] }])(
@@ -260,31 +255,24 @@ test('two companies that wait after a restore have stopped the chain, although e
   expect(adviceFor('a')).toMatch(/^no: .*make new blocks/);
 });
 
-test('names the companies that a recovering validator waits for, and asks only those with an older release to update', () => {
-  const findingFor = (offline: string, faults: Record<string, Fault>) => {
-    const { findings } = scene('abcd', offline, { ...faults, c: { cannotVote: 'recovering', awaited: 'bd' } }).health();
-    const texts = findings
-      .filter(({ code }) => code === 'cannot-vote')
-      .map((each) => [each.company, english(each.what), english(each.remedy)]);
-    return texts.flat().join(' ');
-  };
-  expect(findingFor('d', {})).toMatch(/^c A validator is recovering .* waits for b, d\. .* `vouchsafe node stop-waiting`\.$/);
-  expect(findingFor('d', { a: { isOlder: true } })).not.toContain('update');
-  expect(findingFor('d', { b: { isOlder: true } })).toContain('If the chain has stopped, b must update Vouchsafe first');
+test('names the companies that a recovering validator waits for', () => {
+  const { findings } = scene('abcd', 'd', { c: { cannotVote: 'recovering', awaited: 'bd' } }).health();
+  const texts = findings
+    .filter(({ code }) => code === 'cannot-vote')
+    .map((each) => [each.company, english(each.what), english(each.remedy)]);
+  expect(texts.flat().join(' ')).toMatch(/^c A validator is recovering .* waits for b, d\. .* `vouchsafe node stop-waiting`\.$/);
 });
 
-test('blames a missing address, and not an older release, if a validator outside the nodes cannot be asked', () => {
+test('blames a missing address if a validator outside the nodes cannot be asked', () => {
   const { network, survey } = scene('abcd');
   const outsider = { key: '0xe70', url: null, state: 'running', blocker: null, isConfirmed: false, clockSkewSeconds: null } as const;
   const groups = survey.groups.map((group, index) => (index === 0 ? [...group, outsider] : group));
   const finding = verdictOf(network, { ...survey, groups }).findings.find(({ code }) => code === 'unknown');
   expect(english(finding?.what ?? '')).toContain('the network file lacks its address');
-  expect(english(finding?.remedy ?? '')).not.toContain('older release');
 });
 
 test.each<[Fault, string, string]>([
-  [{ isOlder: true }, 'unknown', 'working'],
-  [{ isUnprobed: true }, 'unknown', 'working'],
+  [{ isUnreported: true }, 'unknown', 'working'],
   [{ aheadSeconds: -30 }, 'clock', 'impaired'],
   [{ aheadSeconds: 30 }, 'clock', 'impaired'],
   [{ cannotVote: 'disk' }, 'cannot-vote', 'impaired'],
@@ -297,7 +285,7 @@ test.each<[Fault, string, string]>([
   expect(scene('abcdefg', '', { c: fault }).adviceFor('b')).toMatch(/^for-now/);
 });
 
-test('a node that votes but cannot be dialled is named with its host and port, and not as an older release', () => {
+test('a node that votes but cannot be dialled is named with its host and port', () => {
   const { adviceFor, codes, companies } = scene('abcd', '', { c: { isClosed: true } });
   expect(codes()).toEqual(['c service-offline']);
   expect(companies()[2]?.problems.map(english)).toEqual([expect.stringContaining('cannot connect to c.example, port 443')]);
@@ -325,15 +313,8 @@ test('one successful attempt shows that a node is reached, also if it cannot dia
   expect(companies()[0]?.problems.map(english)).toEqual([expect.stringMatching(/^Other companies reach your node/)]);
 });
 
-test('infers from the copy status of older releases whether a node is reachable, and reports unknown if none tried', () => {
-  const { survey, codes, companies } = ownScene({});
-  const setRounds = (status: CopyStatus) => {
-    for (const key of survey.storage.keys()) if (!key.startsWith('0xa')) survey.storage.set(key, status);
-  };
-  expect(codes()).toEqual([]);
-  setRounds({ ...complete, unread: nodeOf('a').storage });
-  expect(codes()).toEqual(['a unreachable']);
-  setRounds({ ...complete, serial: 0 });
+test('it is unknown whether a node is reachable if no other company has tried', () => {
+  const { codes, companies } = ownScene({});
   expect(codes()).toEqual(['a unknown']);
   expect(companies()[0]).toMatchObject({ state: 'working', isConfirmed: false });
 });
@@ -353,8 +334,8 @@ test('a stopped node is offline, and not behind a firewall', () => {
   expect(codes()).toEqual(['a company-offline']);
 });
 
-test('a company that has left need not wait for the others to update', () => {
-  expect(scene('bcde', '', { b: { isOlder: true }, c: { isOlder: true } }).adviceFor('a')).toMatch(/^for-good/);
+test('a company that has left need not wait for the others to report', () => {
+  expect(scene('bcde', '', { b: { isUnreported: true }, c: { isUnreported: true } }).adviceFor('a')).toMatch(/^for-good/);
 });
 
 test('a dead chain is not blamed on the services that read it', () => {
@@ -366,13 +347,13 @@ test('a dead chain is not blamed on the services that read it', () => {
 
 test('only a service outside the nodes shows a blocked task to everybody', () => {
   const { network, survey, codes } = scene('abcd');
-  survey.readiness.set('https://0xb50.example', { nowMs: clockOf(), blocker: null, hasBlockedTask: true, probesWrites: true });
+  survey.readiness.set('https://0xb50.example', { nowMs: clockOf(), blocker: null, hasBlockedTask: true });
   expect(codes()).toEqual([]);
   expect(verdictOf({ ...network, nodes: [] }, survey).findings[0]?.code).toBe('task-blocked');
 });
 
-test('the wrong clock of an older node counts for all its validators', () => {
-  const { companies } = scene('abcd', '', { c: { isOlder: true, aheadSeconds: 3600 } });
+test('the wrong clock of a node counts for all its validators', () => {
+  const { companies } = scene('abcd', '', { c: { aheadSeconds: 3600 } });
   expect(companies()[2]).toMatchObject({ state: 'impaired', validators: { running: 0, all: 3 } });
 });
 

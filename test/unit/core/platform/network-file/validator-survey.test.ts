@@ -71,7 +71,9 @@ describe('a survey', () => {
 
   test("takes roles, blocks and connections from a node's endpoint, but only for that node's validators", () => {
     const connections = { connected: 10, others: 11 };
-    const colocated = groups.flat().map((key) => ({ key, cannotVote: null, awaitedPeers: [], progress: statusOf(key, { height: 99 }), connections }));
+    const colocated = groups
+      .flat()
+      .map((key) => ({ key, cannotVote: null, awaitedPeers: [], progress: statusOf(key, { height: 99 }), connections }));
     const asked = [{ key: null, url: 'http://node', answer: { status: statusOf(keyOf(0, 0), { colocated }) } }];
     const found = surveyOf(groups, asked, nowMs, { nodes: [{ name: 'Dogwood', validators: groups[3] as Hex[] }] }).groups;
     expect(found[2]).toMatchObject(

@@ -3,7 +3,7 @@ import { english } from '../../../../../../core/base/sentence.ts';
 import type { NodeCard } from '../../../../../../core/network/rules/nodes/card.ts';
 import { requireFittingFounders } from '../../../../../../core/network/rules/nodes/founding.ts';
 import { planCode, planId } from '../../../../../../core/network/rules/nodes/plan.ts';
-import { effectsOf, locksOutOlderMembers, sharedContentOf } from '../../../../../../core/network/rules/nodes/plan-effects.ts';
+import { effectsOf, sharedContentOf } from '../../../../../../core/network/rules/nodes/plan-effects.ts';
 import { missingApprovals, nextStep, type PlanState } from '../../../../../../core/network/rules/nodes/plan-steps.ts';
 import { describePlan } from '../../../../../../core/network/rules/nodes/plan-text.ts';
 import { readNetworkFile } from '../../../../../../core/platform/rules/network/network-file.ts';
@@ -83,10 +83,9 @@ describe('the plans of a lone company', () => {
     expect(listed.words).not.toContain('call these companies');
   });
 
-  it('move every service and validator, and lock no member out', () => {
-    const { end, effects } = change(listed.end, [paperCompany('Alder', { host: 'new.example' })]);
+  it('move every service and validator', () => {
+    const { end } = change(listed.end, [paperCompany('Alder', { host: 'new.example' })]);
     expect(layoutOf(end)).toEqual({ authorities: 'n', nodes: 'n', endpoints: 'n', storage: 'nn', groups: ['nnn', 'nnn', 'nnn', 'nnn'] });
-    expect(locksOutOlderMembers(effects)).toBe(false);
   });
 
   it('lead to the layout of two companies', () => {
@@ -227,11 +226,4 @@ describe('a plan', () => {
     expect(missing(alder, birch, dogwood, elm)).toEqual([0]);
   });
 
-  it('warns if older members lose their last chain endpoint', () => {
-    const locksOut = (...plan: Parameters<typeof paperPlan>) => locksOutOlderMembers(effectsOf(paperPlan(...plan)));
-    expect(change(five, [], [alder]).words).toContain('They cannot trade until they update.');
-    expect(locksOut(five, [paperCompany('Alder', { host: 'new.example' })])).toBe(true);
-    expect(locksOut(five, [], [birch])).toBe(false);
-    expect(locksOut(withEndpoint(five, 'https://public.example'), [], [alder])).toBe(false);
-  });
 });

@@ -22,8 +22,8 @@ import {
   observerRate,
   partCostBytes,
 } from '../../../../../../core/network/validator/ports/peer-connection.ts';
-import { type PeerStatus, PeerTransport, type TransportLimits } from '../../../../../../core/network/validator/ports/peer-transport.ts';
 import { serverNameOf } from '../../../../../../core/network/validator/ports/peer-listener.ts';
+import { type PeerStatus, PeerTransport, type TransportLimits } from '../../../../../../core/network/validator/ports/peer-transport.ts';
 import { certifiedKey, publicKeyName, transportIdentity } from '../../../../../../core/network/validator/ports/transport-certificate.ts';
 import { fuzz } from '../../../../../kit/runner/mutation.ts';
 import { Seeded } from '../../../../../simulator/seeded.ts';
