@@ -84,7 +84,7 @@ test('a network without a checkpoint is verified from its genesis block, and its
   expect(await operator.cli('network', 'checkpoint')).toMatchObject({ state: 'missing', mayPublish: true });
   const { checkpoint } = net.network;
   expect(await rulingOn({ checkpoint })).toBe('sign');
-  expect(await rulingOn({ checkpoint: { height: 0, hash: repeated('01', 32) } })).toContain('did not begin at');
+  expect(await rulingOn({ checkpoint: { height: 1, hash: repeated('01', 32) } })).toContain('did not begin at');
 });
 
 test('after the first checkpoint, `status` says that answers are verified, and reports a lying node', async () => {

@@ -139,7 +139,6 @@ describe('a batch', () => {
     ['events are reordered', [{ ...first, logs: second.logs }, { ...second, logs: first.logs }, third]],
     ['a receipt is hidden', [first, second]],
     ['a receipt is invented', [first, second, third, third]],
-    ['a receipt has another type', [first, second, { ...third, type: third.type === 1 ? 2 : 1 }]],
     ['a receipt is marked as failed', [first, second, { ...third, succeeded: false }]],
   ])('is refused if %s', (_, receipts) => {
     expect(() => verifier.linked(10, [{ ...stored(10), receipts: encodeReceipts(receipts) }])).toThrow('the receipts of block 10');

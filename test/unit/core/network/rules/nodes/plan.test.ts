@@ -225,5 +225,4 @@ describe('a plan', () => {
     expect(missing(alder, dogwood, elm)).toEqual([1, 'Birch', 'Cedar']);
     expect(missing(alder, birch, dogwood, elm)).toEqual([0]);
   });
-
 });
