@@ -36,7 +36,7 @@ export interface ServiceSurvey {
   readonly endpoints: ReadonlyMap<string, Endpoint>;
   /**
    * The replication status of the newest market's storage nodes, keyed by signing key.
-   * Null if a storage node's release does not replicate files.
+   * Null if a storage node makes no copies.
    */
   readonly storage: ReadonlyMap<Hex, CopyStatus | null>;
   /** The readiness reports of authorities and storage nodes, keyed by URL. */

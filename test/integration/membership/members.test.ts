@@ -381,7 +381,7 @@ describe('after all validators of the genesis document are gone', () => {
       await stop(stuck.home);
     });
 
-    test('does not count as running if an older release has voted it in', async () => {
+    test('does not count as running if it was voted in without that check', async () => {
       const metrics = new Metrics();
       await metrics.add(own, running.get(own) as Running);
       const page = await metrics.listen('127.0.0.1', 0);

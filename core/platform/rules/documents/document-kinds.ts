@@ -282,7 +282,7 @@ export const serviceKinds = {
   'pkg-application-': 'authority',
   /** The public half of an admission, and its use. */
   'pkg-admission-': 'authority',
-  /** The members who have fetched a token for the chain, and the auditors. */
+  /** The auditors, who may read a closed chain. */
   'chain-readers': 'authority',
   /** The names that a member has asked for. */
   'pkg-names-': 'authority',
