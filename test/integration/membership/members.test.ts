@@ -381,14 +381,14 @@ describe('after all validators of the genesis document are gone', () => {
       await stop(stuck.home);
     });
 
-    test('does not count as running if it was voted in without that check', async () => {
+    test('does not count as running if it was voted in anyway', async () => {
       const metrics = new Metrics();
       await metrics.add(own, running.get(own) as Running);
       const page = await metrics.listen('127.0.0.1', 0);
       const spare = async () => Number(/^vouchsafe_spare_validators\S* (\S+)/m.exec(await (await fetch(page)).text())?.[1]);
       await expect.poll(spare, patient).toBe(3);
 
-      // Like a released validator at block 0, this one accepts connections and sends nothing.
+      // This validator accepts connections and sends nothing.
       const store = await HomeStore.open(stuck.home, lock);
       const { transport: privateKey } = await openValidatorKeys(homeDocuments(store), stuck.home).finally(() => store.close());
       const genesisHash = network.chain.genesisHash as Hex;
