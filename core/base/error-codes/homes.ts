@@ -5,7 +5,7 @@ export const homeCodes = {
   HOME_DOCUMENT_INVALID: 'A document of the home was decrypted, but its content does not have the expected form.',
   HOME_EXISTS: 'The folder already contains a home.',
   HOME_FOLDER_OCCUPIED: 'The path for the new home contains other files, or is not a folder.',
-  HOME_FORMAT_NEWER: "The service's data was written by a newer version of Vouchsafe.",
+  HOME_FORMAT_NEWER: "The home, or a service's data, was written by a newer version of Vouchsafe.",
   HOME_IN_USE: 'Another Vouchsafe process is using this home.',
   HOME_MISSING: 'The folder contains no home.',
   HOME_NOT_A_PARTICIPANT: "This is not a member's home. It belongs to a service, or joining the network was interrupted.",

@@ -93,8 +93,10 @@ export function withDocuments<Result>(
       const { otherDatasetIds } = await import('../../platform/member/home/period-names.ts');
       const { cleanUpFolders } = await import('../../platform/tables/home-folders.ts');
       const { sealFolders } = await import('../../platform/tables/folder-sealing.ts');
+      const { ensureCurrentFormat } = await import('../../program/home/current-format.ts');
       const store = await HomeStore.open(options.home, lock);
       try {
+        await ensureCurrentFormat(store, { onMigrating: showSealing, onUnreadable: printError });
         const { documents } = await readAnyHome(store);
         await cleanUpFolders(options.home, await datasetIdsIn(documents));
         await sealFolders(
@@ -128,7 +130,7 @@ async function withOwnProgram<Result>(options: CommandOptions, lock: DocumentLoc
   const { home, willSign = false } = options;
   const { withCommandProgram } = await import('../../program/member/command-program.ts');
   const onFaultyAuthority = (_: string, warning: Sentence) => warn(english(warning));
-  const config = { home, lock, willSign, onUnreadable: printError, onFaultyAuthority, onSealing: showSealing };
+  const config = { home, lock, willSign, onUnreadable: printError, onFaultyAuthority, onMigrating: showSealing };
   return withCommandProgram(config, { warn, onError: printError }, (call) =>
     work(withStaleWarning(withTransferLines(withStoppableExports(call)))),
   );

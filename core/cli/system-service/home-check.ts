@@ -4,7 +4,8 @@ import { basename, dirname, join } from 'node:path';
 import { isNode } from '../../network/company/node-folder.ts';
 import { HomeStore, sealedHomeKey } from '../../platform/home/home-store.ts';
 import { spareKeyFile } from '../../platform/home/spare-key-file.ts';
-import { readAnyHome } from '../../platform/member/home/person-home.ts';
+import { readIdentityOutline } from '../../platform/member/home/home-format.ts';
+import { notAParticipant } from '../../platform/member/home/person-home.ts';
 import type { ServiceSettings } from '../../program/system-service/service-folder.ts';
 import { refusal } from './refusal.ts';
 
@@ -44,8 +45,9 @@ export async function identifyHome(home: string, passphrase: string): Promise<Se
   const store = await HomeStore.openToRead(lockedHome(home), { passphrase });
   try {
     if (isNode(home)) return 'node';
-    const { identity } = await readAnyHome(store);
-    return identity.phrase === null ? 'delegate' : 'member';
+    const identity = await readIdentityOutline(store);
+    if (identity === null) throw notAParticipant();
+    return identity.delegate === undefined ? 'member' : 'delegate';
   } finally {
     await store.close();
   }

@@ -11,6 +11,7 @@ import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { homeDocuments } from '../../platform/home/home-documents.ts';
 import { HomeStore } from '../../platform/home/home-store.ts';
 import { delegateCannot, delegationSchema } from '../../platform/member/home/delegation.ts';
+import { HOME_FORMAT, readIdentityOutline } from '../../platform/member/home/home-format.ts';
 import { type Identity, identityDocument, initializeHome, networkTextOf } from '../../platform/member/home/person-home.ts';
 import {
   delegatesIn,
@@ -62,12 +63,12 @@ export async function createDelegateHome(config: { readonly home: string; readon
   const { address, roles, networkFile, addressRecord, predecessors, ...delegate } = delegateGrantSchema.parse(grant);
   const networkSigner = readNetworkFile(networkFile).signer;
   const pseudonyms = [{ index: 0, address }];
-  const identity: Identity = { version: 1, phrase: null, delegate, networkSigner, applicationId: null, roles, pseudonyms };
+  const identity: Identity = { version: HOME_FORMAT, phrase: null, delegate, networkSigner, applicationId: null, roles, pseudonyms };
 
   const store = await HomeStore.openOrCreate(config.home, config.lock);
   try {
     const documents = homeDocuments(store);
-    if ((await documents.load(identityDocument))?.delegate?.seed !== delegate.seed) await initializeHome(store, networkFile, identity);
+    if ((await readIdentityOutline(store))?.delegate?.seed !== delegate.seed) await initializeHome(store, networkFile, identity);
     if (addressRecord && (await documents.load(addressesDocument)) === undefined) await documents.save(addressesDocument, addressRecord);
     await documents.save(predecessorsDocument, { version: 1, addresses: predecessors });
   } finally {

@@ -49,6 +49,7 @@ import { behindLinks, flushFolder, renameDurably, writeFileAtomically, writing }
 import { systemClock } from '../../platform/system/system-clock.ts';
 import { systemRandom } from '../../platform/system/system-random.ts';
 import { textFile } from '../../platform/system/text-file.ts';
+import { ensureCurrentFormat } from '../home/current-format.ts';
 import {
   type CopyRunning,
   contentOf,
@@ -318,7 +319,10 @@ async function cancelAdmissions(kind: BackupSummary['kind'], folder: string, man
 
 async function noteBackupInFeeds(folder: string, { files, homeKey, createdAtMs }: BackupManifest): Promise<void> {
   if (!files.some(({ path }) => documentAt(path)?.name.startsWith(listingDocument.prefix))) return;
-  await withDocuments(HomeStore.openWithKey({ folder, key: fromHex(homeKey) }), (documents) => noteRestoredFeeds(documents, createdAtMs));
+  await closing(await HomeStore.openWithKey({ folder, key: fromHex(homeKey) }), async (store) => {
+    await ensureCurrentFormat(store);
+    await noteRestoredFeeds(homeDocuments(store), createdAtMs);
+  });
 }
 
 function homesOf(manifest: BackupManifest): [name: string, key: Hex][] {

@@ -6,6 +6,7 @@ import type { WorldAdditions } from '../../platform/member/home/world.ts';
 import { loadPoseidon } from '../../platform/proving/poseidon.ts';
 
 const programWorld: WorldAdditions = {
+  migrateHome: async (store, workers, watch) => (await import('../migrations/runner.ts')).runMigrations(store, workers, watch),
   openTables: async (home, keys) => (await import('../table-worker/table-datasets.ts')).openTables(home, loadPoseidon, keys),
   async viewTable(folder, method, request, options) {
     const { viewer, close } = await (await import('../table-worker/table-viewer.ts')).openTableViewer(folder);
@@ -20,6 +21,7 @@ const programWorld: WorldAdditions = {
 };
 
 export const createMemberHome = opening.createMemberHome.bind(undefined, programWorld);
+export const migrateIfOlder = opening.migrateIfOlder.bind(undefined, programWorld);
 export const unlockMemberHome = opening.unlockMemberHome.bind(undefined, programWorld);
 export const unlockUnfinishedHome = opening.unlockUnfinishedHome.bind(undefined, programWorld);
 export const withLatestNetwork = opening.withLatestNetwork.bind(undefined, programWorld);

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { createPhrase } from '../../../core/crypto/key-derivation.ts';
 import { HomeStore } from '../../../core/platform/home/home-store.ts';
+import { HOME_FORMAT } from '../../../core/platform/member/home/home-format.ts';
 import { initializeHome } from '../../../core/platform/member/home/person-home.ts';
 import { readNetworkFile, signNetworkFile } from '../../../core/platform/rules/network/network-file.ts';
 import { systemRandom } from '../../../core/platform/system/system-random.ts';
@@ -48,7 +49,7 @@ function saved(text: string): string {
 async function homeWith(file: string): Promise<string> {
   const store = await HomeStore.openOrCreate(mkdtempSync(join(folder, 'member-')), lock);
   const identity = { phrase: createPhrase(systemRandom), networkSigner: readNetworkFile(file).signer };
-  await initializeHome(store, file, { ...identity, version: 1, applicationId: null, roles: 0, pseudonyms: [] });
+  await initializeHome(store, file, { ...identity, version: HOME_FORMAT, applicationId: null, roles: 0, pseudonyms: [] });
   await store.close();
   return store.folder;
 }

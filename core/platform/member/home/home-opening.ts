@@ -26,6 +26,7 @@ import { addressesDocument, firstRecord } from '../../rules/network/network-addr
 import { type Network, readNetworkFile } from '../../rules/network/network-file.ts';
 import { writeFileAtomically } from '../../system/atomic-file.ts';
 import { systemRandom } from '../../system/system-random.ts';
+import { HOME_FORMAT, type MigrationWatch, needsMigration } from './home-format.ts';
 import { type JoinedNetwork, OpenHome, type OpenHomeConfig } from './open-home.ts';
 import { type Identity, identityDocument, initializeHome, readAnyHome } from './person-home.ts';
 import { completeWorld, type WorldAdditions } from './world.ts';
@@ -34,6 +35,8 @@ export interface HomeConfig extends OpenHomeConfig {
   /** The home's store, if the caller keeps it open. */
   readonly store?: HomeStore;
 }
+
+export type MigrationConfig = MigrationWatch & Pick<OpenHomeConfig, 'world'>;
 
 interface JoiningConfig extends OpenHomeConfig {
   readonly networkFile: string;
@@ -76,7 +79,7 @@ export async function createMemberHome(
   const phrase = config.phrase === undefined ? createPhrase(systemRandom) : parsePhrase(config.phrase);
   const store = await HomeStore.openOrCreate(config.home, config.lock);
   try {
-    const identity: Identity = { version: 1, phrase, networkSigner: signer, applicationId: null, roles: 0, pseudonyms: [] };
+    const identity: Identity = { version: HOME_FORMAT, phrase, networkSigner: signer, applicationId: null, roles: 0, pseudonyms: [] };
     await initializeHome(store, config.networkFile, identity);
     if (network !== undefined) await homeDocuments(store).save(addressesDocument, firstRecord(network, { needsCertificate: true }));
     return { openHome: await buildOpenHome(additions, config, store, { isJoining: true }), phrase };
@@ -136,12 +139,20 @@ export async function withLatestNetwork(
   return unlockMemberHome(additions, config);
 }
 
+/** Brings a home to today's format, unless it has that format. @throws AppError `HOME_FORMAT_NEWER` */
+export async function migrateIfOlder(additions: WorldAdditions, store: HomeStore, config: MigrationConfig): Promise<void> {
+  if (!(await needsMigration(store))) return;
+  const world = completeWorld(additions, config.world);
+  await world.migrateHome(store, world, config);
+}
+
 async function buildOpenHome(
   additions: WorldAdditions,
   config: OpenHomeConfig,
   store: HomeStore,
   { isJoining = false } = {},
 ): Promise<OpenHome> {
+  await migrateIfOlder(additions, store, config);
   const { documents, identity, joined } = await readAnyHome(store);
   const openHome = new OpenHome({
     config,

@@ -6,7 +6,7 @@
  */
 
 import { join } from 'node:path';
-import { type AppError, isAppError } from '../../../base/app-error.ts';
+import { isAppError } from '../../../base/app-error.ts';
 import { type Hex, utf8 } from '../../../base/bytes.ts';
 import { once } from '../../../base/once.ts';
 import type { Clock, Random } from '../../../base/ports.ts';
@@ -75,6 +75,7 @@ import { checkedSender } from './checked-sender.ts';
 import { Connection } from './connection.ts';
 import { type Delegation, delegateCannot } from './delegation.ts';
 import { feeLimitOf } from './fee-limit.ts';
+import type { MigrationWatch } from './home-format.ts';
 import { MemberAuthorities } from './member-authorities.ts';
 import { Membership } from './membership.ts';
 import { NodeNews } from './node-news.ts';
@@ -86,7 +87,7 @@ import type { World } from './world.ts';
 
 const KEYS_CHECK_FOLDER = 'keys-check';
 
-export interface OpenHomeConfig extends SealingWatch {
+export interface OpenHomeConfig extends SealingWatch, MigrationWatch {
   readonly home: string;
   readonly lock: DocumentLock;
   /** Overrides the JSON-RPC URLs in the network file. */
@@ -94,8 +95,6 @@ export interface OpenHomeConfig extends SealingWatch {
   /** Folder for circuits and proving keys. Defaults to the user's cache. */
   readonly artifactFolder?: string;
   readonly transfer?: TransferOptions;
-  /** Called for each unreadable record in the home. The other records are still used. */
-  readonly onUnreadable?: (error: AppError) => void;
   /** Called when an authority's part of a key is invalid or missing. */
   readonly onFaultyAuthority?: OnFaultyAuthority;
   readonly world?: Partial<World> | undefined;

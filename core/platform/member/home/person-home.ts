@@ -20,9 +20,10 @@ import { networkNeeded } from '../../rules/network/network-needed.ts';
 import { writeFileAtomically } from '../../system/atomic-file.ts';
 import { textFile } from '../../system/text-file.ts';
 import { delegationSchema } from './delegation.ts';
+import { HOME_FORMAT } from './home-format.ts';
 
 const holderSchema = z.strictObject({
-  version: z.literal(1),
+  version: z.literal(HOME_FORMAT),
   /**
    * The Ed25519 public key of the network file's signer, at the time when the user joined.
    * The home accepts a network file from another signer only if {@link pinNetworkFiles} has stored the hash of that file.
@@ -120,12 +121,7 @@ export async function readAnyHome(store: HomeStore): Promise<StoredHome & { read
   store.keepInMemory();
   const documents = homeDocuments(store);
   const identity = await documents.load(identityDocument);
-  if (identity === undefined)
-    throw new AppError('HOME_NOT_A_PARTICIPANT', {
-      what: "This folder (home) holds no member's profile. Either it belongs to a service, or the attempt to join a network was interrupted.",
-      consequence: 'Nothing was changed.',
-      remedy: 'Choose the home of a person, or join again in an empty folder.',
-    });
+  if (identity === undefined) throw notAParticipant();
   archiveOf(store.folder).setRequired(identity.hasArchive === true);
   // An interrupted attempt to join may have left a network file, so only the identity decides.
   if (identity.networkSigner === null) return { documents, identity, joined: null };
@@ -139,6 +135,14 @@ export async function readAnyHome(store: HomeStore): Promise<StoredHome & { read
       remedy: 'Restore the old network file, or join the new network in a home of its own.',
     });
   return { documents, identity, joined: { network, text, signer: identity.networkSigner } };
+}
+
+export function notAParticipant(): AppError {
+  return new AppError('HOME_NOT_A_PARTICIPANT', {
+    what: "This folder (home) holds no member's profile. Either it belongs to a service, or the attempt to join a network was interrupted.",
+    consequence: 'Nothing was changed.',
+    remedy: 'Choose the home of a person, or join again in an empty folder.',
+  });
 }
 
 /** Lists the datasets whose document is in the home. */

@@ -12,6 +12,7 @@ import { type ConnectOptions, providerOf } from '../../chain/connection/connect.
 import type { ChainProvider } from '../../chain/connection/ethers-provider.ts';
 import { PanelClient } from '../../clients/panel.ts';
 import type { ProxyClient } from '../../clients/proxy.ts';
+import type { HomeStore } from '../../home/home-store.ts';
 import { proxyClients } from '../../network-file/proxy-clients.ts';
 import { loadPoseidon } from '../../proving/poseidon.ts';
 import { createProver, type FilesOfCircuit } from '../../proving/prover.ts';
@@ -25,6 +26,7 @@ import { cleanUpFolders, type FolderKeys } from '../../tables/home-folders.ts';
 import type { PlainTables, TableWorker } from '../../tables/home-tables.ts';
 import type { KeyedFolder } from '../../tables/keyed-folder.ts';
 import type { ViewerMethod } from '../../tables/viewer/viewer.ts';
+import type { MigrationWatch } from './home-format.ts';
 
 /** Runs the heavy work: reading large files, parsing untrusted data, and proving. */
 export interface Workers {
@@ -41,6 +43,8 @@ export interface World extends Workers {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
+  /** Brings a home of an older format to today's. */
+  migrateHome(store: HomeStore, workers: Workers, watch: MigrationWatch): Promise<void>;
   chain(network: Network, options: ConnectOptions): ChainProvider;
   /** Without `keys`, the clients can send only unsigned requests. */
   storageNodes(network: Network, listed: readonly NetworkProxy[], keys?: PseudonymKeys): ProxyClient[];

@@ -6,6 +6,7 @@ import { hash } from 'node:crypto';
 import type { AppError } from '../../../base/app-error.ts';
 import { viewOfError } from '../../hosting/link.ts';
 import type { SealingWatch } from '../../tables/folder-sealing.ts';
+import type { MigrationWatch } from '../home/home-format.ts';
 import type { MemberHost } from './member-context.ts';
 
 export function conversionTask(home: string, host: MemberHost, job: 'encrypt' | 'archive') {
@@ -25,7 +26,7 @@ export function conversionTask(home: string, host: MemberHost, job: 'encrypt' | 
 }
 
 /** Returns the callbacks that report the encryption of a home's older files. */
-export function sealingTask(home: string, host: MemberHost): SealingWatch {
+export function sealingTask(home: string, host: MemberHost): SealingWatch & MigrationWatch {
   const { onProgress, onFailure } = conversionTask(home, host, 'encrypt');
-  return { onSealing: onProgress, onNotSealed: onFailure };
+  return { onMigrating: onProgress, onSealing: onProgress, onNotSealed: onFailure };
 }

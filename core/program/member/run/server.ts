@@ -19,6 +19,7 @@ import type { Call, MemberContext } from '../../../platform/member/work/member-c
 import type { OperationName } from '../../../platform/operations/table.ts';
 import { watchWaits } from '../../../platform/system/waits.ts';
 import { warnOfAuthority } from '../../handlers/network.ts';
+import { ensureCurrentFormat } from '../../home/current-format.ts';
 import { operations } from '../../operations/table.ts';
 import { prepareForCommand } from '../program.ts';
 import { ReopeningProgram } from '../reopening-program.ts';
@@ -92,7 +93,12 @@ export async function runMember(
     const link = linkOver(channel, Object.fromEntries(methods.map(([name, method]) => [name, replying(method)])), logWarning);
   };
 
-  const socket = await listenInHome(home, (connected) => void serve(connected).catch(onFault)).catch(async (error: unknown) => {
+  const listen = async () => {
+    // Commands read documents through the socket, so it opens only after the migration.
+    await ensureCurrentFormat(store, config);
+    return listenInHome(home, (connected) => void serve(connected).catch(onFault));
+  };
+  const socket = await listen().catch(async (error: unknown) => {
     await store.close();
     throw error;
   });

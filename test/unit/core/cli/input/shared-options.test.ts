@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { commandLine } from '../../../../../core/cli/command-line.ts';
 import { homeDocuments } from '../../../../../core/platform/home/home-documents.ts';
 import { HomeStore } from '../../../../../core/platform/home/home-store.ts';
+import { HOME_FORMAT } from '../../../../../core/platform/member/home/home-format.ts';
 import { identityDocument } from '../../../../../core/platform/member/home/person-home.ts';
 import { readNetworkFile, signNetworkFile } from '../../../../../core/platform/rules/network/network-file.ts';
 import { type Run, vouchsafe } from '../../../../kit/commands/command-line.ts';
@@ -26,7 +27,7 @@ beforeAll(async () => {
   const networkFile = signNetworkFile(paperNetwork, operatorKey);
   writeFileSync(join(home, 'network.json'), networkFile);
   await homeDocuments(store).save(identityDocument, {
-    version: 1,
+    version: HOME_FORMAT,
     phrase: 'not used',
     networkSigner: readNetworkFile(networkFile).signer,
     applicationId: null,

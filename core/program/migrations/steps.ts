@@ -1,0 +1,21 @@
+/** Lists the steps that lead to each format of a home. */
+
+import type { MigrationStep } from './step.ts';
+
+export interface Migration {
+  /** The format that a home has after these steps. */
+  readonly format: number;
+  /** The steps' modules, in the order in which they run. */
+  readonly steps: readonly (() => Promise<{ readonly migrate: MigrationStep }>)[];
+}
+
+/** The formats ascend without a gap, and the last one is `HOME_FORMAT`. */
+export const migrations: readonly Migration[] = [
+  {
+    format: 2,
+    steps: [
+      // The steps that work on tables must come after this one.
+      () => import('./encrypt-folders.ts'),
+    ],
+  },
+];
