@@ -39,7 +39,7 @@ interface Invocation {
   /** The notices of long waits that the command has printed. */
   readonly waitNotices: Set<string>;
   waitWatcher?: Disposable;
-  sealedPercent?: number;
+  migratedPercent?: number;
 }
 
 const invocations = new AsyncLocalStorage<Invocation>();

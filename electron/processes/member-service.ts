@@ -11,7 +11,7 @@ import type { CallContext, Handlers } from '../../core/platform/hosting/link.ts'
 import { addLocalRoute } from '../../core/platform/http/connection/local-routes.ts';
 import { onSlowService } from '../../core/platform/http/connection/slow-services.ts';
 import type { Workers } from '../../core/platform/member/home/world.ts';
-import { sealingTask } from '../../core/platform/member/work/conversion-task.ts';
+import { migrationTask } from '../../core/platform/member/work/conversion-task.ts';
 import type { MemberContext, MemberHost } from '../../core/platform/member/work/member-context.ts';
 import { describeProgress } from '../../core/platform/member/work/progress.ts';
 import { path } from '../../core/platform/operations/shapes.ts';
@@ -41,7 +41,7 @@ export function prepareHosting({ home, key, artifactFolder }: z.infer<typeof hom
     world: workers,
     onFaultyAuthority: warnOfAuthority(warnings, host),
     onUnreadable: logError,
-    ...sealingTask(home, host),
+    ...migrationTask(home, host),
   };
   return { host, warnings, homeConfig, logError };
 }

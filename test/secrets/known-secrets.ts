@@ -34,7 +34,7 @@ import { proxyShareLabel } from '../../core/platform/rules/messages/proxy-messag
 import { readNetworkFile } from '../../core/platform/rules/network/network-file.ts';
 import { KeyedFile } from '../../core/platform/system/keyed-file.ts';
 import { HomeFolders } from '../../core/platform/tables/home-folders.ts';
-import { readNote, storedFile } from '../../core/platform/tables/keyed-folder.ts';
+import { fileIn, readNote } from '../../core/platform/tables/keyed-folder.ts';
 import { withTable } from '../../core/platform/tables/table-folder.ts';
 import type { Secret } from './encodings.ts';
 
@@ -227,7 +227,7 @@ async function readings(ownerHome: string, lock: DocumentLock, datasetId: Hex, d
   const store = await HomeStore.openToRead(ownerHome, lock);
   const folder = new HomeFolders(ownerHome, store.folderKey).ownFiles(datasetId);
   // The last bytes belong to the last column's values. The first bytes may be regular times, which compress to almost nothing.
-  const frames = await buffer(KeyedFile.pieces(await storedFile(folder, 'table')));
+  const frames = await buffer(KeyedFile.pieces(fileIn(folder, 'table')));
   secrets.push({ name: 'readings as frames', bytes: frames.subarray(-64, -32), form: 'bytes' });
   const facts = readNote(folder, 'commitment.json')?.match(/"facts":\[[^\]]+/g);
   assert(facts != null, 'the commitment must be stored');

@@ -28,7 +28,6 @@ export const homeCodes = {
   SEALED_WRONG_KEY: 'The stored key does not open the encrypted document.',
   SEALED_WRONG_PASSPHRASE: 'The passphrase does not open the home or the encrypted document.',
   STORED_DATA_DAMAGED: 'An encrypted data file has changed on the disk, or belongs to another home.',
-  STORED_DATA_NOT_ENCRYPTED: 'Some data in this home could not be encrypted yet.',
   SYSTEM_SERVICE_ACCOUNT:
     "The home or its service belongs to root or to another account, only administrators can write to the home, or the service's folder is a link.",
   SYSTEM_SERVICE_APP_PROFILE: 'The folder belongs to the desktop app, so it cannot run as a service.',

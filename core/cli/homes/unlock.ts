@@ -18,7 +18,7 @@ import { printError, warn } from '../output/output.ts';
 import { withTransferLines } from '../output/progress.ts';
 import { withStaleWarning } from '../output/stale-index.ts';
 import { printWait } from '../output/wait-notices.ts';
-import { showSealing } from './sealing-progress.ts';
+import { showMigration } from './migration-progress.ts';
 import { withStoppableExports } from './stoppable-exports.ts';
 
 export interface PassphraseOptions {
@@ -90,21 +90,13 @@ export function withDocuments<Result>(
     async (lock) => {
       const { HomeStore } = await import('../../platform/home/home-store.ts');
       const { datasetIdsIn, readAnyHome } = await import('../../platform/member/home/person-home.ts');
-      const { otherDatasetIds } = await import('../../platform/member/home/period-names.ts');
       const { cleanUpFolders } = await import('../../platform/tables/home-folders.ts');
-      const { sealFolders } = await import('../../platform/tables/folder-sealing.ts');
       const { ensureCurrentFormat } = await import('../../program/home/current-format.ts');
       const store = await HomeStore.open(options.home, lock);
       try {
-        await ensureCurrentFormat(store, { onMigrating: showSealing, onUnreadable: printError });
+        await ensureCurrentFormat(store, { onMigrating: showMigration, onUnreadable: printError });
         const { documents } = await readAnyHome(store);
         await cleanUpFolders(options.home, await datasetIdsIn(documents));
-        await sealFolders(
-          options.home,
-          store.folderKey,
-          { onSealing: showSealing, onNotSealed: printError },
-          await otherDatasetIds(documents),
-        );
         return await work(documents, store.folderKey);
       } finally {
         await store.close();
@@ -130,7 +122,7 @@ async function withOwnProgram<Result>(options: CommandOptions, lock: DocumentLoc
   const { home, willSign = false } = options;
   const { withCommandProgram } = await import('../../program/member/command-program.ts');
   const onFaultyAuthority = (_: string, warning: Sentence) => warn(english(warning));
-  const config = { home, lock, willSign, onUnreadable: printError, onFaultyAuthority, onMigrating: showSealing };
+  const config = { home, lock, willSign, onUnreadable: printError, onFaultyAuthority, onMigrating: showMigration };
   return withCommandProgram(config, { warn, onError: printError }, (call) =>
     work(withStaleWarning(withTransferLines(withStoppableExports(call)))),
   );

@@ -9,7 +9,7 @@ import { documentFile, HomeStore, homeExists } from '../../platform/home/home-st
 import { identityDocument } from '../../platform/member/home/person-home.ts';
 import { networkFileName } from '../../platform/network-file/folders.ts';
 import { ensureCurrentFormat } from '../../program/home/current-format.ts';
-import { showSealing } from '../homes/sealing-progress.ts';
+import { showMigration } from '../homes/migration-progress.ts';
 import { type HomeOptions, newLockOf } from '../homes/unlock.ts';
 import { command } from '../output/command-hints.ts';
 import { addResult, print, printError, warn } from '../output/output.ts';
@@ -51,7 +51,7 @@ export async function attachIfStandalone({ home, lock, networkFile, phrase }: Jo
   if (!(await HomeStore.exists(home))) return false;
   const store = await HomeStore.open(home, lock);
   try {
-    await ensureCurrentFormat(store, { onMigrating: showSealing, onUnreadable: printError });
+    await ensureCurrentFormat(store, { onMigrating: showMigration, onUnreadable: printError });
     const documents = homeDocuments(store);
     const identity = await documents.load(identityDocument);
     if (identity?.networkSigner !== null) return false;

@@ -9,7 +9,7 @@ import type { Caller } from '../../platform/member/work/progress.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
 import { requirementProblem } from '../../trade/market/requests/requirement-check.ts';
 import { agreeToListing, cannotBuy, readAcceptedListing } from '../listings/orders/accepted-listing.ts';
-import { prepareOrder } from '../listings/orders/prepare-order.ts';
+import { checkedOrder } from '../listings/orders/prepare-order.ts';
 import { isStoppedOnChain, limitsOf } from '../listings/rules/buyer-rules.ts';
 import type { Listing } from '../listings/rules/listing.ts';
 import { budgetOf, lastPeriodOf } from './choices.ts';
@@ -67,7 +67,7 @@ export async function acceptVersion(
 
   // If the feed was free so far, the user must choose a budget for a version that has a price.
   const limits = changedLimits(snapshot, listing, current.price === '0' ? { budget: request.budget ?? '0' } : request);
-  await prepareOrder(openHome, listing);
+  await checkedOrder(openHome, listing);
   await agreeToListing(openHome, listing);
   await subscription.save({ listing, limits });
   await subscription.task.mutex(() => subscription.reconcileRequests(caller));

@@ -10,7 +10,7 @@ import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { storedDestination } from '../../platform/operations/destination.ts';
 import { type Documents, documentFamily } from '../../platform/rules/documents/documents.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
-import { hasOptionalColumns, type Template, takeOf, templateSchema } from '../feeds/rules/template.ts';
+import { type Template, takeOf, templateSchema } from '../feeds/rules/template.ts';
 import { folded, requiredColumns } from '../feeds/tables/shapes.ts';
 import type { Destination, FleetMembership } from './destination.ts';
 
@@ -63,15 +63,6 @@ export function tableIdOf({ name, columns, cadence }: Template): Hex {
   const { periodSeconds, zone, every } = cadence;
   const shape = requiredColumns(columns).map(({ title, unit, kind, take }) => [title, unit, kind, takeOf({ kind, take }, cadence)]);
   return toHex(sha256(utf8(JSON.stringify(['vouchsafe fleet', folded(name), shape, periodSeconds, zone, every?.ms]))));
-}
-
-/**
- * Whether a fleet uses fields that version 0.3.0 does not know.
- * That version would ignore the fleet, and keep buying for its machines without writing their table.
- */
-export function isNewFormat({ template, checkColumns, machines }: FleetRecord): boolean {
-  const hasNewMachine = machines.some(({ customer, firstPeriod }) => (customer ?? firstPeriod) !== undefined);
-  return checkColumns === true || hasNewMachine || hasOptionalColumns(template);
 }
 
 export class FleetRecords {

@@ -23,7 +23,7 @@ import { publishDraft } from '../../trade/buyer/requests/publish-request.ts';
 import { draftRequest } from '../../trade/rules/request-workflow.ts';
 import { agreeToListing, isRevoked, termsFor } from '../listings/orders/accepted-listing.ts';
 import { hasPassedCheck, ignoreRefusal, runPurchase, signingGuard } from '../listings/orders/automatic-purchase.ts';
-import { prepareOrder } from '../listings/orders/prepare-order.ts';
+import { checkedOrder } from '../listings/orders/prepare-order.ts';
 import { claimFor } from '../listings/partners/accepted-invitations.ts';
 import { judgesKnowDeliveries } from '../listings/purchases/delivery-check.ts';
 import {
@@ -161,7 +161,6 @@ export class Subscription {
       const record = { ...this.#stored, ...change };
       // Never go back to an older version. The user may have accepted a newer one while `adoptVersion` was running.
       if (record.listing.version < this.record.listing.version) return;
-      if (record.listing.tests !== undefined) await this.#member.openHome.membership.noteListedTests();
       if (record.listing.version > this.record.listing.version) await keepVersion(this.#member.openHome, this.record.listing);
       await this.#member.openHome.documents.save(subscriptionDocument(record.subscriptionId), record);
       this.#stored = record;
@@ -357,11 +356,10 @@ export class Subscription {
     const claim = await claimFor(openHome, listing, this.#account);
     const order = buildOrderRequirement({ listing, secret }, address, { id, first, last: limits.last }, claim);
     const asksForKey = this.keys.isWanted;
-    if (asksForKey) await openHome.membership.noteChannels();
     const ordered: Order = asksForKey ? { ...order.for, channel: 1 } : order.for;
     const description = { ...order, for: ordered, limits: limitsField(openHome.random, privateKey, limits) };
     const terms = termsFor(listing, nextDeadline(snapshot));
-    const prepared = await prepareOrder(openHome, listing, description);
+    const prepared = await checkedOrder(openHome, listing, description);
     const draft = draftRequest(tradeTools(openHome), openHome.keysOf(pseudonymIndex), prepared, terms);
 
     const guard = signingGuard(this.#member, address, signal, async () => {
@@ -424,7 +422,6 @@ export class Subscription {
 
     const offer = openKeyOffers(snapshot).find((open) => !this.setAside.has(open.offerId) && refusalOf(open, snapshot, keyRules) === null);
     if (offer === undefined) return false;
-    await openHome.membership.noteChannels();
     await throttles.purchases(caller.signal, () => this.#buy(offer, snapshot, caller));
     return true;
   }

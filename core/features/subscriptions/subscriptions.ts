@@ -15,7 +15,7 @@ import type { RequestOf } from '../../platform/operations/table.ts';
 import type { Task } from '../../platform/scheduler/task.ts';
 import { requirementProblem } from '../../trade/market/requests/requirement-check.ts';
 import { agreeToListing, cannotBuy, readAcceptedListing } from '../listings/orders/accepted-listing.ts';
-import { prepareOrder } from '../listings/orders/prepare-order.ts';
+import { checkedOrder } from '../listings/orders/prepare-order.ts';
 import { limitsOf } from '../listings/rules/buyer-rules.ts';
 import { recordsWithin } from '../listings/rules/deadline.ts';
 import { listingNameIn } from '../listings/rules/link.ts';
@@ -189,7 +189,7 @@ export class Subscriptions implements Feature<'subscription.'> {
     const { openHome } = this.#member;
     checkFleet(this.fleets, record);
     await requireNotBoughtBefore(openHome, record);
-    await prepareOrder(openHome, record.listing);
+    await checkedOrder(openHome, record.listing);
     await agreeToListing(openHome, record.listing);
     await openHome.documents.save(subscriptionDocument(record.subscriptionId), record);
 

@@ -2,7 +2,7 @@
  * Encrypts files in chunks with AES-256-GCM, which allows random access and detects every change (docs/spec/formats-files.md).
  * Each file has a random salt, so a key may be used again when a file is rewritten. The key is not stored in the file.
  */
-import { createDecipheriv, createHash, hkdfSync, randomBytes } from 'node:crypto';
+import { createHash, hkdfSync, randomBytes } from 'node:crypto';
 import { writeSync } from 'node:fs';
 import { constants, type FileHandle, open } from 'node:fs/promises';
 import { AppError } from '../../base/app-error.ts';
@@ -26,11 +26,6 @@ const nothing = new Uint8Array();
 export interface KeyedPath {
   readonly path: string;
   readonly key: Hex | null;
-  /**
-   * Set for a file from an early version of Vouchsafe, which used AES-256-CTR without a header or tags.
-   * We still read that format, but never write it.
-   */
-  readonly isCounterMode?: true;
   /** Supplies the stored bytes from elsewhere if the file is missing. */
   readonly fallback?: () => Uint8Array | undefined;
 }
@@ -105,7 +100,7 @@ export function openBytes(key: Hex, sealed: Uint8Array): Uint8Array | undefined 
 export class KeyedFile {
   readonly #location: KeyedPath;
   readonly #source: FileHandle | Uint8Array;
-  /** Null if the file is plaintext or in counter mode. */
+  /** Null if the file is plaintext. */
   #chunks: Chunks | null = null;
   #size = 0;
   /** The last chunk, decrypted. In a new file, it reaches the disk when more bytes follow or when the file is finished. */
@@ -160,7 +155,7 @@ export class KeyedFile {
     try {
       const size = source instanceof Uint8Array ? source.length : (await source.stat()).size;
       file.#size = size;
-      if (location.key === null || location.isCounterMode) return file;
+      if (location.key === null) return file;
       file.#chunks = new Chunks(location.key, await file.#stored(0, new Uint8Array(HEADER_BYTES)));
       file.#size = plainSize(size);
       const last = lastChunk(file.#size);
@@ -245,11 +240,7 @@ export class KeyedFile {
     const end = Math.min(position + length, this.#size);
     if (end <= position) return new Uint8Array();
     const bytes = output?.subarray(0, end - position) ?? new Uint8Array(end - position);
-    if (this.#chunks === null) {
-      const { key } = this.#location;
-      const stored = await this.#stored(position, bytes);
-      return key === null ? stored : counterMode(key, position, stored);
-    }
+    if (this.#chunks === null) return this.#stored(position, bytes);
     const take = (index: number, plain: Uint8Array) => {
       const begin = index * CHUNK_BYTES;
       bytes.set(plain.subarray(Math.max(0, position - begin), end - begin), Math.max(0, begin - position));
@@ -314,14 +305,6 @@ export async function sha256OfKeyed(location: KeyedPath, signal?: AbortSignal): 
     hash.update(piece);
   }
   return toHex(hash.digest());
-}
-
-function counterMode(key: Hex, position: number, bytes: Uint8Array): Uint8Array {
-  const counter = Buffer.alloc(16);
-  counter.writeBigUInt64BE(BigInt(Math.floor(position / counter.length)), 8);
-  const cipher = createDecipheriv('aes-256-ctr', fromHex(key), counter);
-  cipher.update(new Uint8Array(position % counter.length));
-  return cipher.update(bytes);
 }
 
 export function damaged(path: string): AppError {

@@ -9,7 +9,6 @@ import { documentFile, type HomeStore } from '../home/home-store.ts';
 import { memberKindsWhere } from '../rules/documents/document-kinds.ts';
 import { writeFailure } from '../system/atomic-file.ts';
 import { folderName } from './home-folders.ts';
-import { plainDescription } from './keyed-folder.ts';
 import { isArchived } from './received-files.ts';
 
 /** An archived table is read into memory as a whole, so a larger one keeps its folder. */
@@ -59,12 +58,9 @@ function move(home: string, deliveries: readonly FinishedDelivery[], documents: 
   }
 }
 
-/**
- * Whether a folder can be archived. It must be small, and have no original file, which feeds never send.
- * A folder of an earlier release must be encrypted first.
- */
+/** Whether a folder can be archived. It must be small, and have no original file, which feeds never send. */
 function fitsArchive(folder: string): boolean {
-  return tableBytes(folder) <= TABLE_BYTES_MAX && !existsSync(join(folder, 'original')) && plainDescription(folder) === undefined;
+  return tableBytes(folder) <= TABLE_BYTES_MAX && !existsSync(join(folder, 'original'));
 }
 
 function tableBytes(folder: string): number {

@@ -10,7 +10,7 @@ import { fileAdvice, reasonOf } from '../../base/file-failure.ts';
 import { say } from '../../base/sentence.ts';
 import type { TransferOptions } from '../rules/messages/service-ports.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
-import { type KeyedFolder, storedFile } from './keyed-folder.ts';
+import { fileIn, type KeyedFolder } from './keyed-folder.ts';
 
 /** Decrypts the original file of received data to a new file. @throws AppError `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `RECEIVED_DATA_DAMAGED` */
 export async function saveOriginal(
@@ -20,7 +20,7 @@ export async function saveOriginal(
   options: TransferOptions,
 ): Promise<{ readonly sha256: Hex; readonly bytes: number }> {
   try {
-    const copied = await copyToNewFile(KeyedFile.pieces(await storedFile(folder, 'original')), target, size, options);
+    const copied = await copyToNewFile(KeyedFile.pieces(fileIn(folder, 'original')), target, size, options);
     if (copied.sha256 === sha256) return copied;
     await rm(target, { force: true });
   } catch (error) {

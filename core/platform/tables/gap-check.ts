@@ -20,7 +20,7 @@ import type { TransferOptions } from '../rules/messages/service-ports.ts';
 import { ifWritable } from '../system/atomic-file.ts';
 import type { InputFile } from './import/input-file.ts';
 import { inspectTable, readHeader } from './import/inspect.ts';
-import { type KeyedFolder, readNote, storedFile, temporaryFolder, writeNote } from './keyed-folder.ts';
+import { fileIn, type KeyedFolder, readNote, temporaryFolder, writeNote } from './keyed-folder.ts';
 import { readTableDocument, withTable, writeTableFolder } from './table-folder.ts';
 
 const resultName = 'removed-readings.json';
@@ -44,7 +44,7 @@ export async function removedReadingsIn(
   if (savedResult !== undefined) return savedResult;
   const { original, areGapsChecked } = await readTableDocument(folder);
   if (original === null || areGapsChecked) return [];
-  const file = { ...(await storedFile(folder, 'original')), name: original.name };
+  const file = { ...fileIn(folder, 'original'), name: original.name };
   let found: readonly RemovedReadings[] = [];
   try {
     found = await withTable(

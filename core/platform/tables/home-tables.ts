@@ -63,7 +63,7 @@ import { type HashedFiles, hashedFiles, hashOfInput } from './import/file-hashes
 import { type Inputs, listInputs, loadInputs, originalOf } from './import/input-file.ts';
 import { inspectTable, readHeader } from './import/inspect.ts';
 import { type Notation, notationOf, notationShape, requireNotation } from './import/notation.ts';
-import { type KeyedFolder, readNote, storedFile, writeInDataset, writeNote } from './keyed-folder.ts';
+import { fileIn, type KeyedFolder, readNote, writeInDataset, writeNote } from './keyed-folder.ts';
 import { holdsNotedPayload, notePayload } from './own-check.ts';
 import type { TableKey } from './payload-file.ts';
 import { type ExpectedTable, openTable, type PayloadVerdict } from './received-table.ts';
@@ -252,7 +252,7 @@ export class HomeTables extends HomeFolders {
     const importFiles = (inputs: Inputs) => this.importTable(inputs, datasetId, choices, options);
     const importWithStored = async () => {
       const { withStoredInputs } = await import('./import/stored-inputs.ts');
-      const original = { ...(await storedFile(earlier, 'original')), name: (await readTableDocument(earlier)).original?.name ?? '' };
+      const original = { ...fileIn(earlier, 'original'), name: (await readTableDocument(earlier)).original?.name ?? '' };
       return withStoredInputs({ original, added: source, folder: `${this.ownFolder(datasetId)}.inputs` }, importFiles, signal);
     };
     const imported = await (mode === 'add' ? importWithStored() : importFiles(source));
@@ -355,7 +355,7 @@ export class HomeTables extends HomeFolders {
         consequence: 'Nothing was saved.',
         remedy: 'Use the file that you imported.',
       });
-    const pieces = KeyedFile.pieces(await storedFile(folder, 'original'));
+    const pieces = KeyedFile.pieces(fileIn(folder, 'original'));
     return { ...(await copyToNewFile(pieces, path, original.size, options)), name: original.name };
   }
 
@@ -491,7 +491,7 @@ export class HomeTables extends HomeFolders {
       0n,
     );
     if (original === null) return { root, fileSha256: null };
-    const hashing = sha256OfKeyed(await storedFile(folder, 'original'), signal);
+    const hashing = sha256OfKeyed(fileIn(folder, 'original'), signal);
     return { root, fileSha256: await unlessDamaged(hashing, toHex(new Uint8Array(32))) };
   }
 
@@ -680,7 +680,7 @@ export class HomeTables extends HomeFolders {
     const source = `Offer ${offerId}, received with Vouchsafe`;
     if (holdsTable(folder.path)) return withTable(folder, (table) => exportTable(table, target, source, options), options.signal);
     // Data of format version 1 has no stored table, so we build the table from the original file.
-    const original = { ...(await storedFile(folder, 'original')), name: 'original' };
+    const original = { ...fileIn(folder, 'original'), name: 'original' };
     const reading = await inspectTable(original, options, { ...asWritten, legacyDetection: true });
     return exportTable(await tableOf(reading, {}), target, source, options);
   }

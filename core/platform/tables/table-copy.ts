@@ -7,7 +7,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import type { Column } from '../../dataset/table/table.ts';
 import { writing } from '../system/atomic-file.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
-import { fileIn, type KeyedFolder, storedFile } from './keyed-folder.ts';
+import { fileIn, type KeyedFolder } from './keyed-folder.ts';
 import { readTableDocument, writeTableDocument } from './table-folder.ts';
 import { confirmUnitsIn, misreadUnitsIn } from './unit-check.ts';
 
@@ -22,7 +22,7 @@ export async function copyTable(source: KeyedFolder, target: KeyedFolder, column
     for (const name of document.original === null ? ['table'] : ['table', 'original']) {
       const { path, key } = fileIn(target, name);
       await KeyedFile.write(path, key, async (file) => {
-        for await (const piece of KeyedFile.pieces(await storedFile(source, name))) {
+        for await (const piece of KeyedFile.pieces(fileIn(source, name))) {
           signal?.throwIfAborted();
           file.append(piece);
         }

@@ -12,7 +12,7 @@ import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
 import type { KnownColumn } from '../../proofs/conditions/trial.ts';
 import type { TransferOptions } from '../rules/messages/service-ports.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
-import { type KeyedFolder, storedFile } from './keyed-folder.ts';
+import { fileIn, type KeyedFolder } from './keyed-folder.ts';
 import { pausing, withTable, writeTableFolder } from './table-folder.ts';
 import { misreadUnitsIn, saveMisreadUnits } from './unit-check.ts';
 
@@ -103,7 +103,7 @@ export function writeCut(
     async (table, { original }) => {
       const plan = await planCut(table, choice);
       const blocks = cutBlocks(table, plan, onProgress);
-      const file = withOriginal ? await storedFile(source, 'original') : null;
+      const file = withOriginal ? fileIn(source, 'original') : null;
       const originalToCopy = file && original && { name: original.name, pieces: () => KeyedFile.pieces(file) };
       const misread = await misreadUnitsIn(source);
       await writeTableFolder(target, ({ put }) => cutInto(blocks, put), originalToCopy, signal);

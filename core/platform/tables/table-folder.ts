@@ -21,7 +21,7 @@ import { damaged, KeyedFile, type KeyedPath, randomKey } from '../system/keyed-f
 import { storedText } from '../system/text-file.ts';
 import { writeFrames } from './frame-writer.ts';
 import { cancellable } from './import/scratch-file.ts';
-import { fileIn, type KeyedFolder, openDescription, storedFile, writeDescription } from './keyed-folder.ts';
+import { fileIn, type KeyedFolder, openDescription, writeDescription } from './keyed-folder.ts';
 import { archivedFile, isArchived } from './received-files.ts';
 import { TableFile, type TableShape } from './table-file.ts';
 
@@ -31,7 +31,7 @@ const originalName = 'original';
 const scratchName = 'scratch';
 const nameBytesMax = 255;
 
-/** The schema of `table.json`. Earlier releases also stored encryption keys in this file, and parsing drops them. */
+/** The schema of `table.json`. A migrated description can have further fields, and parsing drops them. */
 const documentShape = z.object({
   version: z.literal(2),
   columns: z.array(columnShape),
@@ -143,12 +143,12 @@ export async function readTableDocument(folder: KeyedFolder): Promise<TableDocum
 
 /** Opens the cells of a folder. Close the table when done. `signal` cancels all reading of the table. */
 export async function openCells(folder: KeyedFolder, shape: TableShape, signal?: AbortSignal): Promise<TableFile> {
-  return TableFile.open(await cellsFile(folder), shape, signal);
+  return TableFile.open(cellsFile(folder), shape, signal);
 }
 
 /** Returns the file with a table's compressed frames. If the folder has been archived, the file is read from the archive. */
-export async function cellsFile(folder: KeyedFolder): Promise<KeyedPath> {
-  return { ...(await storedFile(folder, tableName)), fallback: () => archivedFile(folder.path, tableName) };
+export function cellsFile(folder: KeyedFolder): KeyedPath {
+  return { ...fileIn(folder, tableName), fallback: () => archivedFile(folder.path, tableName) };
 }
 
 /** Opens a folder's table, calls `work`, and then closes the table. `signal` cancels all reading of the table. */
@@ -177,8 +177,8 @@ export async function payloadOf(
   const { columns, rows, original } = await readTableDocument(folder);
   const manifest: Manifest = { columns, rows, seed, original: original && { name: original.name, size: original.size } };
   const begin = encodeManifest(manifest);
-  const cells = await storedFile(folder, tableName);
-  const parts = original === null ? [cells] : [cells, await storedFile(folder, originalName)];
+  const cells = fileIn(folder, tableName);
+  const parts = original === null ? [cells] : [cells, fileIn(folder, originalName)];
   const file = await KeyedFile.open(cells);
   await file.close();
   return {

@@ -9,7 +9,7 @@ import { isAppError } from '../../base/app-error.ts';
 import { tryParseJson } from '../../base/json.ts';
 import type { MisreadUnit } from '../../dataset/units/misread.ts';
 import { ifWritable } from '../system/atomic-file.ts';
-import { type KeyedFolder, readNote, storedFile, writeNote } from './keyed-folder.ts';
+import { fileIn, type KeyedFolder, readNote, writeNote } from './keyed-folder.ts';
 
 const resultName = 'misread-units.json';
 const resultShape = z.array(z.strictObject({ title: z.string(), recorded: z.string(), inFile: z.string() }));
@@ -25,7 +25,7 @@ export async function misreadUnitsIn(folder: KeyedFolder): Promise<readonly Misr
   const { columns, original } = await readTableDocument(folder);
   let stated: ReadonlyMap<string, readonly string[]> = new Map();
   try {
-    if (original !== null) stated = await statedUnits({ ...(await storedFile(folder, 'original')), name: original.name });
+    if (original !== null) stated = await statedUnits({ ...fileIn(folder, 'original'), name: original.name });
   } catch (error) {
     // The original may be an archive of several files, or need options that were not kept. The titles are then the only evidence.
     if (!isAppError(error)) throw error;

@@ -43,6 +43,7 @@ import { homeDocuments } from '../../platform/home/home-documents.ts';
 import { documentFile, HomeStore, shareHomeKey } from '../../platform/home/home-store.ts';
 import { restoringSuffix } from '../../platform/home/interrupted-restores.ts';
 import { closing, withDocuments } from '../../platform/hosting/open-home.ts';
+import { requireKnownFormat } from '../../platform/member/home/home-format.ts';
 import { networkFolders } from '../../platform/network-file/folders.ts';
 import { readNetworkFile } from '../../platform/rules/network/network-file.ts';
 import { behindLinks, flushFolder, renameDurably, writeFileAtomically, writing } from '../../platform/system/atomic-file.ts';
@@ -277,9 +278,10 @@ export async function restoreBackup(
     await adoptHomes(partial, manifest, lock);
     const kind = kindOfBackup(manifest);
     await notePkgBackup(kind, partial, { path: file, savedAtMs: manifest.createdAtMs });
-    if (kind === 'person') await noteBackupInFeeds(partial, manifest);
     const cancelledInvitations = await cancelAdmissions(kind, partial, manifest);
     await mapConcurrently(foldersOf(manifest), flushesAtOnce, (folder) => flushFolder(join(partial, folder)));
+    // This can migrate the home, which may remove some of the folders above.
+    if (kind === 'person') await noteBackupInFeeds(partial, manifest);
     if (isNode(partial)) await writing(partial, () => mkdir(join(partial, 'artifacts'), { recursive: true, mode: 0o700 }));
     if (!options.sameValidators && (await canReplaceValidators(partial))) await renewValidators(partial, lock);
     else await resetVoteLogs(partial, manifest);
@@ -413,8 +415,12 @@ async function* verified({ path }: BackupEntry, bytes: AsyncIterable<Uint8Array>
     yield piece;
   }
   const whole = Buffer.concat(pieces);
-  if (document !== null) await openDocument(systemSealing, document.name, { key: fromHex(keyOfDocuments(manifest, path) as Hex) }, whole);
-  else readNetworkFile(new TextDecoder().decode(whole));
+  if (document === null) {
+    readNetworkFile(new TextDecoder().decode(whole));
+    return;
+  }
+  const content = await openDocument(systemSealing, document.name, { key: fromHex(keyOfDocuments(manifest, path) as Hex) }, whole);
+  if (document.name === 'identity') requireKnownFormat(content);
 }
 
 function isImmutable({ path }: BackupEntry): boolean {

@@ -26,6 +26,7 @@ import { copyServiceDatabase } from '../../platform/home/service-database.ts';
 import { readGenesisFile } from '../../platform/ledger/genesis-file.ts';
 import { copyFirstIntact, openLedgerFolder } from '../../platform/ledger/ledger-folder.ts';
 import { findLedgers } from '../../platform/ledger/spare-ledgers.ts';
+import { requireKnownFormat } from '../../platform/member/home/home-format.ts';
 import { artifactsOf, networkFolders } from '../../platform/network-file/folders.ts';
 import { writing } from '../../platform/system/atomic-file.ts';
 import { textFile } from '../../platform/system/text-file.ts';
@@ -104,8 +105,12 @@ async function contentOfHome(home: HomeToBackUp, staging: Staging): Promise<Cont
     for (const [name, sealed] of documents) {
       // Check that each document can be decrypted. Otherwise the backup of a damaged home could overwrite a good backup.
       const content = await openDocument(systemSealing, name, { key }, sealed);
-      if (name === 'identity') archiveOf(home.folder).setRequired(withArchive.safeParse(content).success);
-      isStandalone ||= name === 'identity' && standalone.safeParse(content).success;
+      if (name === 'identity') {
+        // A newer format may have files that this program would leave out.
+        requireKnownFormat(content);
+        archiveOf(home.folder).setRequired(withArchive.safeParse(content).success);
+        isStandalone = standalone.safeParse(content).success;
+      }
       inputs.push({
         path: `documents/${name}`,
         size: sealed.length,

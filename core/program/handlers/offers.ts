@@ -15,7 +15,6 @@ import { tradeOfferId } from '../../proofs/conditions/identifiers.ts';
 import { requireDataset } from '../../trade/datasets/datasets.ts';
 import { otherPreviewError } from '../../trade/market/previews/previews.ts';
 import { requirePublishedRequest } from '../../trade/market/requests/published-requests.ts';
-import { removeCopies } from '../../trade/market/requests/request-copies.ts';
 import type { OfferView } from '../../trade/operations/offers.ts';
 import { blockingErrors } from '../../trade/owner/blocking-errors.ts';
 import { offerContents } from '../../trade/owner/contents.ts';
@@ -35,7 +34,6 @@ export function offerHandlers(member: MemberContext) {
         requireUpgraded(openHome);
         // Read the chain first, so a command fails while offline instead of listing outdated requests.
         await openHome.trade.timeSeconds();
-        await removeCopies(openHome, signal);
       }
       return tradesByVersion2(openHome) ? unlessAborted(openRequests(member, query, isCommand), signal) : { items: [], total: 0, open: 0 };
     },

@@ -243,6 +243,11 @@ async function startPkgOrProxy(
   context: ServiceContext,
 ): Promise<Started> {
   const { store, log, world } = context;
+  if (description.service === 'pkg') {
+    const endedTransactions = await import('../migrations/ended-transactions.ts');
+    // The outbox reports a damaged entry when its step runs.
+    await endedTransactions.migrate({ documents: homeDocuments(store), warn: () => undefined });
+  }
   const kind = description.service === 'pkg' ? { ...description, keeper: startKeeper(store) } : description;
   const stopKeeper = async () => (kind.service === 'pkg' ? kind.keeper.stop() : undefined);
   const start = async (_: unknown, restart: () => void) =>

@@ -7,13 +7,11 @@ import { recallEnded } from '../../features/channels/selling/recall.ts';
 import { suppliedMachines } from '../../features/fleets/supplies/record.ts';
 import { Selling } from '../../features/listings/selling/listings.ts';
 import type { ListingChannels } from '../../features/listings/selling/ports.ts';
-import { restoreListedTests } from '../../features/listings/selling/restore-tests.ts';
 import { requireAgreementFor } from '../../features/shares/consent/exposure.ts';
 import type { OnFault } from '../../platform/member/work/feature.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
 
 export async function openSelling(member: MemberContext, onFault: OnFault): Promise<Selling> {
-  await restoreListedTests(member.openHome);
   const channels: ListingChannels = {
     keys: new KeyOffers(member, suppliedMachines),
     acknowledged: async (share) => receiptsOf(await loadSenderState(member.openHome, share)).delivered,

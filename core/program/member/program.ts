@@ -11,7 +11,6 @@ import type { JournalReader } from '../../dataset/readings/readings.ts';
 import { stateFromHealth } from '../../features/fleets/machine-state.ts';
 import { version1Of } from '../../features/version-1/index.ts';
 import { faultText } from '../../platform/hosting/link.ts';
-import { removeObsoleteDocuments } from '../../platform/member/home/obsolete-documents.ts';
 import type { OpenHome } from '../../platform/member/home/open-home.ts';
 import { orStoredIndex } from '../../platform/member/home/stored-index.ts';
 import { renewFirst } from '../../platform/member/membership/identity/renewal.ts';
@@ -67,7 +66,6 @@ export async function openProgram(
   // This must come first, because every feature caches its documents. If it fails, the home stays offline.
   if (!openHome.isStandalone && openHome.memory.loss?.isPrepared)
     await (await import('../recovery/reconciliation/step-back.ts')).stepBack(openHome).catch(fault);
-  await removeObsoleteDocuments(openHome.documents).catch(fault);
 
   const closing = new AbortController();
   const { clock, timers } = openHome.world;

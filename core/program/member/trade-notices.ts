@@ -15,7 +15,6 @@ import type { RoleName } from '../../platform/operations/shapes.ts';
 import { isEarlierMarket } from '../../platform/rules/authorities/split.ts';
 import type { ChainChanges } from '../../platform/rules/chain/chain-index.ts';
 import type { TradeOffer } from '../../platform/rules/market/market.ts';
-import { removeCopies } from '../../trade/market/requests/request-copies.ts';
 import { loadPublishedRequest, timeNow } from '../../trade/market/requests/views.ts';
 import { bestMatch } from '../../trade/owner/open-requests.ts';
 import { isPast } from '../../trade/rules/deadline.ts';
@@ -106,7 +105,6 @@ export class Notices {
 
   async #begin(member: MemberContext): Promise<void> {
     for (const { side, offerId, chainState } of await version1Trades(member)) this.#states.set(`${side} ${offerId}`, chainState);
-    await removeCopies(member.openHome, member.closing);
   }
 
   async #inspect(member: MemberContext, changes: readonly ChainChanges[]): Promise<void> {

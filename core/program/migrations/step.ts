@@ -1,8 +1,10 @@
 /** Defines what a migration's step gets and promises. */
 
+import type { z } from 'zod';
 import type { AppError } from '../../base/app-error.ts';
 import type { HomeStore } from '../../platform/home/home-store.ts';
-import type { Documents } from '../../platform/rules/documents/documents.ts';
+import type { Documents, StoredDocument } from '../../platform/rules/documents/documents.ts';
+import { isDamage } from '../../platform/rules/workflows/finished-steps.ts';
 import type { TableWorker } from '../../platform/tables/home-tables.ts';
 
 export interface MigrationContext {
@@ -22,3 +24,20 @@ export interface MigrationContext {
  * If it throws, the home keeps its format number and does not open, and the next start runs the steps again.
  */
 export type MigrationStep = (context: MigrationContext) => Promise<void>;
+
+/**
+ * Loads a document. A damaged one is reported and stays on the disk, because it must not keep the home from opening.
+ * Any other failure stops the migration, because a step that skipped the document would never see it again.
+ */
+export async function loadUnlessDamaged<Schema extends z.ZodType>(
+  { documents, warn }: Pick<MigrationContext, 'documents' | 'warn'>,
+  document: StoredDocument<Schema>,
+): Promise<z.output<Schema> | undefined> {
+  try {
+    return await documents.load(document);
+  } catch (error) {
+    if (!isDamage(error)) throw error;
+    warn(error as AppError);
+    return undefined;
+  }
+}

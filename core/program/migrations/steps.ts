@@ -14,6 +14,11 @@ export const migrations: readonly Migration[] = [
   {
     format: 2,
     steps: [
+      () => import('./strip-markers.ts'),
+      () => import('./split-agenda.ts'),
+      () => import('./obsolete-documents.ts'),
+      () => import('./ended-transactions.ts'),
+      () => import('./listed-tests.ts'),
       // The steps that work on tables must come after this one.
       () => import('./encrypt-folders.ts'),
     ],

@@ -205,7 +205,6 @@ export async function draftSale(
       remedy: 'Do not answer this request. Report it to the operator of the network.',
     });
 
-  if (requirement.version > 2) await openHome.membership.noteTests(requirement.version);
   const work: SaleWork = {
     version: 2,
     state: 'drafted',

@@ -14,14 +14,11 @@ import {
   type CheckedRequest,
   type KnownRequest,
   requirePublishedRequest,
-  verifiedRequirement,
   verifyOpenRequests,
 } from '../market/requests/published-requests.ts';
-import { copiedRequests } from '../market/requests/request-copies.ts';
 import { publishedRequestView, timeNow } from '../market/requests/views.ts';
 import { fits, type MatchView, matchingVerdicts, matchView, type OpenRequestView, requestTexts } from '../operations/requests.ts';
 import { isNewest } from '../rules/datasets/versions.ts';
-import { isPast } from '../rules/deadline.ts';
 import { type DatasetUses, loadDatasetUses } from './dataset-uses.ts';
 import { type Candidate, type DatasetMatch, Matcher } from './matcher.ts';
 
@@ -125,13 +122,11 @@ async function requestsOpenAt({ openHome, ownerPolicy }: MemberContext, now: big
   const filter = { openAt: now, markets };
   // The count is part of the cache key, because the chain emits no event when a request expires.
   const counted = await whileOnline(() => index.requests(filter, { limit: 0 }), null);
-  if (counted !== null)
-    return openRequestsCache(openHome, [revisionsOf(openHome).all, counted.total], async () => {
-      const { items } = await index.requests(filter);
-      return verifyOpenRequests(openHome, (await ownerPolicy.openToAll(items)).reverse());
-    });
-  const copies = (await copiedRequests(openHome)).filter(({ deadline, market }) => !isPast(deadline, now) && markets.includes(market));
-  return Promise.all(copies.map(async (request) => ({ request, requirement: await verifiedRequirement(request) })));
+  if (counted === null) return [];
+  return openRequestsCache(openHome, [revisionsOf(openHome).all, counted.total], async () => {
+    const { items } = await index.requests(filter);
+    return verifyOpenRequests(openHome, (await ownerPolicy.openToAll(items)).reverse());
+  });
 }
 
 async function matchContext(member: MemberContext, now: bigint, { only, allVersions }: Scope = {}): Promise<MatchContext> {

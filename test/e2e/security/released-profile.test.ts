@@ -54,7 +54,7 @@ test('the app unlocks a profile from the second preview, encrypts and shows its 
   await ask(window, 'received.save', { offerId: offers.paidByApp });
   expect(readFileSync(join(folder, 'copy.csv'), 'utf8')).toBe(readFileSync(join(folder, 'paid.csv'), 'utf8'));
   await press('Show tasks');
-  await window.getByText('Encrypt stored data').first().waitFor();
+  await window.getByText('Convert stored data').first().waitFor();
   await picture(app, 'encrypted-profile');
 });
 

@@ -74,7 +74,6 @@ test('each feed name creates a separate feed, without public conditions', async 
     const added = await program.call('share.add', { ...choice, feedName: 'press1' });
     expect(await program.call('share.add', { ...choice, feedName: 'press1' })).toMatchObject({ shareId: added.shareId, sealed: true });
     expect(other.listingId).not.toBe(added.listingId);
-    expect(program.member.openHome.membership.identity.hasAdaptedFeeds).toBe(true);
     await program.call('feed.end', { name: 'press2' });
   } finally {
     await program.close();

@@ -12,7 +12,6 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
-import { identityDocument } from '../../../core/platform/member/home/person-home.ts';
 import type { MemberContext, MemberEvents, MemberHost } from '../../../core/platform/member/work/member-context.ts';
 import { decisionsFor, kindOf, type MemberKind } from '../../../core/platform/rules/documents/document-kinds.ts';
 import { claimIn } from '../../../core/platform/rules/market/preview-claim.ts';
@@ -211,7 +210,6 @@ describe('restoring a lost home', () => {
       expect(report.missing).toEqual([]);
       expectKindsAsDeclared('buyer', 'carl-again');
       expect((await requests(openHome)).map(requirementOf)).toEqual([warm, warm, warm, warm]);
-      expect(await openHome.documents.load(identityDocument)).toMatchObject({ hasTests: true });
       expect((await publishRequest(openHome, requestId)).state).toBe('published');
       const shown = await previewHandlers({ openHome } as MemberContext)['offer.preview']({ offerId: left }, {} as never);
       expect(shown).toMatchObject({ preview: { rows: 60 }, isChecked: true });

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
-import { identityDocument } from '../../../core/platform/member/home/person-home.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
 import { ownerPolicy } from '../../../core/program/policies/owner.ts';
@@ -111,7 +110,6 @@ test('healthy sensors are paid for, and only the marked test and eight columns a
   await expect.poll(() => net.buyer.trade.offer(BigInt(offerId))).not.toBeNull();
   expect(await buyer.call('market.stated', { offerId })).toMatchObject({ tests: 'partly-proved' });
   expect(await advanceBuying(net.buyer, BigInt(offerId), all)).toMatchObject({ outcome: 'paid' });
-  for (const home of [net.owner, net.buyer]) expect(await home.documents.load(identityDocument)).toMatchObject({ hasTests: 2 });
 
   const protection = await buyer.call('protection.get', { offerId });
   expect(protection.testAssurance).toBe('partly-proved');

@@ -7,7 +7,6 @@ import { english } from '../../../core/base/sentence.ts';
 import { type OrderRecord, orderDocument } from '../../../core/features/listings/orders/record.ts';
 import { draftSuccessor } from '../../../core/features/listings/orders/successor.ts';
 import { withColumnTests } from '../../../core/features/listings/rules/listed-tests.ts';
-import { identityDocument } from '../../../core/platform/member/home/person-home.ts';
 import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
 import { freePorts } from '../../../core/platform/system/free-ports.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
@@ -68,7 +67,6 @@ test('suggests the measurements that are healthy, and lists no test that fails o
   await expect(list(withTest('frozen', { test: 'healthy', without: ['frozen'] }))).rejects.toMatchObject({ code: 'LISTING_INVALID' });
   await list((await owner.call('listing.suggest', { datasetId })).conditions);
   expect((await buyer.call('listing.search', { alive: true }, asCommand)).items).toEqual([]);
-  expect(await net.owner.documents.load(identityDocument)).not.toHaveProperty('hasListedTests');
 });
 
 test('a buyer finds the listing by its tests, and pays for their promise and their proof', async () => {
@@ -79,7 +77,6 @@ test('a buyer finds the listing by its tests, and pays for their promise and the
   const { state, offerId } = await order(buyer, listingId);
   expect(state).toBe('paid');
   expect(await buyer.call('market.stated', { offerId: offerId as string })).toMatchObject({ tests: 'partly-proved' });
-  for (const home of [net.owner, net.buyer]) expect(await home.documents.load(identityDocument)).toMatchObject({ hasListedTests: true });
 }, 600_000);
 
 test('an order that version 0.6.0 has stored without its tests gets them when it moves to another market', async () => {

@@ -11,7 +11,6 @@ import { csvOf } from '../../../core/dataset/table/csv.ts';
 import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
 import { createDelegateHome, grantDelegate } from '../../../core/features/delegates/creation.ts';
 import { ChainProvider } from '../../../core/platform/chain/connection/ethers-provider.ts';
-import { overlapAcceptedDocument } from '../../../core/platform/member/home/obsolete-documents.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { tradeTools } from '../../../core/platform/member/home/trade-tools.ts';
 import type { Call, MemberEvents, MemberHost } from '../../../core/platform/member/work/member-context.ts';
@@ -299,15 +298,11 @@ describe('exclusivity', () => {
     const confirmed = await call('offer.make', { ...unsure, acceptOverlap: true });
     expect(confirmed).toMatchObject({ chainState: 'open' });
 
-    // A confirmation counts for one offer. The one that a released version has left counts for none.
+    // A confirmation counts for one offer.
     await takeBackSale(owner, confirmed.offerId);
-    await owner.documents.save(overlapAcceptedDocument(confirmed.offerId), { version: 1 });
     await draftSale(owner, other, confirmed.datasetId as Hex, { breaksExclusive: true });
     expect(await codeOf(advanceSale(owner, confirmed.offerId))).toBe('OFFER_OVERLAP_UNKNOWN');
     expect(await call('offer.make', { ...unsure, acceptOverlap: true })).toMatchObject({ chainState: 'open' });
-    // The next program that opens the home removes it.
-    await openProgram(owner, program.member.host);
-    expect(await owner.documents.list('overlap-accepted-')).toEqual([]);
     // Otherwise every later offer would need that confirmation too.
     const takeBack = { contract: 'tradeMarket', method: 'takeBack', arguments: [offerId] } as const;
     await tradeTools(owner).outbox.perform('take-back', owner.keysOf(0).account, takeBack);

@@ -1,15 +1,11 @@
-/** Tests the lists of requests, their notices and their commands on a real chain. The tests build on each other. */
-import { readdirSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { z } from 'zod';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import type { Notice } from '../../../core/platform/member/work/member-context.ts';
-import { documentFamily } from '../../../core/platform/rules/documents/documents.ts';
 import { unlockMemberHome } from '../../../core/program/home/home-opening.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
 import { Notices } from '../../../core/program/member/trade-notices.ts';
@@ -152,40 +148,30 @@ test("lists a buyer's drafts first, and moves a request to the closed ones when 
   expect(await owner.call('requirement.open', { limit: 0 })).toMatchObject({ open: 2 });
 });
 
-test('shows requests offline, from the index or else from the copies of a released version', async () => {
-  const { words, blockNumber, atSeconds, requestId, ...request } = (await net.owner.index.requests({})).items[1] ?? expect.fail();
-  const copy = JSON.parse(
-    JSON.stringify({ version: 1, ...request, words }, (_, value) => (typeof value === 'bigint' ? String(value) : value)),
-  );
-  await net.owner.documents.save(documentFamily('seen-request-', z.unknown())(requestId), copy);
+test('shows requests offline, from the index', async () => {
+  const { requestId } = (await net.owner.index.requests({})).items[1] ?? expect.fail();
   await owner.close();
   const home = join(net.folder, 'owner');
   const broken = createServer((_, response) => response.destroy());
   await new Promise<void>((listening) => broken.listen(0, '127.0.0.1', listening));
   onTestFinished(() => void broken.close());
-  const seenOffline = async () => {
-    const program = await programOf(
-      await unlockMemberHome({ home, lock: net.lock, rpcUrl: `http://127.0.0.1:${(broken.address() as AddressInfo).port}` }),
-    );
-    try {
-      expect(await program.call('requirement.get', { requestId })).toMatchObject({ words: { title: 'Mild' } });
-      return (await fitsOf(program)).map(([title]) => title);
-    } finally {
-      await program.close();
-    }
-  };
-  expect(await seenOffline()).toContain('Warm');
-  for (const name of readdirSync(home).filter((name) => name.startsWith('chain-index'))) rmSync(join(home, name));
-  expect(await seenOffline()).toEqual(['Mild']);
+  const program = await programOf(
+    await unlockMemberHome({ home, lock: net.lock, rpcUrl: `http://127.0.0.1:${(broken.address() as AddressInfo).port}` }),
+  );
+  try {
+    expect(await program.call('requirement.get', { requestId })).toMatchObject({ words: { title: 'Mild' } });
+    expect((await fitsOf(program)).map(([title]) => title)).toContain('Warm');
+  } finally {
+    await program.close();
+  }
 });
 
-test('`request browse` reports a forged description in place of its request, and stores no copies', async () => {
-  expect(await cli('owner', 'request browse', 1)).toMatchObject([
+test('`request browse` reports a forged description in place of its request', async () => {
+  expect(await cli('owner', 'requirement open', 1)).toMatchObject([
     { requestId: ids.warm, price: '1' },
     { requestId: ids.mild },
     { requestId: ids.forged, error: { code: 'REQUIREMENT_CONTRADICTS_CHAIN' } },
   ]);
-  expect(readdirSync(join(net.folder, 'owner')).filter((name) => name.startsWith('seen-'))).toEqual([]);
 });
 
 test("has a command for each step of an owner's screens", async () => {

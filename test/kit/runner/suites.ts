@@ -63,6 +63,7 @@ const expensive = [
   'test/unit/core/platform/{ledger,monitoring,tables}/**/*.test.ts',
   'test/unit/core/program/backup/backup.test.ts',
   'test/unit/core/program/member/job-steps.test.ts',
+  'test/unit/core/program/migrations/steps.test.ts',
   'test/unit/core/program/operator/invitee-list.test.ts',
   'test/unit/core/program/watched-folder/watched-folder.test.ts',
   'test/unit/core/trade/datasets/updates.test.ts',

@@ -78,7 +78,7 @@ export class Holdings {
     if (adopted.runs.length === 0) return;
     const revised = adopted.runs.filter(({ value }) => value.revision > 0);
     await checks.forget(revised.flatMap(({ first, count }) => new PeriodSet([[first, count]]).list()));
-    await this.#prepareArchive();
+    await this.#openHome.archive([]);
     this.#messages.addRuns(this.#feed, adopted.runs);
     for (const run of adopted.runs) this.#snapshot.books.sent.set(run);
   }
@@ -100,7 +100,7 @@ export class Holdings {
       bytes,
     };
     const run = { first: period, count: 1, value: this.#valueOf(revision, datasetId === null ? 'empty' : 'rows') };
-    await this.#prepareArchive();
+    await this.#openHome.archive([]);
     this.#messages.add(message, run, files, period > books.lastDelivered);
     books.sent.set(run);
     if (revision === 0) return;
@@ -108,11 +108,6 @@ export class Holdings {
     const surplus = surplusRevisions(this.#messages.revisions(this.#feed, period)).map(({ offerId }) => offerId);
     await removeData(this.#openHome, surplus);
     this.#messages.forget(surplus);
-  }
-
-  async #prepareArchive(): Promise<void> {
-    await this.#openHome.membership.noteChannels();
-    await this.#openHome.archive([]);
   }
 
   #valueOf(revision: number, kind: SentRevision['kind']): SentRevision {

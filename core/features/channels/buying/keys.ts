@@ -133,7 +133,6 @@ export class ChannelKeys {
     const { openHome } = this.#member;
     const { listingId, owner } = subscribed;
     const shareId = books.requests.get(requestId)?.channel?.shareId;
-    await openHome.membership.noteChannels();
     await fetchPaid(this.#member, offerId, caller);
     const isSigned = hasReceived(openHome, offerId) && (await isReceivedFor(openHome, offerId, { listingId, period: null }));
     if (shareId === undefined || !isSigned) return null;

@@ -134,7 +134,6 @@ export class OpenFeeds implements Feature<Operation> {
 
   /** Stores whether a period that was sent is sent again with its late readings. */
   async setRevising(listingId: Hex, isOn: boolean): Promise<void> {
-    if (isOn) await this.#ports.member.openHome.membership.noteChannels();
     await this.#requireFeed(listingId).change(({ revises: _, ...stored }) => (isOn ? { ...stored, revises: true } : stored));
   }
 
@@ -280,7 +279,6 @@ export class OpenFeeds implements Feature<Operation> {
     };
 
     if (isSealed) await openHome.membership.noteSeals();
-    if (isAdapted(stored)) await openHome.membership.noteAdaptedFeeds();
     await openHome.documents.save(feedDocument(stored.listingId), stored);
     try {
       await sources.use(source, stored.listingId, 0, soldColumns(columns), name);
@@ -378,7 +376,6 @@ export class OpenFeeds implements Feature<Operation> {
       hours,
       ...skippedField(before.skipped, skipped),
     };
-    if (isAdapted(revised)) await member.openHome.membership.noteAdaptedFeeds();
     await publishFeed(member.openHome, selling, revised, content);
     return revised;
   }

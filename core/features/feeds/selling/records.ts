@@ -98,7 +98,7 @@ export function soldColumns(columns: readonly FeedColumn[]) {
   );
 }
 
-/** Whether a feed has optional columns or converts units. Version 0.3.0 of Vouchsafe supports neither. */
+/** Whether a feed has optional columns or converts units. */
 export function isAdapted({ columns, template }: Pick<StoredFeed, 'columns' | 'template'>): boolean {
   return columns.some(({ converted }) => converted) || (template !== undefined && hasOptionalColumns(template));
 }

@@ -21,7 +21,7 @@ import { withTableLock } from '../../subscriptions/delivery-table.ts';
 import { checkedPath, chooseDestination, type FleetShape, fleetTable } from '../../subscriptions/destination.ts';
 import { exportMachines, requireOutsideTables } from '../../subscriptions/export-deliveries.ts';
 import { findByName, requireFleet, requireMachine } from '../../subscriptions/fleet-lookup.ts';
-import { type FleetRecord, isNewFormat, type Machine, tableIdOf } from '../../subscriptions/fleet-records.ts';
+import { type FleetRecord, type Machine, tableIdOf } from '../../subscriptions/fleet-records.ts';
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts';
 import { hasGrownFrom, listCheckedExtremes, requireStillFitting, withColumn } from './columns.ts';
 import { checkMachine, type MachineChoice, readFeed, subscriptionsOf } from './machines.ts';
@@ -223,9 +223,6 @@ export class Fleets implements Feature<'fleet.'> {
   }
 
   async #save(fleet: FleetRecord, changed: readonly Machine[]): Promise<void> {
-    if (isNewFormat(fleet)) await this.#member.openHome.membership.noteAdaptedFeeds();
-    if (fleet.recordsPeriods || fleet.checkedExtremes || fleet.replacesPeriods !== undefined)
-      await this.#member.openHome.membership.noteChannels();
     await this.#subscriptions.fleets.save(fleet);
     this.#refill(changed);
   }

@@ -97,7 +97,6 @@ export async function addMachine(
   const made = await context.shares.addConfirmed({ ...choice, skipped }, supply.makerName, maker, caller);
   if (startsStatus(supply, earlier)) await saveAnswer(context.member.openHome, supply, true);
   await context.feeds.setRevising(made.listingId, sendsLateReadings(earlier, request));
-  if (existingMachine !== undefined) await context.member.openHome.membership.noteChannels();
   await supply.save({
     ...(existingMachine && { replacedMachines: [...(supply.record.replacedMachines ?? []), existingMachine] }),
     machines: [...supply.record.machines.filter((other) => other !== existingMachine), { name: request.machine, ...made }],

@@ -24,7 +24,7 @@ import { buildOrderRequirement, orderIn } from '../rules/order.ts';
 import { agreeToListing, cannotBuy, readAcceptedListing, termsFor } from './accepted-listing.ts';
 import { hasPassedCheck, isStillServed } from './automatic-purchase.ts';
 import { failedCheckMessage, Order } from './order.ts';
-import { prepareOrder } from './prepare-order.ts';
+import { checkedOrder } from './prepare-order.ts';
 import { type OrderRecord, orderDocument, requestsOf } from './record.ts';
 
 /** How often an order is polled while the user waits for it. */
@@ -145,7 +145,7 @@ async function draftOrder({ openHome }: MemberContext, known: KnownListing, pseu
   const deadline = Number(await openHome.trade.timeSeconds()) + requestTimes.life;
   const buyer = openHome.keysOf(pseudonymIndex).account;
   const description = buildOrderRequirement(known, buyer.address, undefined, await claimFor(openHome, listing, buyer));
-  const order = await prepareOrder(openHome, listing, description);
+  const order = await checkedOrder(openHome, listing, description);
   await agreeToListing(openHome, listing);
   const { requestId } = await saveRequestDraft(openHome, order, termsFor(listing, deadline), pseudonymIndex);
   return { version: 1, ...known, pseudonymIndex, requestId, deadline, isCancelled: false };
@@ -171,7 +171,6 @@ async function adoptOrder(
       const bought = (await index.offers({ requestId, states: ['sold', 'paid'] })).items.at(-1);
       if (bought?.datasetId !== datasetId || !(await canSupplyData(member, String(bought.offerId)))) continue;
       const known = await readListing(openHome, link, order.version);
-      if (known.listing.tests !== undefined) await openHome.membership.noteListedTests();
       // Orders are sorted by their deadlines. Compute the original deadline, because closing the request has shortened it on the chain.
       const deadline = atSeconds + requestTimes.life;
       return { version: 1, ...known, pseudonymIndex, requestId, deadline, isCancelled: false };

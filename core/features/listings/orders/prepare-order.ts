@@ -1,12 +1,10 @@
 /** Adapts the order of a listing with quality tests to what the network can check (docs/spec/quality.md#tests-in-listings). */
 import { AppError } from '../../../base/app-error.ts';
 import { say } from '../../../base/sentence.ts';
-import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import type { TradingHome } from '../../../platform/member/home/ports.ts';
 import type { Requirement } from '../../../proofs/conditions/requirement.ts';
 import { judgesRefusal, prepareRequest } from '../../../trade/buyer/requests/request-check.ts';
 import { orderedConditions } from '../rules/listed-tests.ts';
-import type { Listing } from '../rules/listing.ts';
 
 type Ordered = Parameters<typeof orderedConditions>[0];
 
@@ -31,11 +29,4 @@ export async function checkedOrder(openHome: TradingHome, listing: Ordered, orde
   if (problem.code !== 'TESTS_NEED_UPDATE') throw problem;
   const remedy = say`Ask the operator to update the network. Until then, a listing with these tests cannot be published or bought.`;
   throw new AppError(problem.code, { what: problem.sentences.what, consequence, remedy });
-}
-
-/** Like {@link checkedOrder}, and marks the home. Call it before the order, or its version of the listing, is stored or sent. */
-export async function prepareOrder(openHome: OpenHome, listing: Listing, order?: Requirement): Promise<Requirement> {
-  const requirement = await checkedOrder(openHome, listing, order);
-  if (listing.tests !== undefined) await openHome.membership.noteListedTests();
-  return requirement;
 }

@@ -16,7 +16,7 @@ import { linkOf } from '../rules/link.ts';
 import { derived, withPublishedTests } from '../rules/listing.ts';
 import { buildOrderRequirement } from '../rules/order.ts';
 import { termsFor } from './accepted-listing.ts';
-import { prepareOrder } from './prepare-order.ts';
+import { checkedOrder } from './prepare-order.ts';
 import type { OrderRecord } from './record.ts';
 
 /** Whether the market at `address` has a storage node that the newest market lacks. */
@@ -41,7 +41,7 @@ export async function draftSuccessor(openHome: OpenHome, record: OrderRecord): P
   const salt = toHex(derived(keys.account.privateKey, 'successor', requestId));
   const { address } = keys.account;
   const description = buildOrderRequirement({ listing, secret }, address, undefined, await claimFor(openHome, listing, keys.account));
-  const order = await prepareOrder(openHome, listing, description);
+  const order = await checkedOrder(openHome, listing, description);
   const draft = draftRequest(tradeTools(openHome), keys, order, termsFor(listing, deadline), salt);
   await openHome.documents.save(requestDocument(draft.requestId), draft);
   return { listing, successors: [...successors, draft.requestId] };

@@ -76,7 +76,7 @@ export function orderMac(secret: Hex, listingId: Hex, buyer: Hex): Hex {
 
 /**
  * Builds the content of the request that orders a listing. Requests are public, so the title of a hidden listing is omitted.
- * An order with tests must pass `prepareOrder` before it is published.
+ * An order with tests must pass `checkedOrder` before it is published.
  */
 export function buildOrderRequirement(
   { listing, secret }: { readonly listing: Listing; readonly secret: ListingName['secret'] },

@@ -28,10 +28,8 @@ import {
   knownListing,
   type ListingDraft,
   loadListing,
-  markFeaturesInHome,
-  markTestsInHome,
+  noteSealedListing,
   type OwnListing,
-  requireListing,
   sendListing,
   storeApproval,
   storeDraft,
@@ -261,14 +259,12 @@ export class Selling implements Feature<'listing.'> {
   async #send(listingId: Hex): Promise<StoredListing | undefined> {
     try {
       const { openHome } = this.#member;
-      // Sending can fail after it has adopted versions from the nodes.
-      const markTests = async () => markTestsInHome(openHome, await requireListing(openHome, listingId));
-      let stored = await sendListing(openHome, listingId).finally(markTests);
+      let stored = await sendListing(openHome, listingId);
       // After an update, a restore or a crash, the listing may not name the partners whom the owner has confirmed on this computer.
       // In that case, send a corrected version.
       if (newestListing(stored).partnersOnly && !isSent(openHome, await storePartners(openHome, listingId)))
         stored = await sendListing(openHome, listingId);
-      await markFeaturesInHome(openHome, newestListing(stored));
+      await noteSealedListing(openHome, newestListing(stored));
       this.#unsent.delete(listingId);
       this.#compared.add(listingId);
       return stored;

@@ -158,7 +158,7 @@ export function storeDraft(openHome: OpenHome, draft: ListingDraft): Promise<Sto
     const isHidden = claim === null && listing.admits === 'link';
     assert(!listing.partnersOnly || isHidden, 'a listing for partners is unlisted, and has no preview');
 
-    await markFeaturesInHome(openHome, listing);
+    await noteSealedListing(openHome, listing);
     if (isDeepStrictEqual(listing, before)) return isDeepStrictEqual(stored, loaded) ? stored : save(openHome, stored);
     if (preview && claim) {
       const text = await ownPreview(openHome, preview.datasetId, preview.level);
@@ -169,22 +169,9 @@ export function storeDraft(openHome: OpenHome, draft: ListingDraft): Promise<Sto
   });
 }
 
-/**
- * Marks the home if the listing uses newer features.
- * Older versions of Vouchsafe then refuse to open the home, instead of ignoring those rules.
- */
-export async function markFeaturesInHome({ membership }: OpenHome, listing: Listing): Promise<void> {
-  const { needsApproval, sealedData, absent, converted, skipped } = listing;
-  if (absent || converted || skipped) await membership.noteAdaptedFeeds();
-  if (listing.corrections) await membership.noteChannels();
-  if (needsApproval) await membership.noteShares();
-  if (sealedData) await membership.noteSeals();
-  if (listing.tests) await membership.noteListedTests();
-}
-
-/** Marks the home if any version has quality tests. Subscribers keep earlier versions, and a merge can adopt such versions. */
-export async function markTestsInHome({ membership }: OpenHome, { versions }: Pick<StoredListing, 'versions'>): Promise<void> {
-  if (versions.some(({ listing }) => listing.tests)) await membership.noteListedTests();
+/** Turns on the home's warnings about unsealed copies, if the listing's data is sealed. */
+export async function noteSealedListing({ membership }: OpenHome, listing: Listing): Promise<void> {
+  if (listing.sealedData) await membership.noteSeals();
 }
 
 /**
@@ -281,7 +268,6 @@ export function storeApproval(
     if (approved || listing.admits !== 'link' || listing.needsApproval || listing.ended) return { ...stored, buyers };
     const next = requireValid({ ...listing, needsApproval: true }, listing);
     const staying = Object.fromEntries(present.map((address) => [address, true]));
-    await openHome.membership.noteShares();
     return withVersion(openHome, { ...stored, buyers: { ...staying, ...buyers } }, saltOf(stored), next);
   });
 }
@@ -293,7 +279,6 @@ export function storeShare(openHome: LocalHome, listingId: Hex, share: Share): P
 
 /** Stores whether a share's periods travel through a channel. */
 export async function storeChannel(openHome: OpenHome, listingId: Hex, shareId: Hex, state: 'on' | 'off'): Promise<StoredListing> {
-  await openHome.membership.noteChannels();
   return change(openHome, listingId, async (stored) => ({ ...stored, channels: { ...stored.channels, [shareId]: state } }));
 }
 
@@ -316,7 +301,7 @@ export function storeConfirmation(openHome: OpenHome, listingId: Hex, share: Sha
     // This computer's clock may be behind the one that made the backup.
     const skipped = skippedField(listing.skipped, [[Math.min(first, current), Math.max(first, current)]]);
     const next = requireValid({ ...listing, ...skipped }, listing);
-    await markFeaturesInHome(openHome, next);
+    await noteSealedListing(openHome, next);
     return withVersion(openHome, confirmed, saltOf(stored), next);
   });
 }
@@ -411,7 +396,6 @@ export async function currentListing(openHome: OpenHome, listingId: Hex): Promis
       throw error;
     });
   const current = await change(openHome, listingId, adopted);
-  await markTestsInHome(openHome, current);
   return newestListing(current);
 }
 
@@ -541,8 +525,7 @@ export async function restoreListings(openHome: OpenHome): Promise<void> {
       if (newest.owner !== address || (await loadListing(openHome, newest.listingId)) !== undefined) continue;
       const versions = await versionsUpTo(openHome, pseudonymIndex, newest, 1);
       const sent = { version: newest.version, market: tradeTools(openHome).deployment.market.address };
-      for (const { listing } of versions.slice(-1)) await markFeaturesInHome(openHome, listing);
-      await markTestsInHome(openHome, { versions });
+      for (const { listing } of versions.slice(-1)) await noteSealedListing(openHome, listing);
       if (versions.at(-1)?.signed === newest) await save(openHome, { version: 1, pseudonymIndex, versions, sent, buyers: {} });
     }
 }

@@ -36,11 +36,6 @@ import { sharesOf } from '../../listings/selling/partners.ts';
 
 export const outletList = z.array(outletSchema);
 const otherHomeDocument = singleDocument('other-home-outlets', z.strictObject({ version: z.literal(1), outlets: outletList }));
-/**
- * Holds the other home's outlets in memory while the profile has no sealed shares.
- * Version 0.3.0 does not know the document for these outlets, so not writing it lets that version still open the profile.
- */
-const unstored = new WeakMap<LocalHome, Outlet[]>();
 
 export const hasSeals = ({ membership }: OpenHome): boolean => membership.identity.hasSeals === true;
 
@@ -114,7 +109,7 @@ async function feedOutlets(openHome: LocalHome): Promise<Outlet[]> {
 }
 
 async function otherHomeOutlets(openHome: LocalHome): Promise<Outlet[]> {
-  return unstored.get(openHome) ?? (await openHome.documents.load(otherHomeDocument))?.outlets ?? [];
+  return (await openHome.documents.load(otherHomeDocument))?.outlets ?? [];
 }
 
 /**
@@ -141,10 +136,8 @@ export async function noteOutlets(member: MemberContext, reported: readonly Outl
   const { openHome } = member;
   const before = await otherHomeOutlets(openHome);
   const outlets = newestOf(before, reported);
-  if (!hasSeals(openHome) && !outlets.some(({ isSealed }) => isSealed)) return void unstored.set(openHome, outlets);
-  if (!unstored.has(openHome) && isDeepStrictEqual(outlets, before)) return;
-  await openHome.membership.noteSeals();
+  if (isDeepStrictEqual(outlets, before)) return;
+  if (outlets.some(({ isSealed }) => isSealed)) await openHome.membership.noteSeals();
   await openHome.documents.save(otherHomeDocument, { version: 1, outlets });
-  unstored.delete(openHome);
   member.changed('shares');
 }

@@ -73,8 +73,7 @@ export class QueuedSales {
     const datasetId = request.datasetId as Hex;
     const dataset = await requireDataset(openHome, datasetId);
     requirePlainDataset(dataset);
-    const { promise } = await checkedConditions(openHome, request, { signal });
-    if (promise.tests !== undefined) await openHome.membership.noteListedTests();
+    await checkedConditions(openHome, request, { signal });
     if (request.replaces === null || request.preview !== undefined)
       await requireAgreement(this.#member, request.acceptUnsealed, [await lineageOf(openHome, datasetId)]);
     const exposure = await this.#exposureOf(datasetId);

@@ -26,15 +26,22 @@ const outlineSchema = z.object({ version: z.int().min(1), delegate: z.object({ s
  */
 export async function readIdentityOutline(store: HomeStore): Promise<z.infer<typeof outlineSchema> | null> {
   const outline = await store.read('identity', outlineSchema);
-  if (outline === null || outline.version <= HOME_FORMAT) return outline;
+  requireKnownFormat(outline);
+  return outline;
+}
+
+/** Checks the content of an identity document. @throws AppError `HOME_FORMAT_NEWER` */
+export function requireKnownFormat(identity: unknown): void {
+  const format = outlineSchema.pick({ version: true }).safeParse(identity).data?.version;
+  if (format === undefined || format <= HOME_FORMAT) return;
   throw new AppError(
     'HOME_FORMAT_NEWER',
     {
-      what: say`A newer version of Vouchsafe has used this data folder (home). The folder has format ${outline.version}, but this version supports only formats up to ${HOME_FORMAT}.`,
+      what: say`A newer version of Vouchsafe has used this data folder (home). The folder has format ${format}, but this version supports only formats up to ${HOME_FORMAT}.`,
       consequence: 'Nothing was changed.',
       remedy: 'Update Vouchsafe on this computer.',
     },
-    { data: { path: store.folder, format: outline.version } },
+    { data: { format } },
   );
 }
 

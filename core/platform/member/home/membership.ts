@@ -105,56 +105,14 @@ export class Membership {
     return this.#enrolling(() => this.#add(found));
   }
 
-  /**
-   * Marks the home as having shares (data given to chosen partners).
-   * Releases that do not know shares would mishandle them, and the mark makes those releases refuse to open the home.
-   */
-  async noteShares(): Promise<void> {
-    if (!this.#identity.hasShares) await this.#changeIdentity((identity) => ({ ...identity, hasShares: true }));
-  }
-
-  /**
-   * Marks the home as having sealed (end-to-end encrypted) shares. Version 0.3.0 would treat their data as unsealed, and the mark makes it
-   * refuse to open the home. Call this before the first document of such a share is saved.
-   */
+  /** Turns on the warnings about unsealed copies. Call this before the first document of a sealed (end-to-end encrypted) share is saved. */
   async noteSeals(): Promise<void> {
     if (!this.#identity.hasSeals) await this.#changeIdentity((identity) => ({ ...identity, hasSeals: true }));
   }
 
-  /**
-   * Marks the home so that version 0.3.0 refuses to open it.
-   * Call this before saving a feed with converted or optional columns, or with skipped periods, which that version does not know.
-   */
-  async noteAdaptedFeeds(): Promise<void> {
-    if (!this.#identity.hasAdaptedFeeds) await this.#changeIdentity((identity) => ({ ...identity, hasAdaptedFeeds: true }));
-  }
-
-  /**
-   * Marks the home as having an archive of finished purchases.
-   * Older releases would miss those purchases, and the mark makes them refuse to open the home.
-   */
+  /** Notes that the home has an archive of finished purchases. From then on, a missing archive is an error. */
   async noteArchive(): Promise<void> {
     if (!this.#identity.hasArchive) await this.#changeIdentity((identity) => ({ ...identity, hasArchive: true }));
-  }
-
-  /** Marks the home so that version 0.4.0 refuses to open it. Call this before saving anything about a fleet's channels. */
-  async noteChannels(): Promise<void> {
-    if (!this.#identity.hasChannels) await this.#changeIdentity((identity) => ({ ...identity, hasChannels: true }));
-  }
-
-  /**
-   * Marks the home so that versions which cannot check the promise of such a request refuse to open it.
-   * Call this before saving a request with quality tests, or an offer for a request of version 3.
-   */
-  async noteTests(requestVersion: 2 | 3): Promise<void> {
-    const hasTests = requestVersion === 3 ? 2 : (this.#identity.hasTests ?? true);
-    if (this.#identity.hasTests !== hasTests)
-      await this.#changeIdentity((identity) => ({ ...identity, hasTests: identity.hasTests === 2 ? 2 : hasTests }));
-  }
-
-  /** Marks the home so that version 0.6.0 refuses to open it. Call this before saving a listing with quality tests, or an order for one. */
-  async noteListedTests(): Promise<void> {
-    if (!this.#identity.hasListedTests) await this.#changeIdentity((identity) => ({ ...identity, hasListedTests: true }));
   }
 
   /** Stores how many coins this delegate keeps for itself when it pays out its earnings. */

@@ -66,7 +66,6 @@ import { Outbox } from '../../rules/workflows/outbox.ts';
 import { writeFileAtomically } from '../../system/atomic-file.ts';
 import { responseTimeout } from '../../system/timeout.ts';
 import { archiveDeliveries, type FinishedDelivery } from '../../tables/archiving.ts';
-import { type SealingWatch, sealFolders } from '../../tables/folder-sealing.ts';
 import { datasetPaths, HomeFolders } from '../../tables/home-folders.ts';
 import type { TableWorker } from '../../tables/home-tables.ts';
 import { awaitedSteps } from './awaited-steps.ts';
@@ -79,7 +78,6 @@ import type { MigrationWatch } from './home-format.ts';
 import { MemberAuthorities } from './member-authorities.ts';
 import { Membership } from './membership.ts';
 import { NodeNews } from './node-news.ts';
-import { otherDatasetIds } from './period-names.ts';
 import { datasetIdsIn, type Identity, pinNetworkFiles, readHome } from './person-home.ts';
 import { type Download, pendingDownload } from './proving-files.ts';
 import { readerKeys } from './reader-keys.ts';
@@ -87,7 +85,7 @@ import type { World } from './world.ts';
 
 const KEYS_CHECK_FOLDER = 'keys-check';
 
-export interface OpenHomeConfig extends SealingWatch, MigrationWatch {
+export interface OpenHomeConfig extends MigrationWatch {
   readonly home: string;
   readonly lock: DocumentLock;
   /** Overrides the JSON-RPC URLs in the network file. */
@@ -337,11 +335,9 @@ export class OpenHome {
     });
   }
 
-  /** Cleans up the dataset folders after a crash, and encrypts any data that earlier releases stored unencrypted. */
+  /** Cleans up the dataset folders after a crash. */
   readonly prepareFolders = once(async () => {
     await this.world.settleFolders(this.home, await datasetIdsIn(this.documents));
-    const { onSealing, onUnreadable = () => undefined, onNotSealed = onUnreadable } = this.#config;
-    await sealFolders(this.home, this.#store.folderKey, { onSealing, onNotSealed }, await otherDatasetIds(this.documents));
   });
 
   /** The files of this home's datasets. */

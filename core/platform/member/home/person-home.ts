@@ -27,44 +27,15 @@ const holderSchema = z.strictObject({
   /**
    * The Ed25519 public key of the network file's signer, at the time when the user joined.
    * The home accepts a network file from another signer only if {@link pinNetworkFiles} has stored the hash of that file.
-   * Null in a standalone home, which has not joined a network. Version 0.5.0 cannot parse that, so it refuses to open the home.
+   * Null in a standalone home, which has not joined a network.
    */
   networkSigner: hexOfLength(32).nullable(),
   applicationId: hexOfLength(16).nullable(),
   roles: z.int(),
-  /**
-   * Set once the home has shares (data given to chosen partners). An older program would ignore which buyers need the owner's approval.
-   * It cannot parse an identity with this field, so it refuses to open the home.
-   */
-  hasShares: z.literal(true).exactOptional(),
-  /**
-   * Set once the home has sealed (end-to-end encrypted) shares.
-   * Version 0.3.0 would sell and buy their data as if it had no seal, so this field makes that version refuse the home.
-   */
+  /** Set once the profile has sealed (end-to-end encrypted) shares. Uploads and sales then warn if they would expose those readings. */
   hasSeals: z.literal(true).exactOptional(),
-  /**
-   * Set once a feed (readings sold period by period) has converted or optional columns, or skipped periods.
-   * Version 0.3.0 knows none of these, so this field makes that version refuse the home.
-   */
-  hasAdaptedFeeds: z.literal(true).exactOptional(),
-  /**
-   * Set once finished purchases have been moved into an archive.
-   * An older program would miss the archived purchases, so this field makes it refuse the home too.
-   */
+  /** Set once the home has an archive of finished purchases, so that a missing archive is an error and does not look like an empty one. */
   hasArchive: z.literal(true).exactOptional(),
-  /**
-   * Set once a fleet's periods travel through channels instead of sales.
-   * Version 0.4.0 would trade those periods again in public, so this field makes that version refuse the home.
-   */
-  hasChannels: z.literal(true).exactOptional(),
-  /**
-   * Set once the home has a request with quality tests.
-   * Version 0.5.0 would pay for its offers without checking the tests, so this field makes that version refuse the home.
-   * It is 2 once the home has traded under a request of version 3, so version 0.6.0 refuses the home too.
-   */
-  hasTests: z.literal([true, 2]).exactOptional(),
-  /** Set once the home sells or orders a listing with quality tests. Version 0.6.0 would drop the tests, so it refuses the home. */
-  hasListedTests: z.literal(true).exactOptional(),
   /** Pseudonyms whose enrolment is final on chain. */
   pseudonyms: z.array(z.strictObject({ index: z.int().min(0), address: hexOfLength(20) })),
 });

@@ -235,13 +235,13 @@ export const memberKinds = {
   /** A purchase of version 1. */
   'purchase-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
 
-  // Written only by earlier releases
-  /** All jobs in one document. The first change of a job splits it. */
-  agenda: { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'stepped-back' },
-  /** A copy of a request, until the index has that request. */
+  // Only in homes of format 1
+  /** All jobs in one document. The migration splits it. */
+  agenda: { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** A copy of a request. The migration removes it. */
   'seen-request-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
-  /** A confirmed overlap. It may be older than its offer, so every start removes it. */
-  'overlap-accepted-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'removed' },
+  /** A confirmed overlap. The migration removes it. */
+  'overlap-accepted-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
 } as const satisfies Record<string, MemberKind>;
 
 /**

@@ -20,20 +20,18 @@ import {
   type TransactionSender,
 } from '../chain/chain.ts';
 import { type Documents, documentFamily, idsIn } from '../documents/documents.ts';
-import { type FinishedStep, FinishedSteps, finalSchema, type IsAwaited, isDamage } from './finished-steps.ts';
+import { type FinishedStep, FinishedSteps, type IsAwaited, isDamage } from './finished-steps.ts';
 
 const hex = z.custom<Hex>(isHex);
-/** A stored transaction. Older releases also kept ended transactions: with `final` set after a success, and as null after a failure. */
-const entrySchema = z
-  .strictObject({
-    raw: hex,
-    hash: hex,
-    from: hex,
-    nonce: z.int().min(0),
-    earlier: z.array(hex).readonly().exactOptional(),
-    final: finalSchema.nullable(),
-  })
-  .nullable();
+/** A pending transaction. */
+const entrySchema = z.strictObject({
+  raw: hex,
+  hash: hex,
+  from: hex,
+  nonce: z.int().min(0),
+  earlier: z.array(hex).readonly().exactOptional(),
+  final: z.null(),
+});
 
 export const outboxDocument = documentFamily('outbox-', entrySchema);
 
@@ -59,7 +57,6 @@ export class Outbox {
   readonly #finished: FinishedSteps;
   readonly #keyOf: (address: Hex) => Uint8Array | undefined;
   readonly #mutex = createKeyedQueue<Hex>();
-  #cleared: Promise<void> | undefined;
 
   /** @param home `keyOf` lets {@link finish} raise the fee of a transaction. */
   constructor(
@@ -96,7 +93,6 @@ export class Outbox {
    * Some steps, such as a payment, do not belong to a workflow. Without this method, nothing would retry those steps.
    */
   async finish(signal?: AbortSignal): Promise<void> {
-    await this.#clearEnded();
     const finishing = (await this.pendingTransactions()).map(({ name, from }) =>
       this.#mutex(from, async () => {
         // Load the entry again, because an earlier task in the queue may have completed this transaction.
@@ -120,7 +116,6 @@ export class Outbox {
 
   /** Forgets the finished steps that `isKept` refuses, so that they can be done again. */
   async keepFinished(isKept: (step: FinishedStep) => Promise<boolean>): Promise<void> {
-    await this.#clearEnded();
     await this.#finished.keep(isKept);
   }
 
@@ -137,10 +132,9 @@ export class Outbox {
     signal?: AbortSignal,
     guard?: Guard,
   ): Promise<FinalTransaction> {
-    await this.#clearEnded();
     let gasMin: bigint | undefined;
     for (let attempt = 0; attempt <= REPLACEMENTS_MAX; attempt++) {
-      let transaction: SignedTransaction | null | undefined = await this.#load(name);
+      let transaction: SignedTransaction | undefined = await this.#load(name);
       if (!transaction) {
         const done = times === 'once' ? (await this.finished()).find((step) => step.name === name) : undefined;
         if (done !== undefined) return { hash: done.hash, blockNumber: done.blockNumber, gasUsed: BigInt(done.gasUsed) };
@@ -212,22 +206,7 @@ export class Outbox {
 
   /** Returns the pending transactions in the order of their nonces. */
   async pendingTransactions(): Promise<(SignedTransaction & { readonly name: string })[]> {
-    const pending = (await this.#entries()).flatMap(({ name, entry }) => (entry?.final === null ? { ...entry, name } : []));
+    const pending = (await this.#entries()).flatMap(({ name, entry }) => (entry === undefined ? [] : { ...entry, name }));
     return pending.sort((left, right) => left.nonce - right.nonce);
-  }
-
-  /** Removes the ended transactions that an older release left in the outbox. Runs once, before the first transaction. */
-  #clearEnded(): Promise<void> {
-    const clear = async () => {
-      const ended = (await this.#entries()).filter(({ entry }) => entry?.final !== null);
-      const steps = ended.flatMap(({ name, entry }) => (entry?.final ? { name, ...entry.final } : []));
-      if (steps.length > 0) await this.#finished.add(steps.sort((left, right) => left.blockNumber - right.blockNumber));
-      for (const { name } of ended) await this.#documents.remove(outboxDocument(name));
-    };
-    this.#cleared ??= clear().catch((error: unknown) => {
-      this.#cleared = undefined;
-      throw error;
-    });
-    return this.#cleared;
   }
 }

@@ -14,7 +14,7 @@ import { HomeStore } from '../../../platform/home/home-store.ts';
 import { openChannel } from '../../../platform/home/sealed-channel.ts';
 import { type CallContext, faultText } from '../../../platform/hosting/link.ts';
 import { onSlowService } from '../../../platform/http/connection/slow-services.ts';
-import { sealingTask } from '../../../platform/member/work/conversion-task.ts';
+import { migrationTask } from '../../../platform/member/work/conversion-task.ts';
 import type { Call, MemberContext } from '../../../platform/member/work/member-context.ts';
 import type { OperationName } from '../../../platform/operations/table.ts';
 import { watchWaits } from '../../../platform/system/waits.ts';
@@ -71,7 +71,7 @@ export async function runMember(
   // The program is closed and reopened when the network's configuration changes.
   // The home's store stays open meanwhile, so no other process can take the home in between.
   const store = await HomeStore.open(home, lock);
-  const config = { home, lock, store, onUnreadable: warn, onFaultyAuthority, ...sealingTask(home, host) };
+  const config = { home, lock, store, onUnreadable: warn, onFaultyAuthority, ...migrationTask(home, host) };
   const holder = new ReopeningProgram(config, host, warnings, onFailure);
   const onFault = (error: unknown) => logWarning(faultText(error));
 

@@ -13,7 +13,7 @@ import { orderIn } from '../../../features/listings/rules/order.ts';
 import { subscriptionDocument } from '../../../features/subscriptions/record.ts';
 import { archiveOf } from '../../../platform/home/archive.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
-import { jobDocument, loadJobs, saveJob, splitJobList } from '../../../platform/member/work/agenda/stored-jobs.ts';
+import { jobDocument, loadJobs, saveJob } from '../../../platform/member/work/agenda/stored-jobs.ts';
 import { hasDocument, removeRecord } from '../../../platform/rules/documents/documents.ts';
 import { marketOutcomes } from '../../../platform/rules/market/market.ts';
 import { hasReceived } from '../../../platform/tables/received-files.ts';
@@ -26,7 +26,6 @@ import type { Comparison } from './report.ts';
 export async function comparePurchases(comparison: Comparison): Promise<void> {
   const { home, chain, writes } = comparison;
   const { documents } = home;
-  writes.push(() => splitJobList(documents));
   // Remove the jobs of offers that are not bought on this chain, because a stored decision to buy could now apply to another offer with the
   // same id (rule L5). Unreadable jobs are ignored here, since the job queue reports them when it opens.
   for (const job of await loadJobs(documents, () => undefined))

@@ -17,7 +17,6 @@ import { marketOutcomes } from '../../../platform/rules/market/market.ts';
 import { bindingClaimIn } from '../../../platform/rules/market/preview-claim.ts';
 import { readPublishedMapping } from '../../../proofs/conditions/column-mapping.ts';
 import { tradeRequestId } from '../../../proofs/conditions/identifiers.ts';
-import { hasTests } from '../../../proofs/conditions/requirement.ts';
 import { promisedTests } from '../../../proofs/quality/promise.ts';
 import { loadDeletion } from '../../../trade/datasets/deletion-records.ts';
 import { savePreviewSent } from '../../../trade/market/previews/previews.ts';
@@ -36,7 +35,7 @@ export async function restoreRequest(openHome: OpenHome, history: ChainHistory, 
   const known = await documents.load(name);
   if (known !== undefined) return { state: known.state, known: true };
 
-  const { request, requirement } = await requirePublishedRequest(openHome, requestId);
+  const { request } = await requirePublishedRequest(openHome, requestId);
   const { chainId, market } = tradeTools(openHome, {}, request.market).deployment;
   const buyer = keys.account.address;
   const salt = await history.saltIn(
@@ -45,7 +44,6 @@ export async function restoreRequest(openHome: OpenHome, history: ChainHistory, 
   );
   if (salt === null) throw notRestorable(say`The random value (salt) needed to restore this request was not found on the chain.`);
 
-  if (hasTests(requirement)) await openHome.membership.noteTests(requirement.version);
   const { price, deadline, exclusiveUntil, everyReading } = request;
   await documents.save(name, {
     version: 2,
@@ -77,14 +75,12 @@ export async function restoreSale(openHome: OpenHome, { keys, item }: Keyed<bigi
   const { words, answer } = await trade.publishedOffer(item);
   const { requirement } = await requirePublishedRequest(openHome, requestId);
   const mapping = readPublishedMapping(words, requirement, answer, await loadPoseidon());
-  if (requirement.version > 2) await openHome.membership.noteTests(requirement.version);
   const preview = bindingClaimIn(words)?.level;
   await savePreviewSent(openHome, datasetId, words);
 
   const listingId = orderIn(await trade.requestDescription(requestId))?.listing;
   const delivery = deliveryIn(words);
   const withTests = listingId !== undefined && promisedTests(words) !== null;
-  if (withTests) await openHome.membership.noteListedTests();
   const listed = listingId && { listingId, terms: statedIn(words).terms, ...(delivery && { delivery }), ...(withTests && { withTests }) };
   const optionalFields = { ...(preview && { preview }), ...(listed && { listed }) };
   const baseFields = { version: 2 as const, offerId, requestId, datasetId, pseudonymIndex: keys.index, ...optionalFields };

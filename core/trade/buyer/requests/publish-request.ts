@@ -20,7 +20,7 @@ import { advance } from '../../../platform/rules/workflows/workflow.ts';
 import { encodeSlots } from '../../../proofs/conditions/encoding.ts';
 import { exampleFor } from '../../../proofs/conditions/example.ts';
 import { tradeBinding } from '../../../proofs/conditions/identifiers.ts';
-import { hasTests, type Requirement } from '../../../proofs/conditions/requirement.ts';
+import { type Requirement } from '../../../proofs/conditions/requirement.ts';
 import { requirementStatement } from '../../../proofs/conditions/statements.ts';
 import { marketOfRequest } from '../../market/requests/published-requests.ts';
 import { unknownHere } from '../../rules/purchase-workflow.ts';
@@ -52,7 +52,6 @@ export async function saveRequestDraft(
   // This check can be skipped offline, because the market checks the membership again when the request is sent.
   const requireLive = () => openHome.membership.requireLive(pseudonymIndex, 'consumer');
   await (worksOffline ? whileOnline(requireLive, undefined) : requireLive());
-  if (hasTests(requirement)) await openHome.membership.noteTests(requirement.version);
   await openHome.documents.save(requestDocument(work.requestId), work);
   return work;
 }

@@ -16,7 +16,6 @@ import { encodeSlots, requirementHash as hashOfSlots, readPublishedRequirement }
 import { tradeRequestId } from '../../../proofs/conditions/identifiers.ts';
 import { needsNewerVersion, type Requirement } from '../../../proofs/conditions/requirement.ts';
 import { type RequestWork, requestDocument, requirementOf } from '../../rules/request-workflow.ts';
-import { copiedRequest } from './request-copies.ts';
 
 /** A request on the chain, with its decoded conditions. */
 export interface KnownRequest {
@@ -79,7 +78,6 @@ async function publishedRequest(openHome: ReadingHome, requestId: Hex): Promise<
 
   let found = await read().catch(noteOutage);
   if (outage !== undefined) found = await openHome.index.reading(read, { orOld: true }).catch(noteOutage);
-  found ??= await copiedRequest(openHome, requestId);
   if (outage !== undefined) found ??= await ownRequest(openHome, requestId);
   if (found !== null) return found;
   if (outage !== undefined) throw outage;

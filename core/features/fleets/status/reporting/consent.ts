@@ -18,7 +18,6 @@ export async function sendsStatus(openHome: OpenHome, { record: { status } }: Su
 
 /** Stores an answer. Null records that the customer was asked. The caller must hold the mutex of the supply's task. */
 export async function saveAnswer(openHome: OpenHome, supply: Supply, isOn: boolean | null): Promise<void> {
-  await openHome.membership.noteChannels();
   await supply.save({ status: { isOn, epoch: await ensureEpoch(openHome) } });
 }
 

@@ -18,7 +18,7 @@ import type { Scheduler } from '../../../scheduler/scheduler.ts';
 import type { NextRun, Task } from '../../../scheduler/task.ts';
 import { type Caller, type Progress, withTransferProgress } from '../progress.ts';
 import { type JobState, type Outcome, type RunEnd, verdictOf } from './schedule.ts';
-import { type Job, type JobName, jobDocument, jobKey, loadJobs, saveJob, splitJobList } from './stored-jobs.ts';
+import { type Job, type JobName, jobDocument, jobKey, loadJobs, saveJob } from './stored-jobs.ts';
 
 /** The most concurrent background runs for each kind of job. Each kind has its own limit, so long proofs cannot delay a trade. */
 const RUNS_MAX = 4;
@@ -353,7 +353,6 @@ export class Agenda {
     const text = isStored ? JSON.stringify(job) : undefined;
     await this.#storing(async () => {
       if (text === item.stored) return;
-      await splitJobList(documents);
       await (isStored ? saveJob(documents, job) : documents.remove(jobDocument(job)));
       item.stored = text;
     });

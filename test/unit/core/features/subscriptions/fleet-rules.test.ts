@@ -14,7 +14,7 @@ import type { Listing } from '../../../../../core/features/listings/rules/listin
 import type { Calendar } from '../../../../../core/features/periods/rules/calendar.ts';
 import { periodRange } from '../../../../../core/features/periods/rules/periods.ts';
 import { findingsOf } from '../../../../../core/features/subscriptions/findings.ts';
-import { type FleetRecord, isNewFormat, tableIdOf } from '../../../../../core/features/subscriptions/fleet-records.ts';
+import { tableIdOf } from '../../../../../core/features/subscriptions/fleet-records.ts';
 import {
   absentIn,
   canAcceptAutomatically,
@@ -114,13 +114,10 @@ test('a declined new column changes nothing in a feed, until it is filled', () =
   expect(fillsColumnsDifferently(declined, filled)).toBe(true);
 });
 
-test("an added column keeps the table's id, and makes the home too new for 0.3.0", () => {
+test("an added column keeps the table's id", () => {
   expect([tableIdOf(template), withColumn(template, oil)]).toEqual([tableIdOf(original), template]);
   expect([hasGrownFrom(template, original), hasGrownFrom({ ...template, columns: [heat, oil] }, original)]).toEqual([true, false]);
   expect(() => withColumn(template, { ...oil, unit: 'psi' })).toThrow('two columns');
-  const fleets = [{}, { template }, { checkColumns: true }, { machines: [{ customer: 'Acme' }] }, { machines: [{ firstPeriod: 3 }] }];
-  const records = fleets.map((fleet) => ({ template: original, machines: [{}], ...fleet }) as FleetRecord);
-  expect(records.map(isNewFormat)).toEqual([false, true, true, true, true]);
 });
 
 test("stored template checks keep every result and the latest details, unless the template's conditions change", () => {

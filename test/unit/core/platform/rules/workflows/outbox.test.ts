@@ -4,7 +4,6 @@
  * machines use the same recovery phrase.
  */
 import { beforeEach, expect, test, vi } from 'vitest';
-import { z } from 'zod';
 import { AppError } from '../../../../../../core/base/app-error.ts';
 import { type Hex, toBigEndian, toHex } from '../../../../../../core/base/bytes.ts';
 import type {
@@ -203,27 +202,6 @@ test.each([1, 2, 3].flatMap((write) => ['before', 'after'].map((moment) => [mome
     expect(await documents.list('')).toEqual(['finished-steps']);
   },
 );
-
-test("clears a released version's ended transactions, and remembers the latest steps and those that a workflow awaits", async () => {
-  const store = (name: string, value: unknown) => documents.save({ name: `outbox-${name}`, schema: z.unknown() }, value);
-  const signed = { raw: '0x01', hash: '0x02', from: account.address, nonce: 0 };
-  for (let block = 0; block < 150; block++)
-    await store(`old-${block}`, { ...signed, final: { hash: '0x02', blockNumber: block, gasUsed: '1' } });
-  await store('refused', null);
-  await store('pending', { ...signed, final: null });
-  const started = new Outbox(documents, sender, { isAwaited: async (name) => name === 'old-3', keyOf: () => undefined });
-  expect(await started.perform('old-3', account, step)).toEqual({ hash: '0x02', blockNumber: 3, gasUsed: 1n });
-  expect(await documents.list('')).toEqual(['finished-steps', 'outbox-pending']);
-  await started.finish();
-  await started.perform('new', account, step);
-  expect((await started.finished()).map(({ name }) => name)).toEqual([
-    'old-3',
-    ...Array.from({ length: 98 }, (_, index) => `old-${52 + index}`),
-    'pending',
-    'new',
-  ]);
-  expect([await documents.list(''), calls.size]).toEqual([['finished-steps'], 1]);
-});
 
 test('asks the guard for the nonce before each signature, and signs nothing after its refusal', async () => {
   const refusal = new Error('the budget is used up');

@@ -189,19 +189,6 @@ describe("the agenda's loop", () => {
     expect(agenda.views()).toEqual([]);
   });
 
-  it('splits the list of an earlier release into single jobs, also after a crash halfway', async () => {
-    const stored = documents();
-    const entries = [dataset, purchase].map((name) => ({ ...name, paused: true, decided: { accept: true, confirm: false }, sinceMs: 1 }));
-    stored.texts.set('agenda', JSON.stringify({ version: 1, entries }));
-    vi.spyOn(stored, 'remove').mockRejectedValueOnce(new AppError('DISK_FULL', text));
-    await expect((await open(stored)).add(dataset)).rejects.toMatchObject({ code: 'DISK_FULL' });
-    const again = await open(stored);
-    expect(again.views().map(({ entry }) => entry)).toEqual(entries);
-    await again.attend(dataset, silent);
-    expect([...stored.texts.keys()]).toEqual(['job-purchase-5']);
-    expect((await open(stored)).view(purchase)?.entry).toEqual(entries[1]);
-  });
-
   it('does not retry a refused purchase after a restart', async () => {
     const stored = documents();
     run = () => Promise.reject(new AppError('OFFER_CHANGED', text));

@@ -1,0 +1,12 @@
+/** Removes the fields that versions 0.3.0 to 0.7.0 added to the identity, only to make older programs refuse the home. */
+
+import { z } from 'zod';
+import type { MigrationContext } from './step.ts';
+
+const markers = ['hasShares', 'hasAdaptedFeeds', 'hasChannels', 'hasTests', 'hasListedTests'];
+
+export async function migrate({ store }: MigrationContext): Promise<void> {
+  const fields = Object.entries((await store.read('identity', z.looseObject({}))) ?? {});
+  const kept = fields.filter(([name]) => !markers.includes(name));
+  if (kept.length < fields.length) await store.write('identity', Object.fromEntries(kept));
+}

@@ -1,0 +1,109 @@
+/** Tests the steps that change only documents. test/integration/released/home-migration.test.ts tests the runner and the folders. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { z } from 'zod';
+import type { AppError } from '../../../../../core/base/app-error.ts';
+import type { Hex } from '../../../../../core/base/bytes.ts';
+import { createPhrase, pseudonymKeys, seedOfPhrase } from '../../../../../core/crypto/key-derivation.ts';
+import { listingDocument } from '../../../../../core/features/listings/listing-records.ts';
+import { type Listing, listingIn, signListing } from '../../../../../core/features/listings/rules/listing.ts';
+import { homeDocuments } from '../../../../../core/platform/home/home-documents.ts';
+import { HomeStore } from '../../../../../core/platform/home/home-store.ts';
+import { HOME_FORMAT } from '../../../../../core/platform/member/home/home-format.ts';
+import { identityDocument } from '../../../../../core/platform/member/home/person-home.ts';
+import { loadJobs } from '../../../../../core/platform/member/work/agenda/stored-jobs.ts';
+import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
+import { ensureCurrentFormat } from '../../../../../core/program/home/current-format.ts';
+import { migrations } from '../../../../../core/program/migrations/steps.ts';
+
+const phrase = createPhrase(systemRandom);
+const identity = { version: 1, phrase, networkSigner: null, applicationId: null, roles: 0, pseudonyms: [] };
+const id: Hex = `0x${'aa'.repeat(32)}`;
+
+/** Returns a home of format 1 with these documents. */
+async function homeWith(stored: Record<string, unknown>) {
+  const folder = mkdtempSync(join(tmpdir(), 'migration-steps-'));
+  const store = await HomeStore.create(folder, { key: systemRandom.bytes(32) });
+  onTestFinished(() => store.close().then(() => rmSync(folder, { recursive: true })));
+  for (const [name, value] of Object.entries({ identity, ...stored })) await store.write(name, value);
+  return store;
+}
+
+async function migrated(stored: Record<string, unknown>) {
+  const store = await homeWith(stored);
+  await ensureCurrentFormat(store, { onUnreadable: (error) => expect.unreachable(error.message) });
+  return { store, documents: homeDocuments(store) };
+}
+
+test("the migrations lead to today's format without a gap", () => {
+  expect(migrations.map(({ format }) => format)).toEqual(Array.from({ length: HOME_FORMAT - 1 }, (_, index) => index + 2));
+});
+
+test('removes the markers, and keeps the notes of seals and of the archive', async () => {
+  const markers = { hasShares: true, hasAdaptedFeeds: true, hasChannels: true, hasTests: 2, hasListedTests: true };
+  const notes = { hasSeals: true, hasArchive: true };
+  const { documents } = await migrated({ identity: { ...identity, ...markers, ...notes } });
+  expect(await documents.load(identityDocument)).toEqual({ ...identity, ...notes, version: HOME_FORMAT });
+});
+
+test('splits the list of jobs, and removes obsolete documents', async () => {
+  const entries = ['dataset', 'purchase'].map((kind) => ({
+    kind,
+    id: '5',
+    paused: true,
+    decided: { accept: true, confirm: false },
+    sinceMs: 1,
+  }));
+  const obsolete = { 'seen-request-1': {}, 'seen-requirement-1': {}, 'overlap-accepted-1': {} };
+  const { documents } = await migrated({ agenda: { version: 1, entries }, ...obsolete });
+  expect(await documents.list('')).toEqual(['identity', 'job-dataset-5', 'job-purchase-5']);
+  expect(await loadJobs(documents, () => expect.unreachable())).toEqual(entries);
+});
+
+test('clears ended transactions, and remembers the latest steps and those that a workflow awaits', async () => {
+  const signed = { raw: '0x01', hash: '0x02', from: '0x03', nonce: 0 };
+  const ended = (blockNumber: number) => ({ ...signed, final: { hash: '0x02', blockNumber, gasUsed: '1' } });
+  const awaited = `record-${id.slice(2)}`;
+  const names = Array.from({ length: 102 }, (_, index) => `old-${index}`);
+  const { store } = await migrated({
+    ...Object.fromEntries(names.map((name, index) => [`outbox-${name}`, ended(index + 1)])),
+    [`outbox-${awaited}`]: ended(0),
+    [`dataset-${id.slice(2)}`]: { state: 'uploaded' },
+    'outbox-refused': null,
+    'outbox-pending': { ...signed, final: null },
+  });
+  expect(await store.list('outbox-')).toEqual(['outbox-pending']);
+  const finished = await store.read('finished-steps', z.array(z.object({ name: z.string() })));
+  expect(finished?.map(({ name }) => name)).toEqual([awaited, ...names.slice(2)]);
+});
+
+test.each(['all', 'link'])('reads the lost tests of a listing for "%s" from its signed text', async (admits) => {
+  const column = { title: 'oil', kind: 'number', unit: 'Cel' };
+  const conditions = { version: 2, slots: [{ asks: 'oil', kind: 'number', unit: 'Cel', claims: [] }], keywords: [] };
+  const plain = {
+    ...{ listingId: id, version: 1, sinceSeconds: 0, ended: false, title: 'Plant', description: '', keywords: [], terms: null },
+    ...{ columns: [column], moreColumns: 0, rows: 400, period: null, datasetId: id, feed: null, preview: null },
+    ...{ price: '50', admits, everyReading: true, conditions },
+  };
+  const tests = [{ slot: 0, test: { test: 'flat', readings: 30 } }];
+  const published = listingIn(JSON.stringify({ ...plain, tests })) as Listing;
+  const { account } = pseudonymKeys(await seedOfPhrase(phrase), 1);
+  const signed = await signListing(systemRandom, account, { chainId: 1n, entityRegistry: account.address, dataRecords: account.address }, id, published);
+  const stored = { version: 1, pseudonymIndex: 1, versions: [{ listing: plain, signed }], sent: null, buyers: {} };
+
+  const { documents } = await migrated({ [listingDocument(id).name]: stored });
+  expect((await documents.load(listingDocument(id)))?.versions).toEqual([{ listing: { ...plain, tests }, signed }]);
+});
+
+test('reports damaged documents, keeps them, and still migrates the home', async () => {
+  const store = await homeWith({});
+  const names = ['agenda', 'listing-1', 'outbox-1'];
+  for (const name of names) writeFileSync(join(store.folder, `${name}.sealed`), 'damaged');
+  const errors: AppError[] = [];
+  await ensureCurrentFormat(store, { onUnreadable: (error) => errors.push(error) });
+  expect(errors).toHaveLength(names.length);
+  expect(await store.list()).toEqual([...names, 'identity'].sort());
+  expect(await homeDocuments(store).load(identityDocument)).toMatchObject({ version: HOME_FORMAT });
+});
