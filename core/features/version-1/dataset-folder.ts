@@ -14,7 +14,7 @@ import { type Hex, toHex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { renameDurably, unlessMissing } from '../../platform/system/atomic-file.ts';
 import { KeyedFile, type KeyedPath } from '../../platform/system/keyed-file.ts';
-import { fileIn, type KeyedFolder, openDescription, storedFile, writeDescription } from '../../platform/tables/keyed-folder.ts';
+import { fileIn, type KeyedFolder, openDescription, writeDescription } from '../../platform/tables/keyed-folder.ts';
 import { type ColumnReader, columnLength, storedBytes } from './canonical-column.ts';
 import { type DatasetDescription, descriptionMembers, hexOf } from './description.ts';
 import { committedColumns } from './schema.ts';
@@ -177,12 +177,12 @@ export class DatasetFolder implements ColumnReader {
     try {
       return await withStorageErrors(path, async () => {
         for (const [position, column] of committedColumns(document.schema).entries()) {
-          const file = await KeyedFile.open(await storedFile(folder, columnName(position)));
+          const file = await KeyedFile.open(fileIn(folder, columnName(position)));
           columns.push(file);
           if (file.size !== columnLength(column.width, document.rows))
             throw damaged(path, say`the column "${column.name}" has the wrong length`);
         }
-        const source = await storedFile(folder, SOURCE_NAME);
+        const source = fileIn(folder, SOURCE_NAME);
         const original = await KeyedFile.open(source);
         await original.close();
         if (original.size !== document.file.size) throw damaged(path, say`the original file has the wrong length`);

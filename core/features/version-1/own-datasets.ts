@@ -5,7 +5,7 @@ import { say } from '../../base/sentence.ts';
 import type { OpenHome } from '../../platform/member/home/open-home.ts';
 import { hasDocument } from '../../platform/rules/documents/documents.ts';
 import type { Watch } from '../../platform/rules/workflows/watch.ts';
-import { storedFile } from '../../platform/tables/keyed-folder.ts';
+import { fileIn } from '../../platform/tables/keyed-folder.ts';
 import { requireDataset } from '../../trade/datasets/datasets.ts';
 import { loadDeletion } from '../../trade/datasets/deletion-records.ts';
 import { importTable, renewedDocument } from '../../trade/datasets/tables.ts';
@@ -27,7 +27,7 @@ export async function convert(version1: Version1 | undefined, openHome: OpenHome
   const file = (await version1?.views.dataset(datasetId))?.file;
   if (file === undefined) return work;
   const units = new Map(file.columns.map((column) => [column.name, column.type === 'number' ? column.unit : ''] as const));
-  const source = { ...(await storedFile((await openHome.tables).ownFiles(datasetId), 'original')), name: 'original' };
+  const source = { ...fileIn((await openHome.tables).ownFiles(datasetId), 'original'), name: 'original' };
   const made = await importTable(openHome, source, { name, pseudonymIndex, units, fileName: file.fileName }, watch);
   await documents.save(document, { version: 1, datasetId: made.datasetId });
   return made;
