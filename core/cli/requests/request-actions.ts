@@ -71,7 +71,6 @@ function reportChecks(planned: PlannedRequest, checked: Omit<ResponseOf<'require
   if (tests?.reason) warn(english(tests.reason));
   if (words.version === 2) return { tests: tests?.check };
   printProofs(planned, checks);
-  if (version === 3) printMessage('Owners with Vouchsafe 0.6.0 or older do not see this request.');
   const { rows, seconds } = estimateProofs(planned, checks);
   return { tests: tests?.check, checkOnDelivery, requestVersion: version, expectedRows: rows, provingSeconds: seconds };
 }

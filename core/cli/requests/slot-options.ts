@@ -25,7 +25,7 @@ export interface SlotOptions extends FurtherOptions {
   readonly maxGap?: string;
 }
 
-/** Gives every column the same conditions. The version is 2 if the options of version 0.6.0 can state the request. */
+/** Gives every column the same conditions. The version is 2 for one column with only the tests that version 2 has. */
 export async function parseSlots(options: SlotOptions, example: Example | undefined): Promise<Pick<Requirement, 'version' | 'slots'>> {
   const { between, healthy, whileAbove } = options;
   const further = parseFurtherConditions(options);
@@ -35,7 +35,7 @@ export async function parseSlots(options: SlotOptions, example: Example | undefi
     throw argumentInvalid('a request needs --column NAME and a condition such as --between LOW HIGH, or --file');
   const tests = further.flatMap(testsOf);
   if (whileAbove !== undefined && tests.length === 0 && !healthy) throw argumentInvalid('--while-above needs a quality test');
-  const isReleased = names.length === 1 && !example && !healthy && !whileAbove && tests.every(isVersion2Test);
+  const isVersion2 = names.length === 1 && !example && !healthy && !whileAbove && tests.every(isVersion2Test);
 
   const complete = async (column: AskedColumn) => (await example?.complete(column)) ?? column;
   const columns: AskedColumn[] = [];
@@ -55,7 +55,7 @@ export async function parseSlots(options: SlotOptions, example: Example | undefi
   });
   for (const { asks, unit } of gateColumns) slots.push({ asks, kind: 'number', unit, claims: [] });
   // The time comes first, because the proofs cover only the first slots.
-  return isReleased ? { version: 2, slots: [...slots, ...time] } : { version: 3, slots: [...time, ...slots] };
+  return isVersion2 ? { version: 2, slots: [...slots, ...time] } : { version: 3, slots: [...time, ...slots] };
 }
 
 function isVersion2Test(test: QualityTest): boolean {

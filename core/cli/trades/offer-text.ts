@@ -20,7 +20,7 @@ const testLines = {
   'partly-proved':
     'Some quality tests are proved before payment. The others are checked on delivery, and the buyer is refunded if one fails.',
   promised: 'The owner promises the quality tests. They are checked on delivery, and the buyer is refunded if one fails.',
-  'not-promised': 'This offer cannot be bought, because it does not promise the quality tests. Its owner needs Vouchsafe 0.6.0 or newer.',
+  'not-promised': 'This offer cannot be bought, because it does not promise the quality tests. Its owner must offer again.',
   'not-proved': 'This offer cannot be bought, because the proofs of its quality tests are not recorded.',
 } as const;
 

@@ -9,8 +9,9 @@ import { systemReason } from '../../base/file-failure.ts';
 import { say, verbatim } from '../../base/sentence.ts';
 import { replacing, writeFailure } from '../system/atomic-file.ts';
 
-const FORMAT = 1;
-/** An archive gets this format with its first data message. Until then, Vouchsafe 0.4.0 can open it. */
+/** A stored archive of this format lacks the tables for data messages, and gets them with its first message. */
+const FORMAT_WITHOUT_MESSAGES = 1;
+/** The format of a new archive. */
 export const FORMAT_WITH_MESSAGES = 2;
 /**
  * How long to wait for the file's lock. A reader is blocked by one commit at most.
@@ -23,7 +24,7 @@ const SQLITE_BUSY = 5;
  * `current` becomes 0 when a purchase's record or payment changes. The row is then outdated until the purchase is archived again.
  * The last four columns of `request` summarise its current deliveries.
  */
-const schema = `PRAGMA journal_mode = OFF; PRAGMA auto_vacuum = FULL; BEGIN;
+const schema = `
 CREATE TABLE file (path TEXT PRIMARY KEY, checksum INT NOT NULL, bytes BLOB NOT NULL) STRICT;
 CREATE TABLE request (
   key INTEGER PRIMARY KEY, requestId TEXT UNIQUE, owner TEXT, buyer TEXT, price TEXT,
@@ -32,8 +33,7 @@ CREATE TABLE request (
 CREATE TABLE delivery (offerId TEXT PRIMARY KEY, request INT, period INT, seconds INT, hasData INT, current INT) STRICT;
 CREATE INDEX delivery_request ON delivery (request, period, current, hasData, seconds);
 CREATE INDEX delivery_seconds ON delivery (seconds);
-CREATE INDEX delivery_reopened ON delivery (offerId) WHERE current = 0;
-PRAGMA user_version = ${FORMAT}; COMMIT`;
+CREATE INDEX delivery_reopened ON delivery (offerId) WHERE current = 0`;
 
 /** The statements that add the tables for data messages (archive-messages.ts). `bytes` is 0 if a message has no data in the home. */
 export const messageMigration = [
@@ -55,7 +55,7 @@ export async function createDatabase(path: string): Promise<void> {
     closeSync(openSync(partial, 'wx', 0o600));
     const database = new DatabaseSync(partial);
     try {
-      database.exec(schema);
+      database.exec(['PRAGMA journal_mode = OFF; PRAGMA auto_vacuum = FULL; BEGIN', schema, ...messageMigration, 'COMMIT'].join(';'));
     } finally {
       database.close();
     }
@@ -71,7 +71,7 @@ export function openDatabase(path: string): DatabaseSync {
   try {
     database.exec(`PRAGMA busy_timeout = ${BUSY_MS.read}; PRAGMA synchronous = EXTRA; PRAGMA fullfsync = ON; PRAGMA secure_delete = ON`);
     const format = database.prepare('PRAGMA user_version').get()?.user_version;
-    if (format !== FORMAT && format !== FORMAT_WITH_MESSAGES) throw archiveUnreadable(path, `unknown format ${format}`);
+    if (format !== FORMAT_WITHOUT_MESSAGES && format !== FORMAT_WITH_MESSAGES) throw archiveUnreadable(path, `unknown format ${format}`);
     return database;
   } catch (error) {
     database.close();

@@ -37,7 +37,6 @@ import {
   entryBytes,
   type HomeKind,
   hash32,
-  isTable,
   manifestShape,
   manifestVersionMax,
   tarBytes,
@@ -102,9 +101,7 @@ export async function writeBackup(
   const files = sorted.map(({ path: name, size, sha256 }) => ({ path: name, size, sha256 }));
   const listedBytes = files.reduce((sum, file) => sum + file.path.length + entryBytesMax, chunkBytes);
   if (listedBytes > manifestBytesMax || tarBytes(files) + listedBytes > plaintextBytesMax) throw tooLarge();
-  const fitsVersion1 = kind === 'person' && !files.some(({ path: name }) => isTable(name));
-  const versionFields = fitsVersion1 ? { version: 1 } : { version: kind === 'network' ? 3 : 2, kind };
-  const manifest = manifestShape.parse({ ...versionFields, ...manifestFields, files });
+  const manifest = manifestShape.parse({ version: kind === 'network' ? 3 : 2, kind, ...manifestFields, files });
   const key = systemRandom.bytes(32);
   const { cost } = options;
   const lock = { passphrase, ...(cost ? { cost } : {}) };

@@ -11,8 +11,8 @@ import { documentBytesMax } from '../../crypto/sealed-document.ts';
 import { archiveFile } from './archive.ts';
 
 /**
- * The newest manifest version. Version 1 is for a person's home without tables, which are the newer of the two dataset formats.
- * Version 2 is for any other single home. Version 3 is for all homes of a network together.
+ * The newest manifest version. Version 2 is for a single home, and version 3 for all homes of a network together.
+ * Version 1 is only read. It has no `kind`, and always holds a person's home.
  */
 export const manifestVersionMax = 3;
 /**
@@ -158,13 +158,6 @@ export function isNetworkHome(folder: string): boolean {
 
 export function isValidatorHome(folder: string): boolean {
   return /^(?:validators\/)?validator-/.test(folder);
-}
-
-/**
- * Whether the file describes or holds tables. A backup with one cannot use manifest version 1, because old programs cannot read tables.
- */
-export function isTable(path: string): boolean {
-  return path.endsWith('/table.json') || path === archiveFile;
 }
 
 /** Whether `path` is allowed in a backup of this kind of home. */

@@ -24,8 +24,8 @@ export const PUBLISHED_JSON_BYTES_MAX = 4096;
 export const KEYWORDS_MAX = 16;
 export const KEYWORD_LENGTH_MAX = 64;
 export const TITLE_LENGTH_MAX = 120;
-/** Version 0.5.0 ignores quality tests, but shows keywords. A request of version 2 with tests gets this keyword, which we hide. */
-export const TESTS_KEYWORD = 'offers need Vouchsafe 0.6.0';
+/** Stored and published requests with quality tests can have this keyword, which their buyers did not choose. The reader hides it. */
+const TESTS_KEYWORD = 'offers need Vouchsafe 0.6.0';
 
 /** Returns the schema of a requirement. The function `text` creates the schema of a string with a maximum length. */
 export function requirementSchemaFor(text: (lengthMax: number) => z.ZodString) {
@@ -171,7 +171,7 @@ export function withProofMarks(requirement: Requirement, isProved: (test: Qualit
   return { ...requirement, slots };
 }
 
-/** Converts a request to version 2 if that keeps its meaning, because owners with version 0.6.0 see only such requests. */
+/** Converts a request to version 2 if that keeps its meaning, because version 3 needs a promise and its check even without tests. */
 export function inLowestVersion(requirement: Requirement): Requirement {
   const lowered: Requirement = { ...withProofMarks(requirement, () => false), version: 2 };
   const isSame = testCheckOf(requirement) !== 'mixed' && version2Problem(lowered.slots) === null;
@@ -240,10 +240,7 @@ export function needsNewerVersion(json: string): boolean {
 
 /** Returns the JSON that `parsePublished` reads, or null if it is too long for the contract. */
 export function serializeRequest(requirement: Requirement): string | null {
-  if (requirement.version === 2) {
-    const keywords = hasTests(requirement) ? [...requirement.keywords, TESTS_KEYWORD] : requirement.keywords;
-    return serializeForPublishing({ ...requirement, keywords });
-  }
+  if (requirement.version === 2) return serializeForPublishing(requirement);
   const slots = requirement.slots.map(({ kind, claims, ...slot }) => ({
     ...slot,
     ...(kind !== 'number' && { kind }),

@@ -69,10 +69,10 @@ export async function requireOfferedTests(
     throw new AppError('OFFER_TESTS_NOT_PROMISED', {
       what:
         requirement.version === 2
-          ? say`This offer does not promise the quality tests of your request. Its owner may use a version of Vouchsafe before 0.6.0.`
+          ? say`This offer does not promise the quality tests of your request.`
           : say`This offer does not promise the columns and quality tests of your request.`,
       consequence: 'Nothing was paid.',
-      remedy: 'Choose another offer. Or ask the owner to update Vouchsafe, take the offer back, and make it again.',
+      remedy: 'Choose another offer. Or ask the owner to take the offer back, and make it again.',
     });
   if (tests?.state === 'not-proved')
     throw new AppError('OFFER_TESTS_NOT_PROVED', {

@@ -225,7 +225,7 @@ export const requestOperations = {
       problem: localizedText.nullable(),
       /** How the quality tests would be checked, if there are any. `reason` says why the network cannot give the demanded proofs. */
       tests: z.strictObject({ check: z.enum(testChecks), reason: localizedText.nullable() }).exactOptional(),
-      /** Set if the request would be published in version 3, which owners with version 0.6.0 do not see. */
+      /** Set if the request would be published in version 3. */
       version: z.literal(3).exactOptional(),
     }),
     ['requirements', 'offers'],

@@ -10,8 +10,6 @@ interface CheckedPlan {
   readonly plan: ProofPlan;
   /** Why tests that fit the budget are checked on delivery nevertheless. */
   readonly reason: LocalizedText | null;
-  /** Whether the request needs version 3, which older owners do not see. */
-  readonly isHiddenFromOlder: boolean;
   /** Why publishing would be refused. */
   readonly problem: LocalizedText | null;
   readonly error: Error | null;
@@ -46,7 +44,6 @@ export function useCheckedPlan(draft: RequestDraft, { sketch, words }: DraftRead
   return {
     plan: wantsProofs && tests === undefined ? { ...plan, checks: { ...plan.checks, tests: null } } : plan,
     reason: tests?.reason ?? null,
-    isHiddenFromOlder: sketch.version === 3 || plan.checks.tests === 'mixed',
     problem: verdict?.problem ?? null,
     error,
     isPending: verdict === undefined && error === null,

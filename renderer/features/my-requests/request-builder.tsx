@@ -67,9 +67,8 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
   const [wasTried, setTried] = useState(false);
   const [isAsking, setAsking] = useState(false);
   const reading = readDraft(draft, mark);
-  const { plan, reason, isHiddenFromOlder, ...verdict } = useCheckedPlan(draft, reading);
+  const { plan, reason, ...verdict } = useCheckedPlan(draft, reading);
   const unprovable = reason !== null && <Notice kind="warning">{localize(reason)}</Notice>;
-  const olderOwners = isHiddenFromOlder && <Notice kind="info">{t('olderOwners')}</Notice>;
   // The practice trade has only the sample's two datasets to choose from.
   const tooFewRows = !isGuided && lacksMinimumOfRows(reading.sketch) && <Notice kind="warning">{t('minRowsMissing')}</Notice>;
   const publication = usePublication();
@@ -133,7 +132,6 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
               <ProvingTotal draft={draft} plan={plan} />
             </Stack>
           </div>
-          {olderOwners}
           {isGuided ? (
             <Disclosure title={t('changeConditions')} isOpen={wasTried && reading.words === null}>
               {fields}
@@ -177,7 +175,6 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
           {verdict.problem !== null && <Notice kind="danger">{localize(verdict.problem)}</Notice>}
           {unprovable}
           {tooFewRows}
-          {olderOwners}
         </PublishDialog>
       )}
     </Page>

@@ -11,7 +11,6 @@ const responses: Responses = {
 };
 const PROVED = 'Proved before payment';
 const ON_DELIVERY = 'Checked on delivery, with a refund';
-const olderOwners = /^Owners with Vouchsafe 0\.6\.0 or older will not see/;
 const group = ({ window }: Screen, name: string) => window.getByRole('group', { name, exact: true });
 
 const zone = (name: string) => ({ asks: `Zone ${name}`, kind: 'number' as const, unit: 'Cel', claims: [{ fact: 'least', atLeast: '0' }] });
@@ -41,10 +40,8 @@ test('one tick asks for a healthy sensor, and a draft keeps it with the single t
   const screen = await show('/requirements/new', { as: 'buyer', responses });
   const { window } = screen;
   await screen.type({ 'What it measures': 'Energy', Price: '5' });
-  expect(await window.getByText(olderOwners).count()).toBe(0);
   await window.getByText('A healthy sensor', { exact: true }).click();
   await screen.sees('The name or unit suggests a counter');
-  await screen.sees(olderOwners);
   await screen.type({ 'What it measures': 'Oil', Unit: '°C' });
   await screen.pick('Add a condition', 'Events above a value');
   await screen.type({ 'Readings, at least': '50', Above: '90' });

@@ -29,9 +29,7 @@ export const TEMPLATE_LENGTH_MAX = 65_536;
 /** Each range takes one slot of a request, and the time takes another. */
 export const RANGES_MAX = SLOTS_MAX - 1;
 export const TEMPLATE_FORMAT = 'vouchsafe-template-1';
-/**
- * The format of a template that has an optional column. Vouchsafe 0.3.0 cannot read this format, so all other templates keep the first one.
- */
+/** The format of a template that has an optional column. */
 const OPTIONAL_FORMAT = 'vouchsafe-template-2';
 export const isTemplateFormat = (format: unknown): boolean => format === TEMPLATE_FORMAT || format === OPTIONAL_FORMAT;
 

@@ -223,7 +223,7 @@ export class ClosedPeriods extends PeriodDocuments {
    * Returns the periods to offer to a subscriber, oldest first.
    * Each meets the conditions and tests of the subscriber's version (rule O9), and was recorded by the feed's deadline (rule O11).
    */
-  async onSale(feed: StoredFeed, { listing, first, last, bought, isDue, count, narrower }: Wanted): Promise<StockItem[]> {
+  async onSale(feed: StoredFeed, { listing, first, last, bought, isDue, count }: Wanted): Promise<StockItem[]> {
     const { cadence, columns } = feed;
     const series = listing.columns.filter(({ kind }) => kind !== 'time').length;
     // After a backup was restored, the listing may name a column that the feed's local settings lack.
@@ -231,14 +231,13 @@ export class ClosedPeriods extends PeriodDocuments {
 
     const items: StockItem[] = [];
     const key = verdictKey({ ...listing, cadence });
-    const seriesMin = narrower ? 1 : series;
-    const unfit = this.#unfit.get(`${seriesMin} ${key}`) ?? new Set();
-    this.#unfit.set(`${seriesMin} ${key}`, unfit);
+    const unfit = this.#unfit.get(key) ?? new Set();
+    this.#unfit.set(key, unfit);
     for (const period of this.#unboughtPeriods(bought)) {
       if (period > last || items.length >= count) break;
       const closed = period >= first && !unfit.has(period) && isDue(period) ? await this.get(period) : undefined;
       if (closed === undefined) continue;
-      if (closed.reason !== null || closed.series < seriesMin || closed.verdicts?.[key]?.reason) {
+      if (closed.reason !== null || closed.verdicts?.[key]?.reason) {
         unfit.add(period);
         continue;
       }

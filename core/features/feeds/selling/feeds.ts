@@ -299,7 +299,7 @@ export class OpenFeeds implements Feature<Operation> {
 
   #paused(stored: StoredFeed): StoredFeed {
     if (requireUnended(stored).state === 'paused') return stored;
-    return { ...stored, state: 'paused', ...(stored.sealedData && { pausedAtMs: this.#ports.member.openHome.clock.nowMs() }) };
+    return { ...stored, state: 'paused', pausedAtMs: this.#ports.member.openHome.clock.nowMs() };
   }
 
   /**

@@ -58,10 +58,7 @@ const feedSchema = z.strictObject({
   template: templateSchema.optional(),
   /** Set if the feed has only the template's shape, and promises no conditions. Such a feed is sealed. */
   unpromised: z.strictObject({ gapWaitSeconds: z.int() }).optional(),
-  /**
-   * When the feed was paused. Version 0.3.0 rejects documents with this field.
-   * Only sealed feeds store it, so that version can still read all other paused feeds.
-   */
+  /** When the feed was paused. A stored feed can be paused without it. */
   pausedAtMs: z.int().optional(),
   graceMs: z.int(),
   waitMs: z.int(),

@@ -23,10 +23,7 @@ export const NOTE = '.vouchsafe-table';
  */
 const COPY = `${LOG}/_vouchsafe_table`;
 
-/**
- * The periods of a file. A table with one feed stores a list, which older releases can read.
- * A table with many machines stores the text of `FilePeriods`.
- */
+/** The periods of a file, as the text of `FilePeriods`. The list is only read: a user's table with one feed can have that form. */
 const runsShape = z.union([z.array(runShape), z.string().refine(FilePeriods.isText)]);
 
 const noteShape = z.object({
@@ -51,7 +48,7 @@ const noteShape = z.object({
 export type Note = z.infer<typeof noteShape>;
 
 /**
- * Returns the note, or its copy if the note is lost. The note comes first, because older releases do not update the copy.
+ * Returns the note, or its copy if the note is lost. The note comes first, because the copy in a user's table can be outdated.
  * `isIntact` is false if the two differ.
  */
 export async function readNote(store: TableStore): Promise<{ readonly note: Note | undefined; readonly isIntact: boolean }> {
@@ -68,9 +65,8 @@ export async function writeNote(store: TableStore, note: Note): Promise<StoredFi
 }
 
 export function notedFiles(files: ReadonlyMap<string, Content>): Note['files'] {
-  const runsOf = (periods: FilePeriods) => (/^\w/.test(periods.text) ? periods.text : [...periods.runs()].map(([, ...run]) => run));
   const noted = files.entries().filter(([name]) => !isPeriodFile(name));
-  return Object.fromEntries(noted.map(([name, { sha256, periods }]) => [name, { sha256, runs: runsOf(periods) }]));
+  return Object.fromEntries(noted.map(([name, { sha256, periods }]) => [name, { sha256, runs: periods.text }]));
 }
 
 export function notedContents(note: Note | undefined): Map<string, Content> {

@@ -59,7 +59,7 @@ export class FilePeriods {
   }
 
   static isText(text: string): boolean {
-    return text.split(' ').every((run) => /^[\da-f]*:\d{1,10}:\d{1,6}$/.test(run));
+    return text === '' || text.split(' ').every((run) => /^[\da-f]*:\d{1,10}:\d{1,7}$/.test(run));
   }
 
   has([machine, period]: MachinePeriod): boolean {

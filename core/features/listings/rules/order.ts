@@ -48,9 +48,7 @@ export const orderSchema = z.object({
   share: claimSchema.exactOptional(),
   /** Only for a feed. `first` and `last` are periods, and both belong to the subscription. */
   subscription: z.object({ id: hexOfLength(32), first: periodNumber, last: periodNumber }).exactOptional(),
-  /** Set if the subscriber accepts periods that lack a column because it was added later. Older releases would refuse those offers. */
-  narrower: z.literal(true).exactOptional(),
-  /** Set if the maker of an invited machine asks for a channel's key instead of periods. Version 0.4.0 ignores it, and sells periods. */
+  /** Set if the maker of an invited machine asks for a channel's key instead of periods. */
   channel: z.literal(1).exactOptional(),
 });
 export type Order = z.infer<typeof orderSchema>;
@@ -90,7 +88,7 @@ export function buildOrderRequirement(
     version,
     ...(secret && { mac: orderMac(secret, listingId, buyer) }),
     ...(share && { share }),
-    ...(subscription && { subscription, narrower: true as const }),
+    ...(subscription && { subscription }),
   };
   const conditions = orderedConditions(listing);
   return { version: conditions.version, ...(listing.admits !== 'link' && { title }), slots: conditions.slots, keywords: [], for: order };

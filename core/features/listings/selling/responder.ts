@@ -250,7 +250,7 @@ export class Responder {
     count: number,
     isPaused: (period: number | null) => boolean,
   ): Promise<readonly StockItem[]> {
-    const { subscription, narrower } = request.order;
+    const { subscription } = request.order;
     if (listing.datasetId !== null) return open.length > 0 || isPaused(null) ? [] : [{ datasetId: listing.datasetId, delivery: null }];
     if (subscription === undefined || listing.feed === null) return [];
     const { first, last } = claimed ? sharedPeriods(listing.feed.cadence, claimed.share, subscription) : subscription;
@@ -260,7 +260,7 @@ export class Responder {
     const sent = share && (await this.#channels.acknowledged(share));
     const isDue = (period: number) =>
       isPeriodDue(period, { first, last }, offered, account.bought) && sent?.get(period) === undefined && !isPaused(period);
-    const wanted = { listing, first, last, bought: account.bought, isDue, count, narrower };
+    const wanted = { listing, first, last, bought: account.bought, isDue, count };
     const items = (await this.stocks.get(listing.listingId)?.next(wanted)) ?? [];
     return items.filter(({ delivery }) => delivery !== null && isDue(delivery.period)).slice(0, count);
   }

@@ -31,8 +31,6 @@ export interface Wanted {
   /** Returns false for a period that the subscriber has bought, or for which it has an open offer. */
   readonly isDue: (period: number) => boolean;
   readonly count: number;
-  /** Whether the subscriber accepts older periods that lack the columns most recently added to the listing. */
-  readonly narrower?: true | undefined;
 }
 
 export interface Stock {

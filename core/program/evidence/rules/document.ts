@@ -17,12 +17,12 @@ import { proofShape } from '../../../proofs/proof.ts';
 import { TESTS_MAX } from '../../../proofs/quality/tests.ts';
 import { unreadableEvidence } from './refusals.ts';
 
-/** Only the trade of a request of version 3 gets the newest version, because version 0.6.0 can verify all other trades. */
+/** Evidence has version 3 exactly if its request has version 3. The verifier demands that. */
 export const EVIDENCE_FORMAT = { format: 'vouchsafe-evidence', version: 3 } as const;
 export const DOCUMENT_BYTES_MAX = 16 * 2 ** 20;
 /**
  * The most proofs of readings and of quality tests that evidence can hold together. The evidence of a larger table omits some, and says so.
- * Never raise this limit or the one above: version 0.5.0 calls a larger file damaged, instead of advising an update.
+ * This limit and the one above are part of the format: a verifier calls a larger file damaged before it reads the file's version.
  */
 export const PROOFS_MAX = 5000;
 /** A proof has about 25 JSON values, so the largest valid document has less than half as many. */

@@ -20,7 +20,7 @@ import { advance } from '../../../platform/rules/workflows/workflow.ts';
 import { encodeSlots } from '../../../proofs/conditions/encoding.ts';
 import { exampleFor } from '../../../proofs/conditions/example.ts';
 import { tradeBinding } from '../../../proofs/conditions/identifiers.ts';
-import { type Requirement } from '../../../proofs/conditions/requirement.ts';
+import type { Requirement } from '../../../proofs/conditions/requirement.ts';
 import { requirementStatement } from '../../../proofs/conditions/statements.ts';
 import { marketOfRequest } from '../../market/requests/published-requests.ts';
 import { unknownHere } from '../../rules/purchase-workflow.ts';

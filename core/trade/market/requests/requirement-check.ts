@@ -9,7 +9,7 @@ import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import { loadPoseidon } from '../../../platform/proving/poseidon.ts';
 import { UnusableClaim } from '../../../proofs/conditions/encoding.ts';
 import { exampleFor } from '../../../proofs/conditions/example.ts';
-import { hasTests, KEYWORDS_MAX, type Requirement, serializeRequest } from '../../../proofs/conditions/requirement.ts';
+import { type Requirement, serializeRequest } from '../../../proofs/conditions/requirement.ts';
 import { testProblem } from '../../../proofs/quality/contradictions.ts';
 import { impossibleRequirement, requestTooLong } from '../../rules/request-workflow.ts';
 
@@ -36,12 +36,6 @@ function problemOfTests(requirement: Requirement): AppError | null {
       what: 'This request is a copy of one with quality tests that this version of Vouchsafe cannot read.',
       consequence,
       remedy: 'Update Vouchsafe, or write a new request.',
-    });
-  if (requirement.version === 2 && hasTests(requirement) && requirement.keywords.length >= KEYWORDS_MAX)
-    return new AppError('REQUIREMENT_INVALID', {
-      what: say`A request with quality tests can have at most ${KEYWORDS_MAX - 1} keywords, because one more tells owners with an older version to update.`,
-      consequence,
-      remedy: 'Remove a keyword.',
     });
   const what = testProblem(requirement);
   return what && new AppError('REQUIREMENT_IMPOSSIBLE', { what, consequence, remedy: 'Correct it and try again.' });

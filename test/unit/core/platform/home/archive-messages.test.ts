@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { expect, onTestFinished, test } from 'vitest';
 import { Archive } from '../../../../../core/platform/home/archive.ts';
 import { copyArchive } from '../../../../../core/platform/home/archive-copy.ts';
@@ -27,9 +28,13 @@ function add({ messages }: Archive, period: number, revision: number) {
 
 const runsIn = ({ messages }: Archive) => messages.runs(feed).map(({ first, count, value }) => `${first}+${count}: ${value.revision}`);
 
-test('migrates an archive with its first message, and a backup has the old and the new content', async () => {
+test('migrates an archive of format 1 with its first message, and a backup has the old and the new content', async () => {
   const { home, archive } = newHome();
   await archive.create();
+  {
+    using database = new DatabaseSync(archive.path);
+    database.exec('DROP TABLE feed; DROP TABLE permission; DROP TABLE message; DROP TABLE run; PRAGMA user_version = 1');
+  }
   writeFileSync(join(home, 'old.sealed'), 'old');
   archive.add([], ['old.sealed']);
   expect([archive.messages.find('10'), archive.messages.hasTables]).toEqual([undefined, false]);

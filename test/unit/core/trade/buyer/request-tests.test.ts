@@ -5,7 +5,7 @@ import type { Hex } from '../../../../../core/base/bytes.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import type { TradingHome } from '../../../../../core/platform/member/home/ports.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
-import { parsePublished, parseRequirement, type Requirement, TESTS_KEYWORD } from '../../../../../core/proofs/conditions/requirement.ts';
+import { parsePublished, parseRequirement, type Requirement } from '../../../../../core/proofs/conditions/requirement.ts';
 import { checkRequest, prepareRequest, withTestRecords } from '../../../../../core/trade/buyer/requests/request-check.ts';
 import { draftRequest, requirementOf } from '../../../../../core/trade/rules/request-workflow.ts';
 
@@ -21,12 +21,13 @@ function homeWith(quality: readonly { readonly address: Hex }[]): TradingHome {
   return { network: { quality, markets: [], contracts: {} }, random: systemRandom, clock: { nowMs: () => 0 } } as unknown as TradingHome;
 }
 
-test('publishes the keyword for older versions only with tests, and hides it again', () => {
+test("publishes only the buyer's keywords, and hides the one that a stored request with tests can have", () => {
   const tools = { deployment: { chainId: 1n, market: { address: record } }, random: systemRandom };
   const terms = { price: '10', deadline: 1, exclusiveUntil: 0, everyReading: true };
   const draft = (requirement: Requirement) => draftRequest(tools as never, { account: { address: foreign } } as never, requirement, terms);
   expect(JSON.parse(draft(plain).words)).toEqual(plain);
-  expect(JSON.parse(draft(tested).words).keywords).toEqual(['oven', TESTS_KEYWORD]);
+  expect(JSON.parse(draft(tested).words).keywords).toEqual(['oven']);
+  expect(parsePublished(JSON.stringify({ ...tested, keywords: ['oven', 'offers need Vouchsafe 0.6.0'] }))).toEqual(tested);
   expect(requirementOf(draft(tested))).toEqual(tested);
 });
 
@@ -93,7 +94,6 @@ test('mixes proved and other tests only if the network has a key, and its judges
 test.each<[string, Partial<Requirement>]>([
   ['too long', { version: 3, slots: new Array(32).fill({ ...slot, asks: 'a'.repeat(200) }) }],
   ['outside the allowed range', { slots: [{ ...slot, tests: [{ test: 'range', above: '90', atLeast: '1' }] }] }],
-  ['at most 15 keywords', { keywords: new Array(16).fill('oven') }],
   ['cannot read', { slots: [slot], hasUnknownTests: true }],
 ])('refuses a request with the words "%s"', async (words, change) => {
   expect(english((await checkRequest(homeWith([]), { words: { ...tested, ...change } })).problem ?? '')).toContain(words);
