@@ -32,7 +32,6 @@ const comparisons = {
   'order-': compareRequests,
   'subscription-': compareRequests,
   'job-': comparePurchases,
-  agenda: comparePurchases,
   'bought-': comparePurchases,
 } satisfies Partial<Record<SteppedBack, (comparison: Comparison) => Promise<void>>>;
 

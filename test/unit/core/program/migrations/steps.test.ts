@@ -90,13 +90,7 @@ test.each(['all', 'link'])('reads the lost tests of a listing for "%s" from its 
   const tests = [{ slot: 0, test: { test: 'flat', readings: 30 } }];
   const published = listingIn(JSON.stringify({ ...plain, tests })) as Listing;
   const { account } = pseudonymKeys(await seedOfPhrase(phrase), 1);
-  const signed = await signListing(
-    systemRandom,
-    account,
-    { chainId: 1n, entityRegistry: account.address, dataRecords: account.address },
-    id,
-    published,
-  );
+  const signed = await signListing(systemRandom, account, { chainId: 1n, dataRecords: account.address }, id, published);
   const stored = { version: 1, pseudonymIndex: 1, versions: [{ listing: plain, signed }], sent: null, buyers: {} };
 
   const { documents } = await migrated({ [listingDocument(id).name]: stored });
