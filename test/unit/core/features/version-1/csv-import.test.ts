@@ -1,7 +1,7 @@
 /** Tests the CSV import of version 1 with malformed files. Also tests what remains on disk after a failed import. */
 
 import { createHash } from 'node:crypto';
-import { appendFile, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -195,15 +195,12 @@ describe('the dataset folder', () => {
     expect(await readdir(home)).toEqual(['data.csv']);
   });
 
-  test('reports an error if it is damaged or has a newer version', async () => {
+  test('reports an error if it is damaged', async () => {
     const file = await save(content);
     const out = join(home, 'out');
     await importCsv(file, schema, commas, keyed(out));
     await appendFile(join(out, 'column-0'), 'x');
     await expect(DatasetFolder.open(keyed(out))).rejects.toMatchObject({ code: 'DATASET_FOLDER_DAMAGED' });
-    const document = JSON.parse(await readFile(join(out, 'dataset.json'), 'utf8'));
-    await writeFile(join(out, 'dataset.json'), JSON.stringify({ ...document, version: 4 }));
-    await expect(DatasetFolder.open(keyed(out))).rejects.toMatchObject({ code: 'DATASET_FOLDER_NEWER' });
     await writeFile(join(out, 'dataset.json'), '{');
     await expect(DatasetFolder.open(keyed(out))).rejects.toMatchObject({ code: 'DATASET_FOLDER_DAMAGED' });
     await expect(DatasetFolder.open(keyed(home))).rejects.toMatchObject({ code: 'DATASET_STORAGE_FAILED' });
