@@ -95,7 +95,7 @@ async function busyOwner(): Promise<string> {
   const [imported = '', ...others] = dataFolders(home).map((name) => join(home, name));
   // The test's cost grows with the square of the number of writes, and these would only repeat the same ones.
   const transactions = readdirSync(home).flatMap((file) => (/^outbox-(offer|readings|enrol)/.test(file) ? join(home, file) : []));
-  for (const path of [...others, ...transactions]) rmSync(path, { recursive: true });
+  for (const path of [...others.slice(1), ...transactions]) rmSync(path, { recursive: true });
   renameSync(imported, `${imported}.import`);
   await withStore(home, async (store) => {
     const job = { kind: 'dataset', id: `0x${basename(imported)}`, paused: true, decided: { accept: false, confirm: false }, sinceMs: 1 };
