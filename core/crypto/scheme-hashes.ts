@@ -9,12 +9,12 @@ import { hkdf } from '@noble/hashes/hkdf.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { assert } from '../base/assert.ts';
 import { fromHex, utf8 } from '../base/bytes.ts';
-import { DecodeError, Decoder, Encoder } from '../base/codec.ts';
-import { decodeGrantContext, encodeGrantContext, encodeSourceContext, type GrantContext, type SourceContext } from './context.ts';
+import { Encoder } from '../base/codec.ts';
+import { encodeGrantContext, encodeSourceContext, type GrantContext, type SourceContext } from './context.ts';
 import { type G2Element, type GtElement, gtBytes, type PairingEngine } from './pairing-engine.ts';
 import { groupOrder, type Scalar } from './scalar.ts';
 import type { Fragment, Header, PublicParameters } from './scheme-algebra.ts';
-import { decodeGrant, encodeGrant, encodeHeader, encodePublicParameters, type Grant } from './scheme-encodings.ts';
+import { encodeGrant, encodeHeader, encodePublicParameters, type Grant } from './scheme-encodings.ts';
 
 /** The domain-separation tags. */
 export const hashTags = {
@@ -30,9 +30,6 @@ export const hashTags = {
 
 /** Length of the key that a header encapsulates. */
 const keyBytes = 32;
-/** Size limits for the two parts of a {@link grantPreimage} that is read from the chain. The decoders then check the exact lengths. */
-const contextBytesMax = 2048;
-const grantBytesMax = 32 * 1024;
 
 /** Hashes a message to one BLS12-381 scalar. Uses hash_to_field of RFC 9380, with expand_message_xmd and SHA-256. */
 export function hashToScalar(message: Uint8Array, tag: string): Scalar {
@@ -78,8 +75,8 @@ export function challengeOf(
   return hashToScalar(encoder.finish(), hashTags.challenge);
 }
 
-/** Returns the bytes whose SHA-256 is {@link headerHash}. In a version 1 dispute, these bytes are posted on the chain. */
-export function headerPreimage(engine: PairingEngine, context: SourceContext, header: Header): Uint8Array {
+/** Returns the bytes whose SHA-256 is {@link headerHash}. */
+function headerPreimage(engine: PairingEngine, context: SourceContext, header: Header): Uint8Array {
   return new Encoder().text(hashTags.header).bytes(encodeSourceContext(context)).bytes(encodeHeader(engine, header)).finish();
 }
 
@@ -88,19 +85,9 @@ export function headerHash(engine: PairingEngine, context: SourceContext, header
   return sha256(headerPreimage(engine, context, header));
 }
 
-/** Returns the bytes whose SHA-256 is {@link grantHash}. In a version 1 dispute, these bytes are posted on the chain. */
-export function grantPreimage(engine: PairingEngine, context: GrantContext, grant: Grant): Uint8Array {
+/** Returns the bytes whose SHA-256 is {@link grantHash}. */
+function grantPreimage(engine: PairingEngine, context: GrantContext, grant: Grant): Uint8Array {
   return new Encoder().text(hashTags.grant).bytes(encodeGrantContext(context)).bytes(encodeGrant(engine, grant)).finish();
-}
-
-/** Reverses {@link grantPreimage}. @throws DecodeError if the bytes are malformed */
-export function decodeGrantPreimage(engine: PairingEngine, bytes: Uint8Array): { grantContext: GrantContext; grant: Grant } {
-  const decoder = new Decoder(bytes);
-  if (decoder.text(hashTags.grant.length) !== hashTags.grant) throw new DecodeError('not a grant');
-  const grantContext = decodeGrantContext(decoder.bytes(contextBytesMax));
-  const grant = decodeGrant(engine, decoder.bytes(grantBytesMax));
-  decoder.finish();
-  return { grantContext, grant };
 }
 
 /** Returns the grant's hash, which is recorded on the chain. The hashed values are grantCtx, t, n, the proxies, K1, W_1..W_n and R. */

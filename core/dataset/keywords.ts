@@ -1,18 +1,9 @@
 /**
- * Normalizes and validates the keywords that describe a dataset. Keywords are hashed, so different spellings, such as upper and lower case,
+ * Normalizes the keywords that describe a dataset. Keywords are hashed, so different spellings, such as upper and lower case,
  * must first be brought into one form. The app also uses this module to check input while the user types.
  */
-
-export const KEYWORD_LENGTH_MAX = 64;
 
 /** Returns a keyword in the form in which it is hashed: Unicode NFC, trimmed and in lower case. The function is idempotent. */
 export function normalizeKeyword(keyword: string): string {
   return keyword.normalize('NFC').toLowerCase().normalize('NFC').trim();
-}
-
-/** Returns whether a text is a keyword in its normal form. */
-export function isKeyword(text: string): boolean {
-  return (
-    text.length >= 1 && text.length <= KEYWORD_LENGTH_MAX && text === normalizeKeyword(text) && text.isWellFormed() && !/\p{Cc}/u.test(text)
-  );
 }

@@ -25,7 +25,6 @@ const partedFolder = /^core\/(?:platform|trade|network|features|program)\/[^/]+(
 /** Pure code does no input or output. biome.json has the same list. */
 const pureFile = /^core\/(?:base|crypto|consensus|dataset|ledger|proofs|.+\/(?:rules|operations))\//;
 const cryptographyOrLedger = /^core\/(?:crypto|consensus|ledger)\//;
-const VERSION_1 = 'core/features/version-1/';
 
 export interface Import {
   readonly from: string;
@@ -49,7 +48,6 @@ export function findProblems(imports: readonly Import[]): string[] {
 
 function brokenRule({ from, to }: Import): string | null {
   if (!to.startsWith('core/')) return null;
-  if (to.startsWith(VERSION_1) && !from.startsWith(VERSION_1) && to !== `${VERSION_1}index.ts`) return 'version 1 has one entry point';
   if (from.startsWith('renderer/')) return pureFile.test(to) && !cryptographyOrLedger.test(to) ? null : 'a window must not load this code';
   if (!from.startsWith('core/')) return null;
 

@@ -1,13 +1,12 @@
 /** Checks that TypeScript and Solidity use the same constants, ids and EIP-712 structs (docs/spec/formats-contracts.md). */
 
-import { readFileSync } from 'node:fs';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { TypedDataEncoder, Wallet } from 'ethers';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { type Hex, toHex, utf8 } from '../../core/base/bytes.ts';
 import { FIELD_ORDER } from '../../core/dataset/constants.ts';
 import { noContract } from '../../core/platform/rules/chain/chain.ts';
-import { entityRoles, entityRolesAll, offerStates } from '../../core/platform/rules/chain/chain-reader.ts';
+import { entityRoles, entityRolesAll } from '../../core/platform/rules/chain/chain-reader.ts';
 import { dataRecordTypes } from '../../core/platform/rules/chain/typed-data.ts';
 import { enrolmentTypes } from '../../core/platform/rules/membership/enrolment.ts';
 import { datasetIdOf } from '../../core/proofs/identifiers.ts';
@@ -57,12 +56,6 @@ describe('constants', () => {
     ).rejects.toThrow('EnrolmentInvalid()');
     await evm.call(pkg.address, registry, 'enrol', await enrolment(wallet('4'), entityRolesAll));
     for (const role of Object.values(entityRoles)) expect(await evm.read(registry, 'isLive', wallet('4').address, role)).toBe(true);
-  });
-
-  test('the states of an offer have the same order in TypeScript and Solidity', () => {
-    const source = readFileSync(new URL('../../contracts/interfaces/ISharingMarket.sol', import.meta.url), 'utf8');
-    const states = /enum OfferState \{([^}]*)\}/.exec(source.replaceAll(/\/\/.*$/gm, ''))?.[1] ?? '';
-    expect(states.split(',').map((state) => state.trim().toLowerCase())).toEqual([...offerStates]);
   });
 });
 

@@ -5,7 +5,7 @@ import { FIELD_ORDER } from '../../core/dataset/constants.ts';
 import { FIELD_WORDS } from '../../core/dataset/field.ts';
 import { treeRoot } from '../../core/dataset/poseidon-tree.ts';
 import { startPoseidon } from '../../core/platform/proving/poseidon.ts';
-import { plainPoseidon } from '../vectors/plain-commitment.ts';
+import { plainPoseidon } from '../vectors/plain-poseidon.ts';
 
 const element = fc.oneof(fc.constantFrom(0n, 1n, FIELD_ORDER >> 1n, FIELD_ORDER - 1n), fc.bigInt(0n, FIELD_ORDER - 1n));
 const wordsOf = (leaf: bigint) => Array.from({ length: FIELD_WORDS }, (_, word) => Number(BigInt.asUintN(32, leaf >> BigInt(32 * word))));

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { findProblems, importsOf, layers } from '../../scripts/lint/folders.ts';
-import { projectFiles, projectRoot, readProjectFile } from './project.ts';
+import { projectRoot } from './project.ts';
 
 interface Planted {
   readonly file: string;
@@ -182,9 +182,6 @@ import { z } from 'zod';`;
     ['renderer/model/a.ts', 'core/features/feeds/rules/b.ts', 0],
     ['renderer/model/a.ts', 'core/features/feeds/selling/b.ts', 1],
     ['renderer/model/a.ts', 'core/crypto/b.ts', 1],
-    ['electron/main/a.ts', 'core/features/version-1/index.ts', 0],
-    ['electron/main/a.ts', 'core/features/version-1/market.ts', 1],
-    ['core/cli/a.ts', 'core/features/version-1/market.ts', 1],
   ])('from %s to %s have %i problems', (from, to, count) => {
     expect(problemsOf([from, to])).toHaveLength(count);
   });
@@ -192,17 +189,4 @@ import { z } from 'zod';`;
   test('cover every folder of core', () => {
     expect(readdirSync(path.join(projectRoot, 'core')).sort()).toEqual(layers.flat().sort());
   });
-});
-
-test('few modules use more of version 1 than the trades of a home', () => {
-  const beyondHome = /^(?!import \{ version1Of \}).*\/version-1\/index\.ts'/m;
-  const users = projectFiles().filter((file) => /^(core|electron)\/.*\.ts$/.test(file) && beyondHome.test(readProjectFile(file)));
-  expect(users).toEqual([
-    'core/cli/requests/requirement-options.ts',
-    'core/program/home/home-opening.ts',
-    'core/program/member/version-1-overlay.ts',
-    'core/program/table-worker/file-work.ts',
-    'core/program/table-worker/files.ts',
-    'core/program/table-worker/table-viewer.ts',
-  ]);
 });

@@ -15,7 +15,6 @@ import { homeCodes } from './homes.ts';
 import { listingCodes } from './listings.ts';
 import { membershipCodes } from './membership.ts';
 import { networkCodes } from './networks.ts';
-import { oldTradeCodes } from './old-trades.ts';
 import { proofCodes } from './proofs.ts';
 import { shareCodes } from './shares.ts';
 import { sourceCodes } from './sources.ts';
@@ -44,7 +43,6 @@ export const errorCodesByArea = {
   Authorities: authorityCodes,
   'Storage nodes': storageCodes,
   Validators: validatorCodes,
-  'Trades of the first version': oldTradeCodes,
 };
 
 type Areas = typeof errorCodesByArea;

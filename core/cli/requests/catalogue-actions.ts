@@ -170,7 +170,7 @@ export async function add(dataset: string, options: AddOptions): Promise<void> {
   if (ofPriced.some((value) => value !== undefined) || !options.original || !options.tests)
     throw argumentInvalid('these options need --price; use --price 0 to share the dataset for free');
   const listing = await withMember(options, async (call) => {
-    const earlier = (await call('version1.owns', {})) ? null : await call('catalogue.own', { datasetId });
+    const earlier = await call('catalogue.own', { datasetId });
     printDifferences({ entry: earlier !== null && (title === undefined || keywords.length === 0) });
     return call('catalogue.add', { datasetId, title, keywords });
   });
@@ -209,8 +209,7 @@ async function addPriced(datasetId: Hex, price: string, options: AddOptions): Pr
       chart: earlier === undefined && options.preview === undefined,
       listingProofs: earlier?.priced.everyReading === false && !asked.checkOnDelivery,
     });
-    // On a network of version 1, `listing.add` reports that the network needs an upgrade.
-    if (options.original && !(await call('version1.owns', {}))) await warnOfOriginal(call, datasetId, earlier === undefined);
+    if (options.original) await warnOfOriginal(call, datasetId, earlier === undefined);
     const added = await call('listing.add', asked, { onProgress: printProgress });
     const { conditions, testedConditions } = added.priced;
     if (earlier === undefined && testedConditions === undefined) await printSuggestedTests(call, datasetId, conditions);

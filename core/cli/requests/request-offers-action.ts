@@ -16,7 +16,6 @@ import { previewLine } from '../trades/preview-actions.ts';
 import { offerFields, partyNameFields } from '../trades/trade-fields.ts';
 import { describeNextStep, printMisread, stateLabel } from '../trades/trade-text.ts';
 import { printBeforeFirstTrade } from '../trades/trust-text.ts';
-import * as version1 from '../version-1/commands.ts';
 import { describeExtent, describeTerms } from './catalogue-actions.ts';
 import { describeReadingCheck } from './reading-check-text.ts';
 import { marketClosedNotice } from './request-actions.ts';
@@ -24,7 +23,6 @@ import { marketClosedNotice } from './request-actions.ts';
 /** Shows the offers for a request, and remembers what the user has seen of the open ones. */
 export function listOffers(request: string, options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
-    if (await version1.listOffersFor(call, request, options.home)) return;
     const requestId = id32(request, 'request');
     const offers = await call('requirement.offers', { requestId, everybody: true });
     const { words, marketClosed } = await call('requirement.get', { requestId });
@@ -58,7 +56,7 @@ function entryFields(offer: RequestOffer, names: PartyNames) {
 function printOffer(offer: RequestOffer, names: PartyNames, trust: TradeTrustView, home: string): void {
   const { offerId, owner, words, sale, stated, sales, checkOnDelivery = false } = offer;
   const rows = stated?.sealed ? 'sealed' : `${counted(stated?.extent?.rows ?? 0, 'row')} stated`;
-  print(`${offerId}  ${stateLabel(sale?.state ?? 'none', 'buyer')}, ${rows} by ${owner}`);
+  print(`${offerId}  ${stateLabel(sale?.state ?? 'none')}, ${rows} by ${owner}`);
   print(names.recordedBy(owner));
   if (!stated?.columns || !words || !sale || !sales) {
     print('  Do not buy this offer. Its description does not match the proved columns.');

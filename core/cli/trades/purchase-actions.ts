@@ -19,7 +19,6 @@ import { partyNames } from '../output/party-names.ts';
 import { printProgress } from '../output/progress.ts';
 import { describeTerms } from '../requests/catalogue-actions.ts';
 import { describeReadingCheck } from '../requests/reading-check-text.ts';
-import * as version1 from '../version-1/commands.ts';
 import { differences, noteFields, offerLines } from './offer-text.ts';
 import { previewLine } from './preview-actions.ts';
 import { purchaseFields } from './trade-fields.ts';
@@ -35,7 +34,6 @@ export function resume(
 ): Promise<void> {
   const { home, ownerName } = options;
   return withMember({ ...options, willSign: step === 'accept' || step === 'confirm' }, async (call) => {
-    if (await version1.continuePurchase(call, offer, { accept: step === 'accept', confirm: step === 'confirm', ownerName }, home)) return;
     const offerId = String(offerIdArgument(offer));
     await printBeforeFirstTrade(call);
     const agreed = options.terms === undefined ? {} : { terms: hexArgument(options.terms, 32, 'the hash of terms of use') };
@@ -112,10 +110,11 @@ async function printDifferences(call: Call, offerId: string): Promise<void> {
 function nextStep(purchase: OfferView, trust: TradeTrustView, home: string): string {
   const { offerId, workState, record, sale } = purchase;
   if (record?.outcome != null) {
-    const end = describeEnd(record.outcome, 'buyer');
+    const end = describeEnd(record.outcome);
     if (isDeleted(purchase)) return `${end} The data is deleted from this computer.`;
     return record.received ? `${end} Write the table into a file with: ${command(`purchase export ${offerId} FILE.csv`, home)}` : end;
   }
+  if (purchase.isOnFirstMarket) return describeNextStep(purchase, 'buyer', trust, home);
   if (purchase.sealed && workState === 'received')
     return `Received and checked. ${unjudged} Your turn: ${command(`purchase confirm ${offerId}`, home)}`;
   if (purchase.sealed && workState === 'refused')
@@ -132,16 +131,9 @@ function nextStep(purchase: OfferView, trust: TradeTrustView, home: string): str
   return workState === 'fetched' && sale?.state === 'open' ? `The encrypted file is here and checked; nothing is paid. ${turn}` : turn;
 }
 
-/** Translates a purchase's state to the name that version 1 uses for that state. Users' scripts depend on those names. */
-function listedState({ workState, record }: OfferView): string | null {
-  if (workState === 'fetched') return 'keyed';
-  if (workState === 'bought') return 'accepted';
-  return workState === 'ended' && !record?.received ? 'closed' : workState;
-}
-
 /** Lists the purchases that are stored in this home. */
 export function list(options: HomeOptions): Promise<void> {
-  return withMember(options, (call) => version1.listPurchases(call, options.home, () => listPurchases(call, options.home)));
+  return withMember(options, (call) => listPurchases(call, options.home));
 }
 
 async function listPurchases(call: Call, home: string): Promise<void> {
@@ -158,7 +150,7 @@ async function listPurchases(call: Call, home: string): Promise<void> {
     const entries = purchases.map((purchase) => {
       const error = needsChain(purchase) ? failure : null;
       print(
-        `${purchase.offerId}  ${listedState(purchase)}  dataset ${purchase.datasetId}`,
+        `${purchase.offerId}  ${purchase.workState}  dataset ${purchase.datasetId}`,
         `  ${error ? describeUnknownStep(error) : nextStep(purchase, trust, home)}`,
         `  From ${names.label(purchase.owner)}`,
       );

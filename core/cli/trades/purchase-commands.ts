@@ -49,14 +49,8 @@ export function purchaseCommand(): Command {
   homeCommand(purchase, 'spending', 'show what you paid in each month, or list the paid purchases of one period')
     .argument('[period]', 'a month such as 2026-03, or a year')
     .action(async (period, options) => (await import('./payment-actions.ts')).showPayments('consumer', period, options));
-  const steps = {
-    acknowledge: 'version 1 only: report that the data has arrived, before checking it',
-    notDelivered: 'version 1 only: report that nothing arrived, pay a deposit, and ask the owner to deliver on chain',
-    refund: 'get your locked coins back after a sale has missed its deadline',
-  } as const;
-  for (const [step, description] of Object.entries(steps))
-    onOffer(purchase, step === 'notDelivered' ? 'not-delivered' : step, description).action(async (offerId, options) =>
-      (await import('./ending-actions.ts')).takeStep(step as keyof typeof steps, offerId, options),
-    );
+  onOffer(purchase, 'refund', 'get your locked coins back after a sale has missed its deadline').action(async (offerId, options) =>
+    (await import('./ending-actions.ts')).takeStep('refund', offerId, options),
+  );
   return purchase;
 }

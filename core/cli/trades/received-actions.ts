@@ -22,7 +22,6 @@ import { addEntries, addResult, print, printMessage, setExitCode } from '../outp
 import { partyNames } from '../output/party-names.ts';
 import { describePrice } from '../output/price-text.ts';
 import { describeExtent, describeTerms } from '../requests/catalogue-actions.ts';
-import * as version1 from '../version-1/commands.ts';
 import { differences, doubtLines } from './offer-text.ts';
 import { requirementLine } from './trade-text.ts';
 
@@ -83,7 +82,7 @@ export function origin(offer: string, options: HomeOptions): Promise<void> {
       throw new AppError('PURCHASE_NOT_RECEIVED', {
         what: `This home has no origin for the data of offer ${offerId}.`,
         consequence: 'Nothing was changed.',
-        remedy: 'Receive the data first. A trade of version 1 records no origin.',
+        remedy: 'Receive the data first. A trade on the first market records no origin.',
       });
     const { owner, confirmed, words, extent } = found;
     const label = confirmed === null ? (await partyNames(call, [])).privateLabel(owner) : undefined;
@@ -108,7 +107,6 @@ export function origin(offer: string, options: HomeOptions): Promise<void> {
 /** Copies the owner's original file, which the buyer has received, to the path `file`. */
 export function save(offer: string, file: string, options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
-    if (await version1.savePurchase(call, offer, file)) return;
     const saved = await call('received.save', await buildSaveRequest(call, offer, file));
     const name = saved.name;
     const bytes = saved.bytes;

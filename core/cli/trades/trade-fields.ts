@@ -11,7 +11,7 @@ import type { PartyNames } from '../output/party-names.ts';
 export const isoTime = (ms: number | undefined) => (ms === undefined ? null : new Date(ms).toISOString());
 
 /** The fields of an offer that is not on the chain yet. */
-export function unrecordedOfferFields(offerId: string) {
+function unrecordedOfferFields(offerId: string) {
   return { offerId, state: 'none', requestId: null, datasetId: null, owner: null, buyer: null, dueAt: 0 };
 }
 

@@ -24,44 +24,27 @@ import type { OfferView, TradeTrustView } from '../../trade/operations/offers.ts
 import { stateSentences, type TradeSide } from '../../trade/rules/turn.ts';
 import { describeTime } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
-import { addResult, formatSeconds, print, printMessage } from '../output/output.ts';
+import { formatSeconds, print } from '../output/output.ts';
 import { checkClause, judgesClause, unjudged } from './trust-text.ts';
 
-/** Reports that a command has nothing to do. This is not a failure. */
-export function notNeeded(why: string): void {
-  addResult('offer post', { needed: false });
-  printMessage(why);
-}
-
-/**
- * Returns the name to print for a sale's state. The names are those of version 1 of the trade protocol, because users' scripts depend on
- * them. For the state 'sold', an owner's script expects "accepted", and a buyer's script expects "granted".
- */
-export function stateLabel(state: SaleState, side: TradeSide): string {
-  return {
-    none: 'not on the chain yet',
-    open: 'verified',
-    sold: side === 'owner' ? 'accepted' : 'granted',
-    paid: 'paid',
-    'at-fault': 'refunded',
-    'no-verdict': 'refunded',
-    unsold: 'expired',
-  }[state];
+export function stateLabel(state: SaleState): string {
+  return state === 'none' ? 'not on the chain yet' : state;
 }
 
 /** Describes how a trade has ended. */
-export function describeEnd(state: SaleState, side: TradeSide): string {
-  return `The trade is over: ${stateLabel(state, side)}.${state === 'paid' ? '' : ` ${english(stateSentences[state])}`}`;
+export function describeEnd(state: SaleState): string {
+  return `The trade is over: ${state}.${state === 'paid' ? '' : ` ${english(stateSentences[state])}`}`;
 }
 
 /** Describes an offer's next step. `side` says whether the text is for the owner or for the buyer. */
 export function describeNextStep(
-  { offerId, sale, price, sealed }: OfferView,
+  { offerId, sale, price, sealed, outcome, isOnFirstMarket }: OfferView,
   side: TradeSide,
   trust: TradeTrustView,
   home: string,
 ): string {
   const run = (subcommand: string) => command(`${subcommand} ${offerId}`, home);
+  if (isOnFirstMarket) return outcome === null ? 'Vouchsafe ends this trade by itself.' : 'The trade is over.';
   if (sale === undefined)
     return `Not on the chain yet. ${side === 'owner' ? `Your turn: ${run('offer continue')}` : 'Waiting for the owner.'}`;
   const { state, hasTimedOut, isEarlierMarket } = sale;
@@ -73,10 +56,10 @@ export function describeNextStep(
       return `Verified by the contract. Waiting for the buyer${by}. You may be offline. To take it back: ${run('offer revoke')}`;
     if (sealed) return `${unjudged} ${side === 'buyer' ? `Your turn${by}: ${run('purchase confirm')}` : 'You may be offline.'}`;
     if (side === 'buyer') return `If you do nothing, ${checkClause(trust, isEarlierMarket)}. Your turn${by}: ${run('purchase confirm')}`;
-    return `Granted. The buyer's turn to confirm${by}. You may be offline. If the buyer does nothing, ${judgesClause(trust, isEarlierMarket) ?? 'the operator checks the data'}.`;
+    return `Sold. The buyer's turn to confirm${by}. You may be offline. If the buyer does nothing, ${judgesClause(trust, isEarlierMarket) ?? 'the operator checks the data'}.`;
   }
   const paid = isFree(price) ? 'Delivered for free.' : 'Paid.';
-  const end = state === 'paid' ? paid : describeEnd(state, side);
+  const end = state === 'paid' ? paid : describeEnd(state);
   if (!isFree(price) && repaid[side].includes(state))
     return `${end} Withdraw your balance with: ${command('identity withdraw --to ADDRESS', home)}`;
   return state === 'paid' && side === 'buyer' ? `${end} Get the data with: ${run('purchase receive')}` : end;
@@ -212,8 +195,4 @@ function describeFault(fault: Fault, unit: string): string {
 /** Returns the text to show if an offer's state could not be fetched. */
 export function describeUnknownStep(error: AppError): string {
   return `The next step is unknown. ${error.text.what}`;
-}
-
-export function reportFaultyProxy(index: number): void {
-  printMessage(`Storage node ${index} sent invalid data, which was not used. Tell the network's operator.`);
 }

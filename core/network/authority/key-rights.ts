@@ -156,8 +156,7 @@ export class KeyRights {
         remedy: 'Name the dataset or offer in the identity format that docs/spec/formats.md defines, and ask again.',
       });
     }
-    const known =
-      identity.kind === 'dataset' ? [contracts.dataRecords, earlier?.dataRecords] : [contracts.sharingMarket, ...this.#markets()];
+    const known = identity.kind === 'dataset' ? [contracts.dataRecords, earlier?.dataRecords] : this.#markets();
     if (identity.chainId !== BigInt(chain.chainId) || !known.includes(identity.contract))
       throw new AppError('PKG_IDENTITY_OTHER_NETWORK', {
         what: 'The requested key is for a chain or contract of another network.',
@@ -168,8 +167,7 @@ export class KeyRights {
   }
 
   async #buyerOf({ contract, offerId }: Extract<Identity, { kind: 'receive' }>): Promise<Hex | undefined> {
-    const { chain, trade } = this.#context;
-    if (!this.#markets().includes(contract)) return (await chain.offer(offerId))?.consumer;
+    const { trade } = this.#context;
     const offer = await trade.at(contract).offer(offerId);
     if (offer?.state !== 'sold' && offer?.state !== 'paid') return undefined;
     await requireStatedPrice(trade, offer);

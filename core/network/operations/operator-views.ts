@@ -13,7 +13,6 @@ import {
   id32,
   line,
   localizedText,
-  offerIdText,
   roleName,
   seconds,
   sentenceDepth,
@@ -227,7 +226,6 @@ export const proxyStorageView = z.strictObject({
   uploads: z.int(),
   uploadBytes: z.int(),
   headers: z.int(),
-  grants: z.array(z.strictObject({ offerId: offerIdText, state: line(40), liveUntil: seconds.nullable() })),
   freeBytes: z.int(),
   /** The quotas for all files and for one pseudonym, and the most that one pseudonym uses. */
   totalBytesMax: z.int(),

@@ -15,7 +15,7 @@ export function requireUpgraded(openHome: { readonly network: Network }): void {
   if (tradesByVersion2(openHome)) return;
   throw new AppError('NETWORK_NOT_UPGRADED', {
     what: 'This network must be upgraded first. Until then, it has no market for new requests and offers.',
-    consequence: 'Nothing was sent. Open trades continue.',
+    consequence: 'Nothing was sent.',
     remedy: 'Ask its operator to upgrade the network. Vouchsafe detects the upgrade automatically.',
   });
 }

@@ -51,7 +51,7 @@ interface EncryptToFileOptions extends ProgressOptions {
   readonly plaintextSha256?: Uint8Array;
 }
 
-interface DecryptOptions extends ProgressOptions {
+export interface DecryptOptions extends ProgressOptions {
   readonly inputPath: string;
   readonly encapsulatedKey: Uint8Array;
   readonly label: FileLabel;

@@ -36,10 +36,10 @@ export function catalogueHandlers(
 ): Handlers<'catalogue.' | 'terms.' | 'market.requests' | 'market.prices' | 'market.pastTrades'> {
   const { openHome } = member;
   /**
-   * These operations need a network that has upgraded from version 1 of the market contract.
+   * These operations need a network that has been upgraded.
    * Before that upgrade, only command-line calls are refused, because the app still shows these screens.
    */
-  const refuseCommandOnVersion1 = ({ isCommand }: CallContext) => isCommand && requireUpgraded(openHome);
+  const refuseCommandBeforeUpgrade = ({ isCommand }: CallContext) => isCommand && requireUpgraded(openHome);
   let cached: { readonly entries: readonly ListedDataset[]; readonly untilMs: number } | undefined;
   const readCachedCatalogue = async ({ isCommand }: CallContext) => {
     if (!isCommand && cached !== undefined && openHome.clock.nowMs() < cached.untilMs) return cached.entries;
@@ -48,7 +48,7 @@ export function catalogueHandlers(
     return entries;
   };
   const applyChange = <Result>(context: CallContext, work: () => Promise<Result>) => {
-    refuseCommandOnVersion1(context);
+    refuseCommandBeforeUpgrade(context);
     // Notify the windows even after a failure, because the change may have reached some storage nodes.
     return work().finally(() => {
       cached = undefined;
@@ -85,7 +85,7 @@ export function catalogueHandlers(
       return {};
     },
     'terms.attached': async ({ datasetId }, context) => {
-      refuseCommandOnVersion1(context);
+      refuseCommandBeforeUpgrade(context);
       await requireDataset(openHome, datasetId as Hex);
       return termsView(await termsOfDataset(openHome, datasetId as Hex));
     },

@@ -71,9 +71,7 @@ async function sortValues(member: MemberContext, works: Works, key: DatasetSortK
     case 'period':
       return mapConcurrently(works, READS_AT_ONCE, async ({ datasetId }) => (await periodOf(openHome, datasetId))?.firstMs ?? null);
     case 'rows':
-      return mapConcurrently(works, READS_AT_ONCE, async ({ datasetId, version }) =>
-        version === 2 ? rowCountOf(openHome, datasetId) : ((await member.describeVersion1Dataset(datasetId))?.file?.rows ?? null),
-      );
+      return mapConcurrently(works, READS_AT_ONCE, ({ datasetId }) => rowCountOf(openHome, datasetId));
     case 'reach':
       return reachOf(member, works);
   }

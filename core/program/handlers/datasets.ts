@@ -10,13 +10,15 @@ import { type Handlers, type MemberContext, progressOf } from '../../platform/me
 import { type Caller, watchFor } from '../../platform/member/work/progress.ts';
 import { requireUpgraded } from '../../platform/network-file/upgraded.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
+import { replacing } from '../../platform/system/atomic-file.ts';
+import { isUnconverted } from '../../platform/tables/table-folder.ts';
 import { askedPeriod, crossesPeriod } from '../../proofs/conditions/asked-period.ts';
-import { confirmUnits, datasetOverview, datasets, READS_AT_ONCE, removeDataset } from '../../trade/datasets/datasets.ts';
+import { confirmUnits, datasetOverview, datasets, READS_AT_ONCE, removeDataset, requireDataset } from '../../trade/datasets/datasets.ts';
 import { importDataset, previewImport, proposeUpdate } from '../../trade/datasets/import.ts';
 import { importSettingsDocument } from '../../trade/datasets/import-settings.ts';
 import { datasetNameOf } from '../../trade/datasets/offer-parts.ts';
 import { makePart, planPart } from '../../trade/datasets/parts.ts';
-import { confirmGaps, removedReadings, saveOriginalFile } from '../../trade/datasets/removed-readings.ts';
+import { confirmGaps, removedReadings } from '../../trade/datasets/removed-readings.ts';
 import { nameAdoptedPart } from '../../trade/datasets/rename-and-archive.ts';
 import { similarFinder } from '../../trade/datasets/similar.ts';
 import { changeTags, tagsInUse } from '../../trade/datasets/tags.ts';
@@ -117,7 +119,7 @@ export function datasetHandlers(
       member.changed('datasets');
       return {};
     },
-    'dataset.save': (request, { signal }) => saveOriginalFile(openHome, request, { signal }),
+    'dataset.save': (request, { signal }) => saveOwnFile(member, request, signal),
     'dataset.remove': async ({ datasetId }) => {
       const kept = await keptVersionsOf(openHome, [datasetId as Hex]);
       await removeDataset(openHome, datasetId as Hex, () => member.agenda.remove(jobOf(datasetId as Hex)));
@@ -127,6 +129,19 @@ export function datasetHandlers(
     'preset.load': (request) => stored['preset.load'](request).finally(() => member.changed('datasets')),
     'preset.remove': (request) => stored['preset.remove'](request).finally(() => member.changed('datasets')),
   };
+}
+
+/**
+ * Writes the file from which a dataset was imported to `request.path`.
+ * @throws AppError `DATASET_UNKNOWN`, `DATASET_WITHOUT_FILE`, `FILE_EXISTS`, `FILE_NOT_WRITABLE`
+ */
+async function saveOwnFile({ openHome }: MemberContext, request: RequestOf<'dataset.save'>, signal: AbortSignal) {
+  const { path, keepsExisting } = request;
+  const { datasetId } = await requireDataset(openHome, request.datasetId as Hex);
+  const tables = await openHome.tables;
+  const method = isUnconverted(tables.ownFolder(datasetId)) ? 'saveUnconvertedOwn' : 'saveOwn';
+  const save = (target: string) => tables[method](datasetId, target, { signal });
+  return { path, ...(await (keepsExisting ? save(path) : replacing(path, save))) };
 }
 
 async function summarizeDatasets(member: MemberContext): Promise<ResponseOf<'dataset.summary'>> {

@@ -8,7 +8,6 @@ import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { mapConcurrently } from '../../base/task-queue.ts';
 import { findMessage } from '../../features/listings/purchases/stored-messages.ts';
-import { version1Of } from '../../features/version-1/index.ts';
 import { viewOfError } from '../../platform/hosting/link.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import { blockingErrorOf, type Handlers, type MemberContext, secondsView, whileOnline } from '../../platform/member/work/member-context.ts';
@@ -64,11 +63,9 @@ export function deletionHandlers(member: MemberContext): Handlers<keyof typeof d
         changed('subscriptions');
         return {};
       }
-      const version1 = await version1Of(openHome);
-      const version1Trade = (await version1?.owns({ offerId })) ? await version1?.views.trade(offerId) : undefined;
       // Deleting received data must work offline.
       // We pass an empty caller, so the lookup of the offer does not require the chain, even on the command line.
-      await deleteReceived(openHome, version1Trade ?? (await requireOfferView(member, offerId, { side: 'consumer' }, {})));
+      await deleteReceived(openHome, await requireOfferView(member, offerId, { side: 'consumer' }, {}));
       changed('received', 'offers');
       return {};
     },

@@ -11,12 +11,14 @@ import { ifWritable } from '../../platform/system/atomic-file.ts';
 import { noteOfferRead } from '../../trade/buyer/offers-read.ts';
 import { demandName } from '../../trade/buyer/owner-names.ts';
 import { agreeToTerms } from '../../trade/datasets/terms-of-use.ts';
+import { refuseFirstTrade } from '../first-market/views.ts';
 import { requireOfferView } from '../history/trades/offer-views.ts';
 
 export function purchaseHandlers(member: MemberContext): Handlers<'purchase.'> {
   const { openHome } = member;
   /** Buying and confirming each need the user's decision. The purchase stops before a step that the user has not decided on. */
   const resume = async (offerId: string, decided: { readonly accept?: boolean; readonly confirm?: boolean }, caller: Caller) => {
+    await refuseFirstTrade(openHome, offerId);
     if (decided.accept || decided.confirm) openHome.prepareToSign();
     await member.agenda.attend({ kind: 'purchase', id: offerId }, caller, decided);
     member.changed('received');

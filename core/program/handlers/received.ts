@@ -18,6 +18,7 @@ import { watchFor } from '../../platform/member/work/progress.ts';
 import { matches, pageOf } from '../../platform/operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import { replacing } from '../../platform/system/atomic-file.ts';
+import { isUnconverted } from '../../platform/tables/table-folder.ts';
 import { renamedColumns } from '../../proofs/conditions/as-requested.ts';
 import { loadOrigin } from '../../trade/buyer/origin.ts';
 import { checkReceived, exportReceived, saveBought } from '../../trade/buyer/purchases.ts';
@@ -26,6 +27,7 @@ import { termsView } from '../../trade/datasets/terms-of-use.ts';
 import { pseudonymsOfCompany } from '../../trade/market/past-trades.ts';
 import type { OfferView } from '../../trade/operations/offers.ts';
 import type { ReceivedView } from '../../trade/operations/purchases.ts';
+import { refuseFirstTrade } from '../first-market/views.ts';
 import { listedTrades } from '../history/trades/offer-list.ts';
 import { isReceived, listedView } from '../history/trades/offer-views.ts';
 import { requireNotDeleted } from '../received/deletion.ts';
@@ -46,16 +48,23 @@ export function receivedHandlers(member: MemberContext): Omit<Handlers<'received
       await requireNotDeleted(openHome, offerId);
       const message = findMessage(openHome, offerId);
       if (message !== undefined) return { checks: [await compareWithSignedRoot(openHome, message, caller.signal)], isOnlySigned: true };
+      await refuseFirstTrade(openHome, offerId);
       const lines = await checkReceived(openHome, offerId, watchFor(caller, 'check'));
       return { checks: lines.map((line) => ({ ...line, holds: line.local === line.chain })) };
     },
     'received.save': async (request, caller) => {
       const { offerId, path, keepsExisting = false } = request;
       await requireNotDeleted(openHome, offerId);
-      const save = (target: string) => saveBought(openHome, offerId, target, watchFor(caller, 'copy'));
+      const tables = await openHome.tables;
+      const hasTable = !isUnconverted(tables.receivedFolder(offerId));
+      const save = (target: string) =>
+        hasTable
+          ? saveBought(openHome, offerId, target, watchFor(caller, 'copy'))
+          : tables.saveUnconvertedReceived(offerId, target, { signal: caller.signal });
       const saved = await (keepsExisting ? save(path) : replacing(path, save));
-      const { original } = await (await openHome.tables).received(offerId);
-      return withNote(member, request, { path, ...saved, isUnchecked: original !== null });
+      const table = hasTable ? await tables.received(offerId) : undefined;
+      // A converted table was made from the original file, so the two cannot differ.
+      return withNote(member, request, { path, ...saved, isUnchecked: table?.original != null && !table.isConverted });
     },
     'received.export': async (request, caller) => {
       const { offerId, path, format, asRequested = false, keepsExisting = false, forPrograms = false } = request;
@@ -87,20 +96,13 @@ export function receivedHandlers(member: MemberContext): Omit<Handlers<'received
   };
 }
 
-/**
- * Lists received data, newest first.
- * The caller can add `older`: data that was bought through a market contract that the network has since replaced. Works offline.
- */
-export async function listReceived(
-  member: MemberContext,
-  request: RequestOf<'received.list'>,
-  older: readonly ReceivedView[] = [],
-): Promise<ResponseOf<'received.list'>> {
+/** Lists received data, newest first. Works offline. */
+async function listReceived(member: MemberContext, request: RequestOf<'received.list'>): Promise<ResponseOf<'received.list'>> {
   const { offerId, search } = request;
   const { entries: trades, rest } = await listedTrades(member, { ...request, side: 'consumer', onlyWithData: true }, {});
   const isAsked = (view: ReceivedView) => view.offerId === (offerId ?? view.offerId);
   const sent = request.withSent ? await sentViews(member) : [];
-  const all = [...sent.filter(isAsked), ...trades, ...older.filter(isAsked)];
+  const all = [...sent.filter(isAsked), ...trades];
   const orders = await member.openHome.records(orderDocument);
   const listings = new Map<string, Listing>(orders.flatMap((order) => requestsOf(order).map((id) => [id, order.listing] as const)));
   const labels = new Map((await member.openHome.records(labelDocument)).map((label) => [label.offerId, label]));
@@ -186,7 +188,9 @@ async function sentViews(member: MemberContext): Promise<ReceivedView[]> {
 }
 
 async function readFileMetadata({ openHome }: MemberContext, offerId: string): Promise<FileMetadata> {
-  const { original, rows, columns } = await (await openHome.tables).received(offerId);
+  const tables = await openHome.tables;
+  const noTable = { original: null, rows: 0, columns: [] };
+  const { original, rows, columns } = isUnconverted(tables.receivedFolder(offerId)) ? noTable : await tables.received(offerId);
   return {
     fileName: clipped(original?.name ?? '', 255),
     fileBytes: original?.size ?? 0,
@@ -197,7 +201,7 @@ async function readFileMetadata({ openHome }: MemberContext, offerId: string): P
 }
 
 /** Writes a note next to the saved file. The note says where the data comes from. */
-export async function withNote<Saved extends SavedFile>(
+async function withNote<Saved extends SavedFile>(
   { openHome, host, closing }: MemberContext,
   { offerId, note }: { readonly offerId: string; readonly note?: RequestOf<'received.save'>['note'] },
   saved: Saved,

@@ -15,6 +15,8 @@ import { ClockWatch } from '../../platform/system/clock-watch.ts';
 import { unfinishedDeletions } from '../../trade/datasets/deletion-records.ts';
 import { scheduleNewKeys } from '../../trade/datasets/outdated-proofs.ts';
 import { hasBacklog } from '../../trade/datasets/restore-backlog.ts';
+import { hasFirstMarket } from '../first-market/chain-state.ts';
+import { windUp } from '../first-market/wind-up.ts';
 import { maintainRoles } from '../identity/roles.ts';
 import { fetchRemaining } from '../recovery/restore/remaining.ts';
 import { watchChain } from './chain-watch.ts';
@@ -37,6 +39,7 @@ export async function startBackgroundWork(member: MemberContext): Promise<Task |
   };
   scheduler.add({ name: 'proving keys', run: fetchNewKeys }).start();
   if (await hasBacklog(openHome.documents)) scheduler.add({ name: 'restore', run: (signal) => fetchRemaining(member, signal) }).start();
+  if (hasFirstMarket(openHome)) scheduler.add({ name: 'first market', run: (signal) => windUp(member, signal) }).start();
 
   watchClock(member);
   watchConnection(member);

@@ -6,7 +6,6 @@
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { breaksShare } from '../../features/listings/selling/partners.ts';
-import { version1Of } from '../../features/version-1/index.ts';
 import type { ReadingHome } from '../../platform/member/home/ports.ts';
 import { renewFirst } from '../../platform/member/membership/identity/renewal.ts';
 import type { Attendant } from '../../platform/member/work/agenda/agenda.ts';
@@ -72,17 +71,12 @@ async function advanceJob(member: MemberContext, job: Job, caller: Attendant): P
   if (kind === 'dataset' && (await loadDeletion(documents, id as Hex)) !== undefined) return done;
   if (kind === 'dataset') return publishDataset(member, job, watch, caller);
   if (kind === 'requirement') {
-    // A draft that was made for the first release's market contract (version 1) has no request document.
-    // It is published only when the user asks.
+    // A job can outlast its request.
     if (!(await hasDocument(documents, requestDocument(id)))) return done;
     watch.begin('prove');
     await publishRequest(openHome, id as Hex, watch);
     return done;
   }
-
-  const version1 = await version1Of(openHome);
-  if (version1 !== undefined && (await version1.owns({ offerId: id })))
-    return (await version1.advance({ kind, id }, decided, watch)) === 'done' ? done : { kind: 'waits', dueAt: null };
 
   const waitingOutcome = async (): Promise<Outcome> => ({ kind: 'waits', dueAt: caller.isCommand ? null : await deadlineOf(openHome, id) });
   const sale = kind === 'offer' ? await documents.load(saleDocument(id)) : undefined;

@@ -3,7 +3,6 @@
  * The agenda, the member's queue of background jobs, uses this list to finish that work even if no job is stored for it.
  */
 
-import { version1Of } from '../../features/version-1/index.ts';
 import type { OpenHome } from '../../platform/member/home/open-home.ts';
 import type { LocalHome, ReadingHome } from '../../platform/member/home/ports.ts';
 import type { JobName } from '../../platform/member/work/agenda/stored-jobs.ts';
@@ -39,7 +38,7 @@ const tradeKinds: readonly TradeKind[] = [
 /** Returns the jobs that must still be finished. If `only` is given, checks just that job. */
 export async function unfinishedJobs(openHome: OpenHome, only?: JobName): Promise<JobName[]> {
   const hasKind = ({ kind }: Pick<JobName, 'kind'>) => only === undefined || only.kind === kind;
-  const found: JobName[] = [...((await (await version1Of(openHome))?.underWay()) ?? [])];
+  const found: JobName[] = [];
   for (const { kind, family, locked, unsure } of tradeKinds.filter(hasKind))
     for (const { offerId, state } of await tradesIn(openHome, family, only)) {
       if (locked.includes(state) || (state === unsure.state && unsure.onChain.includes(await stateOnChain(openHome, offerId))))

@@ -37,7 +37,7 @@ export interface Origin extends StoredOrigin, KnownRequest {
 
 /**
  * Returns the origin of received data.
- * Returns null for data that was bought with the older version 1 of the trade protocol, which stored no origin.
+ * Returns null for data that was bought on the first market, because it has no stored origin.
  */
 export async function originOf(openHome: TradingHome, offerId: string, options: TransferOptions): Promise<Origin | null> {
   const message = findMessage(openHome, offerId);

@@ -1,23 +1,21 @@
 /**
  * Runs file operations in the desktop app's data process, on behalf of the vaults, the processes that each hold one profile's keys.
- * table-work.ts and file-work.ts list these operations. Each operation validates its arguments, reports its progress and can be cancelled.
+ * table-work.ts lists these operations. Each operation validates its arguments, reports its progress and can be cancelled.
  * Invariant: if several operations write to the same dataset, they run one at a time, in the order in which they were requested.
  */
 
 import { isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import type { FieldHash } from '../../dataset/field.ts';
-import { openFirstFiles } from '../../features/version-1/index.ts';
 import type { CallContext, Handlers, Link } from '../../platform/hosting/link.ts';
 import type { ProofResponse } from '../../platform/proving/proof-jobs.ts';
 import { crashed, type JobRunner } from '../../platform/proving/prover.ts';
 import { unlessAborted } from '../../platform/system/polling.ts';
 import { cleanUpFolders } from '../../platform/tables/home-folders.ts';
-import { fileWork, parseFileWorkArgs, settleShape, workShape } from './file-work.ts';
 import { ProgressPace } from './pace.ts';
 import { openTables } from './table-datasets.ts';
 import { parseTableWorkArgs, tableWork, tableWorkShape } from './table-work.ts';
-import { givenKeys } from './work-shapes.ts';
+import { givenKeys, settleShape } from './work-shapes.ts';
 
 /** Runs proof jobs in the prover process. If that process exits, only the jobs that it was running fail. */
 export function linkRunner(prover: () => Promise<Link>): JobRunner {
@@ -67,11 +65,6 @@ export class FileWorker {
       await Promise.all(this.#mutexes.values());
       await cleanUpFolders(home, datasetIds);
       return {};
-    },
-    'files.work': async (value: unknown, context: CallContext) => {
-      const { home, name, given, keys } = workShape.parse(value);
-      const files = await openFirstFiles(home, this.#ports.hash, givenKeys(keys));
-      return this.#work(home, files, { name, checked: parseFileWorkArgs(name, given), writes: fileWork[name].writes }, context);
     },
     'tables.work': (value: unknown, context: CallContext) => {
       const { home, name, given, keys } = tableWorkShape.parse(value);

@@ -1,10 +1,8 @@
 /** The file operations of the quality report. A table never changes, so the results are kept as notes in its folder. */
 import { existsSync } from 'node:fs';
-import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
-import { blockCount } from '../../dataset/table/payload.ts';
-import { MalformedTable, type Table } from '../../dataset/table/table.ts';
+import type { Table } from '../../dataset/table/table.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { ifWritable } from '../../platform/system/atomic-file.ts';
 import type { HomeTables } from '../../platform/tables/home-tables.ts';
@@ -13,7 +11,6 @@ import { holdsTable, readTableDocument, withTable } from '../../platform/tables/
 import { findCleanParts } from '../../proofs/quality-report/clean-parts.ts';
 import { type CheckedColumn, checkColumns, reportColumn } from '../../proofs/quality-report/columns.ts';
 import { type ColumnReport, hasFindings, type QualityReport, qualityReportShape } from '../../proofs/quality-report/report.ts';
-import { openBlocks } from './table-viewer.ts';
 
 /** If the report's rules change, these notes need new names. */
 const reportName = 'quality-report.json';
@@ -26,7 +23,7 @@ export function qualityTableMethods(tables: HomeTables) {
   return {
     qualityReport: (datasetId: Hex, options: TransferOptions) => reportIn(tables.ownFiles(datasetId), options),
     receivedQualityReport: (offerId: string, options: TransferOptions) => reportIn(tables.receivedFiles(offerId), options),
-    /** Returns the number of columns with findings. Returns null if the table is too large for a list, or of version 1. */
+    /** Returns the number of columns with findings. Returns null if the table is missing, or too large for a list. */
     async countFindings(datasetId: Hex, { signal }: TransferOptions): Promise<number | null> {
       const folder = tables.ownFiles(datasetId);
       if (!holdsTable(folder.path)) return null;
@@ -53,7 +50,7 @@ export function storedFindings(folder: KeyedFolder): number | undefined {
 async function reportIn(folder: KeyedFolder, options: TransferOptions): Promise<QualityReport> {
   const stored = qualityReportShape.safeParse(tryParseJson(readNote(folder, reportName))).data;
   if (stored !== undefined) return stored;
-  const report = await (holdsTable(folder.path) ? reportOnTable(folder, options) : reportOnVersion1(folder, options));
+  const report = await reportOnTable(folder, options);
   await keepNote(folder, countName, report.columns.filter(hasFindings).length);
   await keepNote(folder, reportName, report);
   return report;
@@ -70,31 +67,6 @@ function reportOnTable(folder: KeyedFolder, { signal, onProgress }: TransferOpti
     },
     signal,
   );
-}
-
-/** Data of version 1 cannot be cut, so its report has no parts. */
-async function reportOnVersion1(folder: KeyedFolder, { signal, onProgress }: TransferOptions): Promise<QualityReport> {
-  const blocks = await openBlocks(folder);
-  const { columns, rows } = blocks;
-  async function* read<Block>(position: number): AsyncGenerator<Block> {
-    for (let block = 0; block < blockCount(rows); block++) {
-      signal?.throwIfAborted();
-      yield (await blocks.block(position, block)) as Block;
-    }
-  }
-  const table: Table = { columns, rows, integers: read, texts: read };
-  try {
-    return { rows, columns: await reportColumns(table, await checkColumns(table, onProgress)), parts: [] };
-  } catch (error) {
-    if (!(error instanceof MalformedTable)) throw error;
-    throw new AppError('DATASET_OF_VERSION_1', {
-      what: "This data has the first version's format, and its numbers have more digits than the quality tests can read.",
-      consequence: 'Nothing was checked or changed.',
-      remedy: 'Import its file again, and check the new dataset.',
-    });
-  } finally {
-    await blocks.close();
-  }
 }
 
 async function reportColumns(table: Table, checked: readonly CheckedColumn[]): Promise<ColumnReport[]> {

@@ -12,10 +12,9 @@ import { createProver } from '../../platform/proving/prover.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { folderName } from '../../platform/tables/home-folders.ts';
 import { proveAhead } from '../../platform/tables/readings-ahead.ts';
-import { artifact } from './file-work.ts';
 import { linkRunner } from './files.ts';
 import { TableDatasets } from './table-datasets.ts';
-import { givenKeys } from './work-shapes.ts';
+import { artifact, givenKeys } from './work-shapes.ts';
 
 const requestShape = z.strictObject({
   home: path,

@@ -1,4 +1,5 @@
 /** Puts a home's tables together from the platform's file operations and those of the features, for commands and the app's data process. */
+
 import type { FieldHash } from '../../dataset/field.ts';
 import { alarmTableMethods } from '../../features/alarms/table-methods.ts';
 import { channelTableMethods } from '../../features/channels/table-methods.ts';
@@ -7,6 +8,7 @@ import { listingTableMethods } from '../../features/listings/table-methods.ts';
 import { tableSeals } from '../../features/listings/table-seals.ts';
 import type { FolderKeys } from '../../platform/tables/home-folders.ts';
 import { HomeTables, type TableWorker } from '../../platform/tables/home-tables.ts';
+import { firstFormatTableMethods } from '../migrations/first-format/table-methods.ts';
 import { qualityTableMethods } from './quality-methods.ts';
 
 /** The platform's tables, able to seal and open payloads. */
@@ -24,6 +26,7 @@ export function openTables(home: string, hash: () => Promise<FieldHash>, keys: F
     ...channelTableMethods(tables),
     ...alarmTableMethods(tables),
     ...qualityTableMethods(tables),
+    ...firstFormatTableMethods(tables),
   };
   return Object.assign(tables, ofFeatures);
 }

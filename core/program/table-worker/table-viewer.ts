@@ -1,13 +1,8 @@
-/**
- * Opens a member's own dataset, or data that the member has received, for the app's data viewer.
- * Supports both the current table format and the older version 1.
- */
+/** Opens a member's own dataset, or data that the member has received, for the app's data viewer. */
 
 import type { Cells } from '../../dataset/table/exported.ts';
-import { openFirstBlocks } from '../../features/version-1/index.ts';
 import type { KeyedFolder } from '../../platform/tables/keyed-folder.ts';
-import type { TableBlocks } from '../../platform/tables/table-file.ts';
-import { holdsTable, openCells, readTableDocument } from '../../platform/tables/table-folder.ts';
+import { openCells, readTableDocument } from '../../platform/tables/table-folder.ts';
 import { tableSubject } from '../../platform/tables/viewer/tables.ts';
 import { Viewer } from '../../platform/tables/viewer/viewer.ts';
 
@@ -22,13 +17,8 @@ export interface TableViewer {
   close(): Promise<void>;
 }
 
-/** Opens a table of either version. Close it when done. */
-export async function openBlocks(folder: KeyedFolder): Promise<TableBlocks> {
-  return holdsTable(folder.path) ? openCells(folder, await readTableDocument(folder)) : openFirstBlocks(folder);
-}
-
 export async function openTableViewer(folder: KeyedFolder): Promise<TableViewer> {
-  const table = await openBlocks(folder);
+  const table = await openCells(folder, await readTableDocument(folder));
   const recent = new Map<string, Cells>();
   const block = async (position: number, number: number) => {
     const name = `${position} ${number}`;

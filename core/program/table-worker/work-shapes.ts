@@ -1,10 +1,11 @@
 /**
  * Argument schemas that are shared by the calls to the desktop app's data process, which does the heavy work on dataset files (see
- * table-work.ts and file-work.ts).
+ * table-work.ts).
  */
 
 import { z } from 'zod';
 import { assert } from '../../base/assert.ts';
+import { path } from '../../platform/operations/shapes.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { FolderKeys } from '../../platform/tables/home-folders.ts';
 
@@ -22,3 +23,8 @@ export function givenKeys(keys: z.infer<typeof folderKeys>): FolderKeys {
     return key;
   };
 }
+
+/** The schema of a vault's first request. The request asks the data process to clean up the files that a crash left in the vault's home. */
+export const settleShape = z.strictObject({ home: path, datasetIds: z.array(hexOfLength(32)) });
+
+export const artifact = z.strictObject({ path, sha256: hexOfLength(32), bytes: z.int().min(0) });

@@ -228,8 +228,8 @@ export async function saveBought(openHome: LocalHome, offerId: string, path: str
 }
 
 /**
- * Exports received data as a table for other programs. Works for trades of version 1 and 2.
- * `asRequested` gives the requested columns the names and units of the request, and needs a trade of version 2.
+ * Exports received data as a table for other programs.
+ * `asRequested` gives the requested columns the names and units of the request.
  * @throws AppError `PURCHASE_NOT_RECEIVED`, `EXPORT_NOT_POSSIBLE`, `FILE_*`
  */
 export async function exportReceived(

@@ -1,7 +1,7 @@
 /**
  * Lists, loads and removes the datasets in an owner's home (its data folder).
  * Each dataset has a document, its `DatasetWork`, which tracks its progress from `imported` to `ready` (recorded on the chain and able to
- * be offered). These functions work for both the current dataset format (version 2) and the older version 1.
+ * be offered).
  */
 
 import { AppError } from '../../base/app-error.ts';

@@ -9,9 +9,7 @@ import type { Sentence } from '../../base/sentence.ts';
 import { type ImportOptions, importOptionsSchema } from '../../dataset/import/options.ts';
 import { describeRemovedReadings } from '../../dataset/table/removed-readings.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
-import type { RequestOf } from '../../platform/operations/table.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
-import { replacing } from '../../platform/system/atomic-file.ts';
 import type { Lineage } from '../rules/datasets/lineage.ts';
 import { requireDataset } from './datasets.ts';
 import { importPresets } from './import-presets.ts';
@@ -44,16 +42,4 @@ function importOptionsIn({ reading }: Lineage): ImportOptions {
 /** Stores that the owner accepts the removed readings as gaps. @throws AppError `DATASET_UNKNOWN` */
 export async function confirmGaps(openHome: LocalHome, datasetId: Hex, options: TransferOptions): Promise<void> {
   if ((await removedReadings(openHome, datasetId, options)).length > 0) await (await openHome.tables).confirmGaps(datasetId);
-}
-
-/**
- * Writes the file from which a dataset was imported to `request.path`.
- * @throws AppError `DATASET_UNKNOWN`, `DATASET_WITHOUT_FILE`, `FILE_EXISTS`, `FILE_NOT_WRITABLE`
- */
-export async function saveOriginalFile(openHome: LocalHome, request: RequestOf<'dataset.save'>, options: TransferOptions) {
-  const { path, keepsExisting } = request;
-  const { datasetId } = await requireDataset(openHome, request.datasetId as Hex);
-  const tables = await openHome.tables;
-  const save = (target: string) => tables.saveOwn(datasetId, target, options);
-  return { path, ...(await (keepsExisting ? save(path) : replacing(path, save))) };
 }

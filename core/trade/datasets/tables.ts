@@ -5,7 +5,6 @@
  */
 
 import { basename } from 'node:path';
-import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
@@ -13,8 +12,6 @@ import type { OpenHome } from '../../platform/member/home/open-home.ts';
 import type { LocalHome, TradingHome } from '../../platform/member/home/ports.ts';
 import { provingKeyOf, tradeTools } from '../../platform/member/home/trade-tools.ts';
 import { loadPoseidon } from '../../platform/proving/poseidon.ts';
-import { documentFamily } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { supervision, transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
 import { advance } from '../../platform/rules/workflows/workflow.ts';
 import type { ImportChoices, ImportedTable } from '../../platform/tables/home-tables.ts';
@@ -111,9 +108,6 @@ export async function addDataset(openHome: LocalHome, work: DatasetWork, lineage
   await openHome.documents.save(datasetDocument(work.datasetId), work);
   await (await openHome.tables).finishImport(work.datasetId);
 }
-
-/** Links a version 1 dataset to its version 2 copy. */
-export const renewedDocument = documentFamily('renewed-', z.strictObject({ version: z.literal(1), datasetId: hexOfLength(32) }));
 
 /** Advances a dataset through its steps: commit, encrypt, upload, record, and fetch the identity key. */
 export async function advanceTable(openHome: OpenHome, policy: DatasetPolicies, datasetId: Hex, watch: Watch = {}): Promise<DatasetWork> {

@@ -50,16 +50,16 @@ export async function saveTerms(openHome: LocalHome, typed: string | null): Prom
 }
 
 /**
- * Refuses a dataset in the old version 1 format.
- * Such a dataset is offered as a version 2 copy with another id, so terms attached to the original would not apply to the offer.
+ * Refuses a dataset that is offered as a copy with another id (../owner/converted-dataset.ts).
+ * Terms attached to the original would not apply to the offer.
  * @throws AppError `DATASET_OF_VERSION_1`
  */
 export async function requireVersion2Dataset(openHome: LocalHome, datasetId: Hex): Promise<void> {
   if ((await requireDataset(openHome, datasetId)).version === 2) return;
   throw new AppError('DATASET_OF_VERSION_1', {
-    what: 'This dataset was imported with the first version of Vouchsafe.',
+    what: 'This dataset is recorded in a format that the market does not accept.',
     consequence: 'It can have neither terms of use nor an entry in the catalogue.',
-    remedy: 'Import its file again, and use the new dataset.',
+    remedy: 'Publish the dataset. That makes a copy with a new id, which you can use instead.',
   });
 }
 

@@ -1,15 +1,17 @@
 /**
  * Builds what the app and the command line show about one of the owner's datasets: its file and columns, how far its publishing has come,
  * and any error that blocks it. The view combines the dataset's document (`DatasetWork`), its stored table, and its job in the agenda, the
- * queue of background jobs. A dataset in the older version 1 format is described by core/features/version-1.
+ * queue of background jobs.
  */
 
 import { existsSync } from 'node:fs';
 import type { Hex } from '../../base/bytes.ts';
 import { zoneOf } from '../../dataset/table/exported.ts';
 import { describeMisreadUnit } from '../../dataset/units/misread.ts';
+import { viewOfError } from '../../platform/hosting/link.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import { blockingErrorOf, isQueued, type MemberContext } from '../../platform/member/work/member-context.ts';
+import { isUnconverted, notConverted } from '../../platform/tables/table-folder.ts';
 import { type DatasetView, encryptionView, furthestState } from '../operations/datasets.ts';
 import { type DatasetWork, datasetDocument } from '../rules/datasets/dataset-record.ts';
 import { type SaleWork, saleDocument } from '../rules/sale-record.ts';
@@ -20,19 +22,6 @@ import { offerPartsOf } from './offer-parts.ts';
 import { periodOf } from './table-facts.ts';
 import { tagsOf } from './tags.ts';
 import { histories } from './versions.ts';
-
-interface Version1Dataset {
-  /** Undefined if the dataset's files are missing. */
-  readonly file: Omit<FileMetadata, 'hasOriginal' | 'zone' | 'misreadUnits'> | undefined;
-  readonly offers: number;
-}
-
-declare module '../../platform/member/work/member-context.ts' {
-  interface MemberContext {
-    /** Returns undefined if the network never had version 1. */
-    describeVersion1Dataset(datasetId: Hex): Promise<Version1Dataset | undefined>;
-  }
-}
 
 /** Loads a dataset and returns its view. @throws AppError `DATASET_UNKNOWN` */
 export async function describeDatasetById(member: MemberContext, datasetId: Hex): Promise<DatasetView> {
@@ -55,31 +44,30 @@ export async function datasetView(member: MemberContext, work: DatasetWork): Pro
   const partIds = await offerPartsOf(openHome, datasetId);
   const offerParts = (await Promise.all(partIds.map((id) => openHome.record(datasetDocument(id))))).filter((part) => part !== undefined);
   const job = member.agenda.view({ kind: 'dataset', id: datasetId });
-  const version1View = work.version === 2 ? undefined : await member.describeVersion1Dataset(datasetId);
-  const file = work.version === 2 ? await readFileMetadata(member, datasetId) : version1View?.file;
+  const file = await readFileMetadata(member, datasetId);
   const committed = work.state === 'imported' ? null : work;
   const encrypted = committed === null || committed.state === 'committed' ? null : committed;
   // Once a dataset is ready, its job only downloads the keys for making proofs.
   // A failure of that is not shown, because making an offer retries the download.
   const jobError = () => (work.state === 'ready' ? null : blockingErrorOf(member, { kind: 'dataset', id: datasetId }));
-  const offers = version1View?.offers ?? (await countOffers(openHome, [datasetId]));
+  const offers = await countOffers(openHome, [datasetId]);
 
   return {
     datasetId,
     name: work.name,
     ...noFile,
-    ...(version1View && { hasOriginal: true, isOfVersion1: true }),
+    ...(work.version === 1 && { isOfVersion1: true }),
     ...file,
     part: await partView(member, datasetId),
     versions: await versionViews(member, datasetId, file?.rows ?? 0),
     tags: await tagsOf(openHome, datasetId),
-    period: work.version === 2 ? await periodOf(openHome, datasetId) : null,
+    period: file === undefined ? null : await periodOf(openHome, datasetId),
     ...encryptionView(work),
     state: work.state,
     overallState: furthestState([work, ...offerParts].map(({ state }) => state)),
     offerParts: offerParts.map((part) => part.datasetId),
     publishing: job !== undefined && job.state !== 'paused',
-    obstacle: file === undefined ? filesMissing : jobError(),
+    obstacle: file === undefined ? whyNoTable(openHome, work) : jobError(),
     ...(work.state !== 'ready' && isQueued(member, { kind: 'dataset', id: datasetId }) && { isQueued: true }),
     removable: await isRemovable(openHome, work),
     archived: work.archived === true,
@@ -136,7 +124,7 @@ const noFile: FileMetadata = {
 
 async function readFileMetadata({ openHome }: MemberContext, datasetId: Hex): Promise<FileMetadata | undefined> {
   const tables = await openHome.tables;
-  if (!existsSync(tables.ownFolder(datasetId))) return undefined;
+  if (!existsSync(tables.ownFolder(datasetId)) || isUnconverted(tables.ownFolder(datasetId))) return undefined;
   const { columns, rows, original } = await tables.document(datasetId);
   return {
     hasOriginal: original !== null,
@@ -148,6 +136,10 @@ async function readFileMetadata({ openHome }: MemberContext, datasetId: Hex): Pr
     columns: columns.map(tableColumnView),
     misreadUnits: (await tables.misreadUnits(datasetId)).map(describeMisreadUnit),
   };
+}
+
+function whyNoTable({ folders }: LocalHome, { datasetId, name }: DatasetWork): DatasetView['obstacle'] {
+  return isUnconverted(folders.ownFolder(datasetId)) ? viewOfError(notConverted(name)) : filesMissing;
 }
 
 const filesMissing: DatasetView['obstacle'] = {

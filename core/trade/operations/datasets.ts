@@ -317,7 +317,7 @@ export const datasetOperations = {
     done,
   ),
   /**
-   * Returns the dataset to use in new trades. That is the given dataset, unless it has the old data format (version 1).
+   * Returns the dataset to use in new trades. That is the given dataset, unless it is offered as a copy.
    * In that case its file is first imported again, as a dataset with a new id.
    */
   'dataset.current': noWindow.action(datasetRef, storedDataset),

@@ -3,12 +3,10 @@
  * The filters of `offer.list` and the app's screens both use these functions, so they always agree. The side `consumer` is the buyer.
  */
 
-import { offerOutcomes } from '../../platform/rules/chain/chain-reader.ts';
 import { marketOutcomes } from '../../platform/rules/market/market.ts';
 import type { OfferView } from './offers.ts';
 
-const ended: ReadonlySet<OfferView['chainState']> = new Set([...offerOutcomes, ...marketOutcomes]);
-const locked: ReadonlySet<OfferView['chainState']> = new Set(['sold', 'accepted', 'granted', 'delivered', 'disputed']);
+const ended: ReadonlySet<OfferView['chainState']> = new Set(marketOutcomes);
 
 /** Returns whether the trade has ended. If the chain is unreachable, this function uses `workState`, which is stored on this computer. */
 export function isOver({ chainState, workState }: Pick<OfferView, 'chainState'> & Partial<OfferView>): boolean {
@@ -18,16 +16,21 @@ export function isOver({ chainState, workState }: Pick<OfferView, 'chainState'> 
 /** Whether an offer has expired unbought. The chain lists it as open until somebody settles it, but the buyer has no money locked in it. */
 export const hasLapsed = ({ sale }: Pick<OfferView, 'sale'>) => sale?.state === 'open' && sale.hasTimedOut;
 
-/** Returns true if the user must act before the trade can end, or can collect money that is due. */
+/** Returns true if the user must act before the trade can end. */
 export function isMyTurn(offer: OfferView): boolean {
   if (isOver(offer) || offer.isInProgress || offer.isQueued) return false;
   if (offer.side === 'consumer' && (hasLapsed(offer) || offer.lacksTests !== undefined)) return false;
-  return offer.waitsFor === 'me' || offer.possibleSteps.some((step) => step === 'claim' || step === 'expire');
+  return offer.waitsFor === 'me';
 }
 
-/** Whether the buyer has received the data, and has deleted it since. Only a purchase of version 2 has a `record`. */
+/** Whether the buyer has received the data, and has deleted it since. */
 export function isDeleted({ side, workState, received, record }: Partial<OfferView>): boolean {
-  return side === 'consumer' && workState === 'ended' && !received && (record?.received ?? true);
+  return side === 'consumer' && workState === 'ended' && !received && record?.received === true;
+}
+
+/** Whether the buyer has paid, and can still fetch the data. */
+export function awaitsData(offer: OfferView): boolean {
+  return offer.side === 'consumer' && offer.chainState === 'paid' && !offer.received && !isDeleted(offer) && !offer.isOnFirstMarket;
 }
 
 /** The filters of `offer.list`. */
@@ -35,11 +38,10 @@ export const offerFilters = {
   running: (offer) => !isOver(offer),
   standing: (offer) => !isOver(offer) && !hasLapsed(offer),
   /** Running, or paid for while the buyer does not have the data yet. */
-  'under-way': (offer) =>
-    !isOver(offer) || (offer.side === 'consumer' && offer.chainState === 'paid' && !offer.received && !isDeleted(offer)),
+  'under-way': (offer) => !isOver(offer) || awaitsData(offer),
   'my-turn': isMyTurn,
   /** The market holds the buyer's price. */
-  locked: ({ chainState }) => locked.has(chainState),
+  locked: ({ chainState }) => chainState === 'sold',
   ended: isOver,
   paid: ({ outcome }) => outcome === 'paid',
 } as const satisfies Record<string, (offer: OfferView) => boolean>;

@@ -1,7 +1,7 @@
 /**
  * Declares the calls with which an owner makes offers, and with which both sides list and end their trades. `offerView` is the description
  * of a trade that the app and the command line show. In these schemas, `consumer` is the buyer, `words` holds a request's conditions, and a
- * profile is one member's keys and data. Versions 1 and 2 are the old and the current trade protocol.
+ * profile is one member's keys and data.
  * Each call has a request schema and a response schema. The app runs `vault` calls in the process that holds the member's keys.
  * Its windows cannot make `noWindow` calls. See operation.ts for the details.
  */
@@ -32,7 +32,6 @@ import {
   seconds,
   wei,
 } from '../../platform/operations/shapes.ts';
-import { offerStates } from '../../platform/rules/chain/chain-reader.ts';
 import { saleStates } from '../../platform/rules/market/market.ts';
 import { termsOfUseView } from './catalogue.ts';
 import { titleLengthMax, unitLengthMax } from './datasets.ts';
@@ -41,7 +40,7 @@ import { previewOperations } from './previews.ts';
 import { dryRunView, requirementDescriptionView } from './requests.ts';
 import { tradeSteps } from './trade-steps.ts';
 
-export const offerStateName = z.enum([...new Set([...offerStates, ...saleStates])]);
+export const offerStateName = z.enum(saleStates);
 export const partyName = z.enum(['me', 'owner', 'consumer', 'proxies', 'pkg', 'nobody']);
 export const tradeStepName = z.enum([...tradeSteps.owner, ...tradeSteps.consumer]);
 /** The offered columns and their precision, as the owner describes them. Null if that description does not match the proof. */
@@ -80,7 +79,9 @@ export const offerView = z.strictObject({
    * `offer.list` with `records` omits this field for ended purchases.
    */
   sealed: z.literal(true).exactOptional(),
-  /** The offered columns. Null in `offer.list`, and for trades of version 1. */
+  /** Set for a trade on the first market (docs/spec/version-1.md). It has no steps, no conditions and no evidence. */
+  isOnFirstMarket: z.literal(true).exactOptional(),
+  /** The offered columns. Null in `offer.list`, and on the first market. */
   answer: offeredColumns,
   outcome: line(40).nullable(),
   /** The steps that the chain would accept from this profile now. */
@@ -93,7 +94,7 @@ export const offerView = z.strictObject({
   falseColumn: z.int().exactOptional(),
   /** Set for the buyer if an open offer cannot be bought, because it lacks the promise or the proofs of the quality tests. */
   lacksTests: z.enum(['not-promised', 'not-proved']).exactOptional(),
-  /** The offer on its market. Missing if the offer is not recorded, if the chain was not read, and in version 1. */
+  /** The offer on its market. Missing if the offer is not recorded, or if the chain was not read. */
   sale: z
     .strictObject({
       state: z.enum(saleStates),
@@ -112,7 +113,7 @@ export const offerView = z.strictObject({
     })
     .exactOptional(),
   /**
-   * What this profile has stored about the trade besides `workState`. `reason` says why the buyer refused the data. Missing in version 1.
+   * What this profile has stored about the trade besides `workState`. `reason` says why the buyer refused the data.
    */
   record: z
     .strictObject({ outcome: z.enum(saleStates).nullable(), reason: z.string().overwrite(visibleText).nullable(), received: z.boolean() })
@@ -223,7 +224,7 @@ export const offerOperations = {
       requestId: id32.optional(),
       person: address.optional(),
       /**
-       * Lists only the trades of version 2 that this profile has stored, by id and without names and conditions.
+       * Lists only the trades that this profile has stored, by id and without names and conditions.
        * `side` is then the only filter.
        */
       records: z.enum(['alone', 'with-chain']).optional(),

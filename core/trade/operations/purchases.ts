@@ -149,7 +149,7 @@ export const purchaseOperations = {
   'received.check': vault.task(offerRef, checksView),
   /**
    * Copies the owner's original file, or the table as CSV if there is none. `name` is the owner's name for it.
-   * `isUnchecked` is true for an original, because conditions and tests cover only the table. Version 1 compares the two on delivery.
+   * `isUnchecked` is true for an original, because conditions and tests cover only the table.
    */
   'received.save': vault.task(
     saving,

@@ -7,7 +7,6 @@ import { partOperations } from './parts.ts';
 import { purchaseOperations } from './purchases.ts';
 import { qualityOperations } from './quality.ts';
 import { requestOperations } from './requests.ts';
-import { version1Operations } from './version-1.ts';
 
 export const tradeOperations = {
   ...catalogueOperations,
@@ -18,7 +17,6 @@ export const tradeOperations = {
   ...purchaseOperations,
   ...qualityOperations,
   ...requestOperations,
-  ...version1Operations,
 } as const;
 
 type Table = typeof tradeOperations;

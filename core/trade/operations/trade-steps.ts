@@ -4,7 +4,7 @@
  */
 
 /** The steps, grouped by the side that takes them. `consumer` is the buyer. */
-export const tradeSteps = { owner: ['revoke', 'claim', 'expire', 'post'], consumer: ['refund', 'acknowledge', 'notDelivered'] } as const;
+export const tradeSteps = { owner: ['revoke', 'claim', 'expire'], consumer: ['refund'] } as const;
 export type TradeStep = (typeof tradeSteps)['owner' | 'consumer'][number];
 
 /** Returns the party that performs a step. */

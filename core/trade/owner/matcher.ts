@@ -22,16 +22,15 @@ import { testsAsked } from '../../proofs/conditions/requirement.ts';
 import type { KnownColumn } from '../../proofs/conditions/trial.ts';
 import { datasets, READS_AT_ONCE } from '../datasets/datasets.ts';
 import { knownParts } from '../datasets/lineage.ts';
-import { renewedDocument } from '../datasets/tables.ts';
 import type { KnownRequest } from '../market/requests/published-requests.ts';
 import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
-import { isPlainDataset } from '../rules/datasets/dataset-record.ts';
+import { isPlainDataset, renewedDocument } from '../rules/datasets/dataset-record.ts';
 import { testsRefusal } from './quality-tests.ts';
 import { BudgetExceeded, type CellBudget, matchOfPart, matchWithTests, readKnownColumns } from './requested-part.ts';
 
 /**
  * The result of matching one dataset against a request.
- * A dataset in the old format (version 1) is `unchecked` until it is recorded again as version 2.
+ * A dataset that is offered as a copy (converted-dataset.ts) is `unchecked` until that copy exists.
  */
 export interface DatasetMatch {
   readonly verdict: Match['verdict'] | 'unchecked' | 'unknown-tests' | 'untested' | 'unreadable';
@@ -93,7 +92,7 @@ export class Matcher {
 
   /**
    * Lists the datasets that can be offered, the recorded ones first and then by name. Returns the same array until one of them changes.
-   * Skips datasets whose files are missing, version 1 datasets that were recorded again as version 2, and datasets with an inner
+   * Skips datasets whose files are missing, datasets that are offered as a copy, and datasets with an inner
    * encryption. Parts that were cut for offers are skipped too, because their source datasets are listed.
    */
   async candidates(): Promise<readonly Candidate[]> {
@@ -185,8 +184,8 @@ export class Matcher {
   async #read(work: DatasetWork): Promise<'unchecked' | 'unreadable' | undefined> {
     const { datasetId, version } = work;
     const { tables, documents } = this.#openHome;
-    if (!holdsTable((await tables).ownFolder(datasetId)))
-      return version !== 2 && !(await hasDocument(documents, renewedDocument(datasetId))) ? 'unchecked' : undefined;
+    if (!holdsTable((await tables).ownFolder(datasetId))) return undefined;
+    if (version !== 2) return (await hasDocument(documents, renewedDocument(datasetId))) ? undefined : 'unchecked';
     // One damaged dataset must not hide all requests, so only a cancellation throws. A dry run of that dataset shows the error.
     const [read] = await Promise.allSettled([this.columnsOf(work)]);
     if (read.status === 'rejected' && isCancelled(read.reason)) throw read.reason;

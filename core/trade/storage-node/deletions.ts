@@ -19,16 +19,14 @@ import { deletionOrderSchema } from '../../platform/rules/market/deletion.ts';
 import { isServed, KEPT_SECONDS, type TradeReader } from '../../platform/rules/market/market.ts';
 import type { DatasetOrder } from './deletion-orders.ts';
 import { isFreed } from './footprint.ts';
-import type { ProxyGrants } from './grants.ts';
 import type { Authenticate, NodeBasics } from './node-basics.ts';
 import { deletePreviewsOf } from './previews.ts';
 import type { ProxyUploads } from './uploads.ts';
 
 interface DeletionsOptions extends NodeBasics {
-  /** Reads offers from the market contracts. Undefined if the network still uses only version 1 of the trade protocol. */
+  /** Reads offers from the market contracts. Undefined until the network is upgraded. */
   readonly trade: TradeReader | undefined;
   readonly uploads: ProxyUploads;
-  readonly grants: ProxyGrants;
   /** Authenticates the sender. Accepts expired and revoked pseudonyms (accounts) too, because they still own their data. */
   readonly authenticate: Authenticate;
 }
@@ -122,11 +120,11 @@ export class ProxyDeletions {
 
   /** Deletes the data and returns null. If a sale still needs the data, returns the time until which it must be kept instead. */
   #execute(order: DatasetOrder): Promise<bigint | null> {
-    const { database, uploads, grants, orders, log } = this.#options;
-    const { datasetId, owner, headerHash, ciphertextHash } = order;
+    const { database, uploads, orders, log } = this.#options;
+    const { datasetId, owner, ciphertextHash } = order;
     return orders.exclusively(owner, ciphertextHash, async () => {
       const { offerIds, times } = await this.#currentSales(order);
-      const [until] = [...times, ...(await grants.release(owner, headerHash))].sort((left, right) => Number(right - left));
+      const [until] = times.toSorted((left, right) => Number(right - left));
       if (until !== undefined) return until;
       await uploads.forget(owner, ciphertextHash);
       inTransaction(database, () => {
@@ -145,11 +143,10 @@ export class ProxyDeletions {
    * The caller waits for a new block first, and removes the file afterwards.
    */
   releaseFreed(dataset: Dataset): Promise<void> {
-    const { database, grants, orders } = this.#options;
+    const { database, orders } = this.#options;
     return orders.exclusively(dataset.owner, dataset.ciphertextHash, async () => {
       const { offerIds, times } = await this.#sales(dataset, 'blockSeconds');
-      const grantTimes = await grants.release(dataset.owner, dataset.headerHash);
-      if (times.length + grantTimes.length === 0) inTransaction(database, () => this.#deleteRows(dataset, offerIds));
+      if (times.length === 0) inTransaction(database, () => this.#deleteRows(dataset, offerIds));
     });
   }
 

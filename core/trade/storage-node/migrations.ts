@@ -30,5 +30,7 @@ export function proxyMigrations(extensions: readonly NodeExtension[]): string[] 
     `${inventoryRunSchema}; ${copyCursorSchema}; ${usageSchema}`,
     added('version10'),
     `${baselineSchema}; ${footprintSchema(added('footprintRows', ''))}`,
+    // The view `footprint` needs the table. Without `secure_delete`, the key shares would stay in the file.
+    'PRAGMA secure_delete = ON; DELETE FROM share_grant',
   ];
 }

@@ -9,11 +9,8 @@ import { createProver } from '../../../core/platform/proving/prover.ts';
 import type { TransferOptions } from '../../../core/platform/rules/messages/service-ports.ts';
 import { type FolderKeys, HomeFolders } from '../../../core/platform/tables/home-folders.ts';
 import type { TableWorker } from '../../../core/platform/tables/home-tables.ts';
-import { fileWork, foldersOf, parseFileWorkArgs } from '../../../core/program/table-worker/file-work.ts';
 import { linkRunner } from '../../../core/program/table-worker/files.ts';
-import { parseTableWorkArgs, tableFoldersOf, tableWork } from '../../../core/program/table-worker/table-work.ts';
-
-type FirstFiles = Awaited<ReturnType<Workers['openFirstFiles']>>;
+import { parseTableWorkArgs, type TableWorkName, tableFoldersOf, tableWork } from '../../../core/program/table-worker/table-work.ts';
 
 /** Runs a vault's heavy work in other processes. `peer` returns the current connection to the named process. */
 export function remoteWorkers(peer: (kind: 'data' | 'prover') => Promise<Link>): Workers {
@@ -26,51 +23,30 @@ export function remoteWorkers(peer: (kind: 'data' | 'prover') => Promise<Link>):
       ),
     settleFolders: async (home, datasetIds) => (await data()).call('files.settle', { home, datasetIds: [...datasetIds] }),
     async openTables(home, keys) {
-      const methods = remoteMethods(
-        { channel: 'tables.work', work: tableWork, givenTo: parseTableWorkArgs, foldersOf: tableFoldersOf },
-        home,
-        keys,
-        data,
-      );
-      return Object.assign(new HomeFolders(home, keys), methods) as unknown as TableWorker;
+      return Object.assign(new HomeFolders(home, keys), remoteMethods(home, keys, data)) as unknown as TableWorker;
     },
-    openFirstFiles: async (home, keys) =>
-      remoteMethods(
-        { channel: 'files.work', work: fileWork, givenTo: parseFileWorkArgs, foldersOf },
-        home,
-        keys,
-        data,
-      ) as unknown as FirstFiles,
     viewTable: async (folder, method, request, { signal, onProgress }) =>
       (await data()).call('tables.view', { folder, method, request }, { signal, onProgress: progressForwarder(onProgress) }),
   };
 }
 
-interface RemoteWork {
-  readonly channel: 'files.work' | 'tables.work';
-  readonly work: Readonly<Record<string, { readonly takes: readonly unknown[] }>>;
-  givenTo(name: never, given: readonly unknown[]): unknown[];
-  foldersOf(name: never, given: readonly unknown[]): string[];
-}
-
 /**
- * Returns a stub for each method in `work`. A stub forwards its call to the data process.
+ * Returns a stub for each method in `tableWork`. A stub forwards its call to the data process.
  * The stub accepts one argument for each schema in the method's field `takes`, followed by an options object.
  */
 function remoteMethods(
-  { channel, work, givenTo, foldersOf }: RemoteWork,
   home: string,
   keyOf: FolderKeys,
   data: () => Promise<Link>,
 ): Record<string, (...args: unknown[]) => Promise<unknown>> {
   return Object.fromEntries(
-    Object.entries(work).map(([name, { takes }]) => [
+    Object.entries(tableWork).map(([name, { takes }]) => [
       name,
       async (...args: unknown[]) => {
         const { signal, onProgress } = (args[takes.length] ?? {}) as TransferOptions;
-        const given = givenTo(name as never, args.slice(0, takes.length));
-        const keys = Object.fromEntries(foldersOf(name as never, given).map((folder) => [folder, keyOf(folder)]));
-        return (await data()).call(channel, { home, name, given, keys }, { signal, onProgress: progressForwarder(onProgress) });
+        const given = parseTableWorkArgs(name as TableWorkName, args.slice(0, takes.length));
+        const keys = Object.fromEntries(tableFoldersOf(name as TableWorkName, given).map((folder) => [folder, keyOf(folder)]));
+        return (await data()).call('tables.work', { home, name, given, keys }, { signal, onProgress: progressForwarder(onProgress) });
       },
     ]),
   );

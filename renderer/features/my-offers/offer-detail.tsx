@@ -34,7 +34,7 @@ import { ProtectionButton } from '../protection/protection-button.tsx';
 import { Obstacle, QueuedNotice } from '../queue/notices.tsx';
 import { ActivityTimeline } from './activity-timeline.tsx';
 import { OfferBadge } from './offer-badge.tsx';
-import { canContinue, isDangerous, stagesOf, stepKey, turnKey } from './offer-turn.ts';
+import { canContinue, stagesOf, turnKey } from './offer-turn.ts';
 import { rateDayOf } from './rate-day.ts';
 
 export function OfferDetail({ offerId }: { readonly offerId: string }) {
@@ -73,7 +73,7 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
         <>
           {canContinue(offer) && (
             <Button kind="primary" icon={<Play />} busy={resume.running} onPress={() => resume.start({ offerId })}>
-              {t(chainState === 'accepted' ? 'action.grant' : 'action.continue')}
+              {t('action.continue')}
             </Button>
           )}
           {chainState === 'paid' && !isFree(offer.price) && (
@@ -135,56 +135,33 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
 
 function turnTone({ chainState }: OfferView, myTurn: boolean): 'info' | 'warning' | 'success' | 'danger' {
   if (chainState === 'paid') return 'success';
-  if (['refunded', 'disputed', 'at-fault', 'no-verdict'].includes(chainState)) return 'danger';
+  if (chainState === 'at-fault' || chainState === 'no-verdict') return 'danger';
   return myTurn ? 'warning' : 'info';
 }
 
-/**
- * Shows extra actions, such as revoking the offer.
- * The user must confirm each action. Destructive actions are in a menu, not on buttons.
- */
-function ExtraActions({ offer }: { readonly offer: OfferView }) {
+/** Lets the user take the offer back. That cannot be undone, so it is in a menu, and needs a confirmation. */
+function ExtraActions({ offer: { offerId, possibleSteps } }: { readonly offer: OfferView }) {
   const t = useTexts('my-offers');
   const task = useTask('offer.step');
-  const [asked, setAsked] = useState<OfferView['possibleSteps'][number] | null>(null);
-  const { offerId, possibleSteps } = offer;
-  if (possibleSteps.length === 0) return null;
-  const labelOf = (step: (typeof possibleSteps)[number]) => t(`step.${stepKey(step, offer)}.button`);
-  const key = asked === null ? null : stepKey(asked, offer);
+  const [isAsking, setAsking] = useState(false);
+  if (!possibleSteps.includes('revoke')) return null;
+  const label = t('step.revoke.offer.button');
   return (
     <>
-      {possibleSteps
-        .filter((step) => !isDangerous(step))
-        .map((step, index) => (
-          <Button
-            key={step}
-            kind={index === 0 && isMyTurn(offer) && !canContinue(offer) ? 'primary' : 'secondary'}
-            onPress={() => setAsked(step)}
-          >
-            {labelOf(step)}
-          </Button>
-        ))}
-      {possibleSteps.some(isDangerous) && (
-        <Menu
-          label={t('action.more')}
-          items={possibleSteps
-            .filter(isDangerous)
-            .map((step) => ({ id: step, label: labelOf(step), danger: true, onAction: () => setAsked(step) }))}
-        />
-      )}
-      {asked === null || key === null ? null : (
+      <Menu label={t('action.more')} items={[{ id: 'revoke', label, danger: true, onAction: () => setAsking(true) }]} />
+      {isAsking && (
         <ConfirmDialog
           isOpen
-          onClose={() => setAsked(null)}
-          title={t(`step.${key}.title`)}
-          confirmLabel={t(`step.${key}.button`)}
-          danger={isDangerous(asked)}
+          onClose={() => setAsking(false)}
+          title={t('step.revoke.offer.title')}
+          confirmLabel={label}
+          danger
           onConfirm={async () => {
-            await task.run({ offerId, step: asked });
-            toast({ kind: 'success', text: t('step.done', { step: t(`step.${key}.button`) }) });
+            await task.run({ offerId, step: 'revoke' });
+            toast({ kind: 'success', text: t('step.done', { step: label }) });
           }}
         >
-          {t(`step.${key}.consequence`)}
+          {t('step.revoke.offer.consequence')}
         </ConfirmDialog>
       )}
     </>
@@ -204,13 +181,7 @@ function PriceAndDeposit({ offer }: { readonly offer: OfferView }) {
           {
             label: t('money.price'),
             value: <Price wei={price} at={at} />,
-            help: t(
-              over
-                ? 'money.price-over'
-                : ['none', 'open', 'proving', 'verified'].includes(chainState)
-                  ? 'money.price-open'
-                  : 'money.price-locked',
-            ),
+            help: t(over ? 'money.price-over' : chainState === 'none' || chainState === 'open' ? 'money.price-open' : 'money.price-locked'),
           },
           {
             label: t('money.deposit'),

@@ -25,15 +25,6 @@ const lastCompletedStage: Record<ChainState, number> = {
   'at-fault': 1,
   'no-verdict': 1,
   unsold: 0,
-  proving: -1,
-  verified: 0,
-  accepted: 1,
-  granted: 1,
-  disputed: 1,
-  delivered: 1,
-  refunded: 1,
-  expired: 0,
-  revoked: 0,
 };
 
 /**
@@ -53,13 +44,9 @@ export function stagesOf(offer: OfferView): readonly StageView[] {
 }
 
 /** Returns the key of the UI text `turn.<key>`, which says whose turn it is. */
-export function turnKey({ chainState, waitsFor, workState, possibleSteps, sale, isInProgress, price }: OfferView): string {
+export function turnKey({ chainState, possibleSteps, sale, isInProgress, price }: OfferView): string {
   if (isInProgress) return 'in-progress';
   if (sale?.isTakenBack) return 'revoked.open';
-  if (chainState === 'granted' && workState === 'grant-recorded') return 'granted.delivering-shares';
-  if (chainState === 'granted' && waitsFor !== 'consumer' && possibleSteps.includes('post')) return 'granted.asked-to-post';
-  if (chainState === 'verified' && possibleSteps.includes('expire')) return 'verified.over';
-  if (chainState === 'delivered' && possibleSteps.includes('claim')) return 'delivered.over';
   if (chainState === 'open' && possibleSteps.length === 0) return 'open.over';
   if ((chainState === 'sold' || chainState === 'paid') && isFree(price)) return `${chainState}-free`;
   return chainState;
@@ -69,18 +56,5 @@ export function turnKey({ chainState, waitsFor, workState, possibleSteps, sale, 
 export function canContinue({ workState, chainState, waitsFor, isInProgress, isQueued }: OfferView): boolean {
   if (isInProgress || isQueued || workState === null || workState === 'ended') return false;
   if (isOver({ chainState })) return false;
-  return waitsFor === 'me' || waitsFor === 'owner' || waitsFor === 'proxies' || chainState === 'none';
-}
-
-/** Returns the key of the UI text `step.<key>`. The step `revoke` has several texts, because its effect depends on the offer's state. */
-export function stepKey(step: OfferView['possibleSteps'][number], { chainState }: Pick<OfferView, 'chainState'>): string {
-  if (step !== 'revoke') return step;
-  if (chainState === 'accepted' || chainState === 'granted') return 'revoke.promised';
-  if (chainState === 'delivered' || chainState === 'paid') return 'revoke.grant';
-  return 'revoke.offer';
-}
-
-/** Returns whether a step is destructive. A destructive step has a red confirm button. */
-export function isDangerous(step: OfferView['possibleSteps'][number]): boolean {
-  return step === 'revoke';
+  return waitsFor === 'me' || waitsFor === 'owner' || chainState === 'none';
 }

@@ -1,8 +1,7 @@
 /** Computes an offer's status for its buyer: whether the offer is proved, who acts next, and which actions are available. */
 
-import { isDeleted } from '../../../core/trade/operations/offer-states.ts';
+import { awaitsData } from '../../../core/trade/operations/offer-states.ts';
 import type { OfferView, StatedView } from '../../../core/trade/operations/offers.ts';
-import { isPast } from '../../../core/trade/rules/deadline.ts';
 import { nextTurn } from '../../../core/trade/rules/turn.ts';
 
 /** An offer with what its owner states, where that is known. */
@@ -12,7 +11,7 @@ export type ComparedOffer = OfferView & {
 };
 
 /** Everything that a buyer can do with an offer. */
-export type BuyerAction = 'buy' | 'fetch' | 'accept' | 'receive' | 'confirm' | 'refund' | 'notDelivered' | 'acknowledge';
+export type BuyerAction = 'buy' | 'receive' | 'confirm';
 
 /** Selects the UI text `turn.<key>`, which describes the status of the trade. */
 export type TurnKey =
@@ -30,73 +29,37 @@ export type TurnKey =
   | 'unsold'
   | 'unknown'
   | 'proving'
-  | 'verified'
-  | 'fetching'
-  | 'checked'
-  | 'accepted'
-  | 'acceptedLate'
-  | 'granted'
-  | 'grantedLate'
-  | 'opening'
   | 'received'
-  | 'delivered'
-  | 'disputed'
   | 'paid'
   | 'paidReceived'
-  | 'refunded'
-  | 'expired'
   | 'revoked';
 
 export interface BuyerTurn {
   readonly turn: TurnKey;
   /** True if it is the buyer's turn. */
   readonly mine: boolean;
-  /** The primary action. `others` lists the alternatives. */
   readonly next: BuyerAction | null;
-  readonly others: readonly BuyerAction[];
 }
 
 /** Returns whether the offered data has been proved to meet the request. */
 export function isProved({ chainState }: Pick<OfferView, 'chainState'>): boolean {
-  return !['none', 'proving', 'expired', 'revoked'].includes(chainState);
+  return chainState !== 'none';
 }
 
 /** Returns the offer's status and the buyer's actions at the given Unix time. */
 export function buyerTurn(offer: OfferView, nowSeconds: number): BuyerTurn {
-  const { chainState, workState, dueAt, possibleSteps } = offer;
-  const can = (step: 'refund' | 'notDelivered' | 'acknowledge'): BuyerAction[] => (possibleSteps.includes(step) ? [step] : []);
-  const late = dueAt !== null && isPast(dueAt, nowSeconds);
-  if (offer.isQueued) return waiting('queued');
+  const { chainState, workState } = offer;
+  if (offer.isQueued || (offer.isOnFirstMarket && offer.outcome === null)) return waiting('queued');
   switch (chainState) {
     case 'none':
       // If `workState` is set, a purchase has begun, so the offer must exist on the chain.
       // In that case, the state `none` means that the chain is unreachable.
       return waiting(workState === null ? 'proving' : 'unknown');
-    case 'proving':
-      return waiting('proving');
     case 'open':
     case 'sold':
       return saleTurn(offer, chainState, nowSeconds);
-    case 'verified':
-      if (late) return waiting('expired');
-      if (workState === 'keyed') return myTurn('checked', 'accept', []);
-      return myTurn(workState === 'fetched' ? 'fetching' : 'verified', 'fetch', ['accept']);
-    case 'accepted':
-      return possibleSteps.includes('refund') ? myTurn('acceptedLate', 'refund', []) : waiting('accepted');
-    case 'granted':
-      if (offer.received) return myTurn('received', 'confirm', can('refund'));
-      if (possibleSteps.includes('refund')) return myTurn('grantedLate', 'receive', ['refund']);
-      return myTurn(workState === 'opened' ? 'opening' : 'granted', 'receive', [...can('notDelivered'), ...can('acknowledge')]);
-    case 'delivered':
-      if (offer.received) return myTurn('received', 'confirm', []);
-      return myTurn('delivered', 'receive', []);
-    case 'disputed':
-      return waiting('disputed');
     case 'paid':
-      return offer.received || isDeleted(offer) ? over('paidReceived') : { turn: 'paid', mine: true, next: 'receive', others: [] };
-    case 'refunded':
-    case 'expired':
-    case 'revoked':
+      return awaitsData(offer) ? myTurn('paid', 'receive') : over('paidReceived');
     case 'at-fault':
     case 'no-verdict':
     case 'unsold':
@@ -114,9 +77,9 @@ function saleTurn({ workState, dueAt, received, sealed, lacksTests }: OfferView,
   if (actions.includes('settle')) return waiting(state === 'open' ? 'openLate' : 'soldLate');
   if (lacksTests !== undefined) return waiting(lacksTests);
   // Once the buyer has decided to buy, the purchase continues automatically.
-  if (actions.includes('buy')) return workState === null || workState === 'fetched' ? myTurn('open', 'buy', []) : waiting('sold');
+  if (actions.includes('buy')) return workState === null || workState === 'fetched' ? myTurn('open', 'buy') : waiting('sold');
   if (workState === 'refused') return waiting(sealed ? 'refusedSealed' : 'refused');
-  return received ? myTurn('received', 'confirm', []) : myTurn('sold', 'receive', []);
+  return received ? myTurn('received', 'confirm') : myTurn('sold', 'receive');
 }
 
 /**
@@ -136,22 +99,20 @@ export function leadingOffer(offers: readonly ComparedOffer[], soughtId: string 
 }
 
 function waiting(turn: TurnKey): BuyerTurn {
-  return { turn, mine: false, next: null, others: [] };
+  return { turn, mine: false, next: null };
 }
 
 function over(turn: TurnKey): BuyerTurn {
-  return { turn, mine: false, next: null, others: [] };
+  return { turn, mine: false, next: null };
 }
 
-function myTurn(turn: TurnKey, next: BuyerAction, others: readonly BuyerAction[]): BuyerTurn {
-  return { turn, mine: true, next, others };
+function myTurn(turn: TurnKey, next: BuyerAction): BuyerTurn {
+  return { turn, mine: true, next };
 }
 
 /** For each action, the values of `workState` which show that the action has completed. */
-const workStatesWhenDone: Readonly<Record<'buy' | 'fetch' | 'accept' | 'receive' | 'confirm', readonly (string | null)[]>> = {
+const workStatesWhenDone: Readonly<Record<BuyerAction, readonly (string | null)[]>> = {
   buy: ['bought', 'opened', 'received', 'ended'],
-  fetch: ['keyed', 'accepted', 'opened', 'received', 'ended'],
-  accept: ['accepted', 'opened', 'received', 'ended'],
   receive: ['received', 'ended'],
   confirm: ['ended'],
 };
@@ -160,11 +121,11 @@ const workStatesWhenDone: Readonly<Record<'buy' | 'fetch' | 'accept' | 'receive'
  * Returns whether an action has completed. A successful call to the backend does not prove this.
  * The call also succeeds if the action is still waiting for the network or for another party.
  */
-export function isDone(action: keyof typeof workStatesWhenDone, { workState }: Pick<OfferView, 'workState'>): boolean {
+export function isDone(action: BuyerAction, { workState }: Pick<OfferView, 'workState'>): boolean {
   return workStatesWhenDone[action].includes(workState);
 }
 
 /** Returns whether the user must confirm an action in a dialog. This applies if the action moves money, locks money or cannot be undone. */
 export function needsConfirmation(action: BuyerAction): boolean {
-  return action !== 'fetch' && action !== 'receive';
+  return action !== 'receive';
 }

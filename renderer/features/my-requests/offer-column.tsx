@@ -11,7 +11,6 @@ import {
   ConfirmDialog,
   formatTime,
   LinkButton,
-  Menu,
   Row,
   Stack,
   TaskProgress,
@@ -58,12 +57,11 @@ interface HeadProps {
 
 export function OfferHead({ offer, isPrimary, isSought }: HeadProps) {
   const t = useTexts('my-requests');
-  const { turn, next, others } = buyerTurn(offer, useNowSeconds());
+  const { turn, next } = buyerTurn(offer, useNowSeconds());
   const priceText = usePriceText();
   const actions = useBuyerActions(offer);
   const [asked, setAsked] = useState<BuyerAction | null>(null);
   const begin = (action: BuyerAction) => (needsConfirmation(action) ? setAsked(action) : actions.take(action));
-  const more = others.map((id) => ({ id, label: t(`action.${id}`), isDisabled: actions.running, onAction: () => begin(id) }));
   const price = priceText(offer.price);
   const kind = isPrimary ? 'primary' : 'secondary';
   const lacksTests = turn === 'not-promised' || turn === 'not-proved';
@@ -86,7 +84,6 @@ export function OfferHead({ offer, isPrimary, isSought }: HeadProps) {
               {t('seeData')}
             </LinkButton>
           )}
-          {more.length > 0 && <Menu label={t('moreActions')} items={more} />}
         </Row>
         <div className={styles.progress}>
           {actions.tasks.map(({ action, task }) => (
@@ -102,7 +99,6 @@ export function OfferHead({ offer, isPrimary, isSought }: HeadProps) {
           onClose={() => setAsked(null)}
           title={t(`ask.${asked}.title`)}
           confirmLabel={t(`action.${asked}`)}
-          danger={asked === 'notDelivered'}
           onConfirm={() => actions.take(asked)}
         >
           <p>{t(`ask.${asked}.text`, { price })}</p>
@@ -118,8 +114,6 @@ function useBuyerActions({ offerId }: OfferView) {
   const t = useTexts('my-requests');
   const purchases = {
     buy: useTask('purchase.accept'),
-    fetch: useTask('purchase.fetch'),
-    accept: useTask('purchase.accept'),
     receive: useTask('purchase.receive'),
     confirm: useTask('purchase.confirm'),
   };
@@ -130,21 +124,13 @@ function useBuyerActions({ offerId }: OfferView) {
   useEffect(() => {
     if (hasArrived) navigate(`/received/${offerId}`);
   }, [hasArrived, navigate, offerId]);
-  const step = useTask('offer.step');
-  const [stepTaken, setStepTaken] = useState<BuyerAction>('refund');
   const perform = async (action: BuyerAction, agreement?: Agreement): Promise<void> => {
-    if (action === 'buy' || action === 'fetch' || action === 'accept' || action === 'receive' || action === 'confirm') {
-      // Report success only if the action has completed. Otherwise the column shows what the action is waiting for.
-      if (isDone(action, await purchases[action].run({ offerId, ...agreement }))) toast({ kind: 'success', text: t(`done.${action}`) });
-    } else {
-      setStepTaken(action);
-      await step.run({ offerId, step: action });
-      toast({ kind: 'success', text: t(`done.${action}`) });
-    }
+    // Report success only if the action has completed. Otherwise the column shows what the action is waiting for.
+    if (isDone(action, await purchases[action].run({ offerId, ...agreement }))) toast({ kind: 'success', text: t(`done.${action}`) });
   };
   return {
-    running: step.running || Object.values(purchases).some(({ running }) => running),
-    tasks: [...Object.entries(purchases).map(([action, task]) => ({ action, task })), { action: stepTaken, task: step }],
+    running: Object.values(purchases).some(({ running }) => running),
+    tasks: Object.entries(purchases).map(([action, task]) => ({ action, task })),
     take: (action: BuyerAction, agreement?: Agreement): void => {
       perform(action, agreement).catch(() => undefined); // the task holds the error, and TaskProgress shows it
     },

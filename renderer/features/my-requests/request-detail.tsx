@@ -1,12 +1,12 @@
 /** The detail pane of a buyer's own request. It shows the conditions, the terms and the offers that owners have made. */
 
-import { Copy, Trash2, Undo2 } from 'lucide-react';
+import { Copy, Trash2 } from 'lucide-react';
 import { useState } from 'react';
 import { checksOf } from '../../../core/proofs/conditions/coverage.ts';
 import type { RequirementView } from '../../../core/trade/operations/requests.ts';
 import { isPast } from '../../../core/trade/rules/deadline.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
-import { useLanguage, useTexts } from '../../app/texts.ts';
+import { useTexts } from '../../app/texts.ts';
 import {
   Amount,
   Button,
@@ -15,7 +15,6 @@ import {
   Count,
   DetailPane,
   Due,
-  formatCoins,
   KeyValueList,
   LinkButton,
   Menu,
@@ -74,7 +73,7 @@ function Loaded({
   const t = useTexts('my-requests');
   const titleOf = useRequestTitle();
   const now = useNowSeconds();
-  const { words, state, obstacle, escrow, marketClosed, isQueued } = requirement;
+  const { words, state, obstacle, marketClosed, isQueued } = requirement;
   const isDraft = state === 'drafted' || state === 'proved';
   const isOver = isPast(requirement.terms.deadline, now);
   const saving = useSavingAll(requirement.requestId, words);
@@ -87,7 +86,6 @@ function Loaded({
       wide={requirement.offers > 0}
       actions={
         <>
-          {isOver && state === 'open' && BigInt(escrow) > 0n && <Reclaim requirement={requirement} />}
           {purchases.data?.items.some(({ received }) => received) && saving.menu}
           {words !== null && (
             <LinkButton to={`/requirements/new/request/${requirement.requestId}`} icon={<Copy />}>
@@ -178,36 +176,6 @@ function Draft({
   );
 }
 
-/**
- * A button that refunds the buyer's money for an expired request.
- * The button is needed only for requests from the first release (version 1). That release's market contract holds money for each request.
- */
-function Reclaim({ requirement: { requestId, escrow } }: { readonly requirement: RequirementView }) {
-  const t = useTexts('my-requests');
-  const language = useLanguage();
-  const [isAsking, setAsking] = useState(false);
-  const reclaiming = useAction('requirement.reclaim');
-  return (
-    <>
-      <Button kind="primary" icon={<Undo2 />} onPress={() => setAsking(true)}>
-        {t('reclaim')}
-      </Button>
-      <ConfirmDialog
-        isOpen={isAsking}
-        onClose={() => setAsking(false)}
-        title={t('reclaimTitle')}
-        confirmLabel={t('reclaim')}
-        onConfirm={async () => {
-          await reclaiming.run({ requestId });
-          toast({ kind: 'success', text: t('reclaimed') });
-        }}
-      >
-        {t('reclaimText', { amount: formatCoins(escrow, language) })}
-      </ConfirmDialog>
-    </>
-  );
-}
-
 function Offers({
   requirement,
   offerId,
@@ -227,7 +195,7 @@ function Offers({
   );
 }
 
-function Terms({ requirement: { terms, escrow, words } }: { readonly requirement: RequirementView }) {
+function Terms({ requirement: { terms, words } }: { readonly requirement: RequirementView }) {
   const t = useTexts('my-requests');
   return (
     <Disclosure title={t('priceTitle')} isOpen={terms.exclusiveUntil > 0}>
@@ -252,7 +220,6 @@ function Terms({ requirement: { terms, escrow, words } }: { readonly requirement
             : [{ label: t('check'), value: t(`check.${checkName(terms, words)}`), help: t(`check.${checkName(terms, words)}.says`) }]),
           ...(words?.named ? [{ label: t('named.title'), value: t('named') }] : []),
           ...(words?.keywords.length ? [{ label: t('keywords'), value: words.keywords.join(', ') }] : []),
-          ...(escrow === '0' ? [] : [{ label: t('escrow'), value: <Amount wei={escrow} at="now" />, help: t('escrowHelp') }]),
         ]}
       />
     </Disclosure>

@@ -386,7 +386,7 @@ function AddUnits({
   );
 }
 
-/** Asks the owner to publish a dataset again. A dataset in the format of version 1 can be checked against a request only after that. */
+/** Asks the owner to publish a dataset again. A dataset that is offered as a copy can be checked against a request only after that. */
 function RecordFirst({ match: { datasetId } }: { readonly match: MatchView }) {
   const t = useTexts('open-requests');
   const d = useTexts('datasets');

@@ -1,6 +1,6 @@
 /**
  * The operator's screen for the storage nodes (called proxies in the code) of a network that this computer hosts.
- * Storage nodes hold the encrypted datasets, and a grant allows them to deliver one for an offer.
+ * Storage nodes hold the encrypted datasets.
  * For each node, the screen shows its state, its used and free space, its quotas and what it stores.
  */
 
@@ -10,23 +10,7 @@ import type { ProxyStorageView } from '../../../core/network/operations/operator
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import {
-  Button,
-  Card,
-  Copyable,
-  Count,
-  ErrorPanel,
-  formatBytes,
-  formatTime,
-  KeyValueList,
-  Notice,
-  Page,
-  PageHeader,
-  Row,
-  Stack,
-  StateBadge,
-  Text,
-} from '../../ui/index.ts';
+import { Button, Card, Count, ErrorPanel, formatBytes, KeyValueList, Notice, Page, PageHeader, Row, Stack, Text } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { Health } from '../network/health.tsx';
 import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
@@ -112,7 +96,7 @@ function Storage(props: { readonly networkId: string; readonly index: number; re
   const { storage } = props;
   const [isChanging, setChanging] = useState(false);
   const t = useTexts('storage');
-  const { ciphertexts, uploads, headers, grants } = storage;
+  const { ciphertexts, uploads, headers } = storage;
   const capacity = diskCapacity(storage);
   const language = useLanguage();
   return (
@@ -137,30 +121,13 @@ function Storage(props: { readonly networkId: string; readonly index: number; re
       </Row>
       {isChanging && <QuotaDialog {...props} onClose={() => setChanging(false)} />}
       <Disclosure title={t('details')}>
-        <Stack gap={3}>
-          <KeyValueList
-            items={Object.entries({ ciphertexts, uploads, headers, grants: grants.length }).map(([part, count]) => ({
-              label: t(part),
-              value: <Count value={count} />,
-              help: t(`${part}Help`),
-            }))}
-          />
-          <ul className={styles.grants}>
-            {grants.map(({ offerId, state, liveUntil }) => (
-              <li key={offerId} className={styles.grant}>
-                <span>
-                  {t('offer')} <Copyable text={offerId} label={t('offer')} />
-                </span>
-                <StateBadge state={state} />
-                {liveUntil !== null && (
-                  <Text as="span" size="small" tone="quiet">
-                    {t('liveUntil', { time: formatTime(liveUntil * 1000, language) })}
-                  </Text>
-                )}
-              </li>
-            ))}
-          </ul>
-        </Stack>
+        <KeyValueList
+          items={Object.entries({ ciphertexts, uploads, headers }).map(([part, count]) => ({
+            label: t(part),
+            value: <Count value={count} />,
+            help: t(`${part}Help`),
+          }))}
+        />
       </Disclosure>
     </Stack>
   );

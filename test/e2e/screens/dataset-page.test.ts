@@ -301,7 +301,7 @@ test('deletes several datasets with one question, and says how far it came if on
     responses: {
       'dataset.holders': { covered: [], recipients: [], onOffer: [], unsold: [] },
       'deletion.plan': ({ datasetId }) => ({ offers: { open: 0, keptUntil: null }, deletedIds: [datasetId], parts: [] }),
-      'dataset.delete': ({ datasetId }) => (datasetId === items[0]?.datasetId ? { ...deletion, datasetId } : failure('DATASET_IN_TRADE')),
+      'dataset.delete': ({ datasetId }) => (datasetId === items[0]?.datasetId ? { ...deletion, datasetId } : failure('DISK_FULL')),
     },
   });
   await screen.window.getByRole('row').nth(1).focus();

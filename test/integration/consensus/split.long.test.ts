@@ -10,8 +10,6 @@ import { toQuantity, Wallet } from 'ethers';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english, say } from '../../../core/base/sentence.ts';
-import { advancePurchase, saveReceivedFile } from '../../../core/features/version-1/buying.ts';
-import { advanceOffer } from '../../../core/features/version-1/offers.ts';
 import { accountDocument } from '../../../core/network/authority/account.ts';
 import { createAuthorityHome } from '../../../core/network/authority/home.ts';
 import { loadContractArtifact } from '../../../core/platform/chain/contracts/contract-artifacts.ts';
@@ -37,7 +35,7 @@ import { importTable } from '../../../core/trade/datasets/tables.ts';
 import { listDataset, readCatalogue } from '../../../core/trade/market/catalogue/entries.ts';
 import { tableOfDataset } from '../../../core/trade/owner/converted-dataset.ts';
 import { originalIn } from '../../kit/crypto/folder-keys.ts';
-import { asFirst, type FirstNetwork, lock, startFirstNetwork } from '../../kit/released/first-network.ts';
+import { type FirstNetwork, lock, startFirstNetwork } from '../../kit/released/first-network.ts';
 
 const DAY = 24 * 3600;
 const PRICE = 10n ** 18n;
@@ -116,14 +114,6 @@ async function expectDelivery({ offerId }: { offerId: bigint }): Promise<void> {
   expect(textOf(`${offerId}.csv`)).toBe(textOf('unpublished.csv'));
 }
 
-async function expectFirstSale(offerId: string): Promise<void> {
-  await advancePurchase(asFirst(buyer), BigInt(offerId), { accept: true, confirm: false });
-  await advanceOffer(asFirst(owner), offerId);
-  expect(await advancePurchase(asFirst(buyer), BigInt(offerId), { accept: true, confirm: true })).toMatchObject(paid);
-  await saveReceivedFile(asFirst(buyer), offerId, at(`${offerId}.csv`));
-  expect(textOf(`${offerId}.csv`)).toBe(textOf('readings.csv'));
-}
-
 async function expectEnrolment(member: OpenHome): Promise<void> {
   const { address } = member.keysOf(member.pseudonyms.length).account;
   await net.provider.send('anvil_setBalance', [address, toQuantity(PRICE)]);
@@ -148,13 +138,12 @@ test('an invalid plan deploys nothing', async () => {
   expect(await net.provider.getBlockNumber()).toBe(height);
 });
 
-test('while the split waits for approvals, members can still enrol and trade', async () => {
+test('while the split waits for approvals, members can still enrol', async () => {
   await saveBackup(await openForBackup(join(net.home, 'pkg'), lock), at('pkg.backup'), lock.passphrase, { cost: lock.cost });
   await expect(splitPkg(net.home, lock, plan)).rejects.toMatchObject({ code: 'AUTHORITIES_WAITING' });
   await renewHomes();
   expect(needsSplit(owner.network)).toBe(true);
   await expectEnrolment(owner);
-  await expectFirstSale(net.contents.offers.granted);
 });
 
 test('a repeated split sends no transaction', async () => {
@@ -184,8 +173,7 @@ test('the old PKG cannot be removed while it is the judge of an unfinished sale'
   await expect(changeAuthorities(at('Birch'), lock, { remove: ['Alder'] })).rejects.toMatchObject(error);
 });
 
-test('if trades of versions 1 and 2 began before the split, they finish on their old markets', async () => {
-  for (const offerId of [net.contents.offers.verified, net.contents.offers.accepted]) await expectFirstSale(offerId);
+test('if trades began before the split, they finish on their old market', async () => {
   await expectDelivery(before.open);
   await net.wait(DAY + 1);
   expect(await withOperator(net.home, (operator) => operator.judge(before.sold.offerId, true))).toEqual({ ok: true });

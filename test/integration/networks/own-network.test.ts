@@ -205,7 +205,7 @@ describe('a network hosted in the app', () => {
       [2, true],
       [3, false],
     ]);
-    expect(views[0]).toMatchObject({ ciphertexts: 0, uploads: 0, headers: 0, grants: [], freeBytes: expect.any(Number) });
+    expect(views[0]).toMatchObject({ ciphertexts: 0, uploads: 0, headers: 0, freeBytes: expect.any(Number) });
   });
 
   test('approves, funds and enrols a new member', async () => {

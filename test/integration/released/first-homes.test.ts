@@ -1,6 +1,6 @@
 /**
  * Opens what the first release, 6e627a0, made: a network with its own validators, the homes of Ada and Carl, and their backups.
- * `network start` upgrades the network. upgrade.test.ts ends open trades of version 1, and sells its data on the new market.
+ * `network start` upgrades the network. upgrade.test.ts winds up open trades of version 1, and sells its data on the new market.
  */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';

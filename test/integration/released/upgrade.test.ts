@@ -1,20 +1,16 @@
 /**
- * Upgrades a version 1 network that has one trade in each possible stage. These trades must finish under the rules of version 1.
- * Owners must be able to sell their version 1 data under the rules of version 2.
+ * Opens a network of version 1 that has a trade in each state. The members' data must become tables, and their programs must bring home
+ * every coin that the first market holds.
  */
 
-import { readFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { DatabaseSync } from 'node:sqlite';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { english } from '../../../core/base/sentence.ts';
-import { advancePurchase, saveReceivedFile } from '../../../core/features/version-1/buying.ts';
-import { offerDocument } from '../../../core/features/version-1/offer-workflow.ts';
-import { advanceOffer } from '../../../core/features/version-1/offers.ts';
-import { purchaseDocument } from '../../../core/features/version-1/purchase-workflow.ts';
-import { reclaimEscrow } from '../../../core/features/version-1/trade-steps.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import type { Call } from '../../../core/platform/member/work/member-context.ts';
-import { requireUpgraded } from '../../../core/platform/network-file/upgraded.ts';
+import { createMemberHome } from '../../../core/program/home/home-opening.ts';
 import { openProgram } from '../../../core/program/member/program.ts';
 import { operations } from '../../../core/program/operations/table.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
@@ -25,181 +21,232 @@ import { saveBought } from '../../../core/trade/buyer/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
 import { removeDataset } from '../../../core/trade/datasets/datasets.ts';
 import { tableOfDataset } from '../../../core/trade/owner/converted-dataset.ts';
-import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
-import { asFirst, type FirstNetwork, lock, startFirstNetwork } from '../../kit/released/first-network.ts';
+import { vouchsafe } from '../../kit/commands/command-line.ts';
+import { unpack } from '../../kit/released/archive.ts';
+import { type FirstNetwork, lock, startFirstNetwork } from '../../kit/released/first-network.ts';
 
 const DAY = 24 * 3600;
 const PRICE = 10n ** 18n;
 const BOND = PRICE / 100n;
+/** The buyer has paid in one price for each of six requests, and two for the request without offers. */
+const ESCROW = 8n * PRICE;
 const host = { notify: () => undefined, log: () => undefined, translate: english };
 
 let net: FirstNetwork;
-let owner: OpenHome;
-let buyer: OpenHome;
+const at = (...names: string[]) => join(net.folder, ...names);
+const textOf = (name: string) => readFileSync(at(name), 'utf8');
 
-beforeAll(async () => {
-  net = await startFirstNetwork();
-  owner = await net.open('owner');
-  buyer = await net.open('buyer');
-}, 600_000);
-afterAll(() => net.end());
-
-/** Reopens a home with the upgraded network file. */
-async function renewed(name: string, openHome: OpenHome): Promise<OpenHome> {
-  expect(await openHome.renewNetwork()).toBe(true);
-  await openHome.close();
-  return net.open(name);
+function useNetwork(): void {
+  beforeAll(async () => {
+    net = await startFirstNetwork();
+  }, 600_000);
+  afterAll(() => net.end());
 }
 
-test('before the upgrade, received data is readable but no new trade can start', async () => {
-  const copy = join(net.folder, 'first-copy.csv');
-  await saveReceivedFile(asFirst(buyer), net.contents.offers.paid, copy);
-  expect(readFileSync(copy, 'utf8')).toBe(readFileSync(join(net.folder, 'readings.csv'), 'utf8'));
-  expect(() => requireUpgraded(owner)).toThrow('no market for new requests');
-});
+async function run(member: string, ...args: string[]): Promise<string> {
+  const { code, output, errors } = await vouchsafe([...args, '--home', at(member)], lock);
+  expect(code, errors).toBe(0);
+  expect(errors).not.toContain('could not be collected');
+  return output;
+}
 
-test('after the upgrade, the unfinished trades can be completed, and the old market pays out', async () => {
-  await net.upgrade();
-  const { none, proving, accepted, granted } = net.contents.offers;
-  const end = async (offerId: string): Promise<void> => {
-    await advancePurchase(asFirst(buyer), BigInt(offerId), { accept: true, confirm: false });
-    await advanceOffer(asFirst(owner), offerId);
-    expect(await advancePurchase(asFirst(buyer), BigInt(offerId), { accept: true, confirm: true })).toMatchObject({
-      state: 'ended',
-      outcome: 'paid',
-    });
-  };
-  owner = await renewed('owner', owner);
-  // The buyer still has the network file from before the upgrade.
-  expect(buyer.network.serial).toBe(0);
-  await end(accepted);
-  buyer = await renewed('buyer', buyer);
-  await end(granted);
-  // The program cannot make version 1 proofs, so it takes these two unproved offers back.
-  // Only the offer `proving` has paid a deposit (`BOND`), and the market returns that deposit.
-  for (const offerId of [none, proving])
-    expect(await advanceOffer(asFirst(owner), offerId)).toMatchObject({ state: 'ended', outcome: 'revoked' });
-  const { account } = owner.keysOf(0);
-  // The balance consists of the price and deposit of three sales (two above and one earlier), plus the deposit of the offer `proving`.
-  expect(await owner.credit(account.address)).toBe(3n * (PRICE + BOND) + BOND);
-  await owner.withdraw(account, account.address);
-  expect(await owner.credit(account.address)).toBe(0n);
-  const payments = (await owner.index.payments({})).items.reverse();
-  expect(payments).toMatchObject(new Array(3).fill({ from: buyer.keysOf(0).account.address, to: account.address, wei: PRICE }));
-});
+async function withHome<Result>(member: string, work: (openHome: OpenHome) => Promise<Result>): Promise<Result> {
+  const openHome = await net.open(member);
+  return work(openHome).finally(() => openHome.close());
+}
 
-test('commands buy an offer that the buyer first sees after the upgrade, while `run` holds the home', async () => {
-  const { verified } = net.contents.offers;
-  await buyer.documents.remove(purchaseDocument(verified));
-  await buyer.close();
-  const service = begin(['run', '--home', buyer.home], lock);
-  onTestFinished(() => service.end('SIGKILL'));
-  await service.says('ready: ');
-  const run = async (...args: string[]) => {
-    const { code, output, errors } = await vouchsafe([...args, '--home', buyer.home], lock);
-    expect({ code, errors }, output).toEqual({ code: 0, errors: '' });
-    return output;
-  };
-  expect(await run('purchase', 'accept', verified)).toMatch(/^fetched\nkeyed\naccepted\nThe price is locked. The owner's turn to grant/);
-  await advanceOffer(asFirst(owner), verified);
-  expect(await run('purchase', 'confirm', verified)).toContain('The trade is over: paid. Copy the file with');
-  const copy = join(net.folder, 'bought-by-command.csv');
-  const [, listed] = await Promise.all([run('purchase', 'save', verified, copy), run('purchase', 'list', '--json')]);
-  expect(readFileSync(copy, 'utf8')).toBe(readFileSync(join(net.folder, 'readings.csv'), 'utf8'));
-  expect(JSON.parse(listed)).toMatchObject(new Array(4).fill({ state: 'ended', outcome: 'paid', reason: null }));
-  await service.end('SIGTERM');
-  buyer = await net.open('buyer');
-});
+async function withProgram(member: string, work: (call: Call) => Promise<void>): Promise<void> {
+  const program = await openProgram(await net.open(member), host);
+  const call: Call = async (name, request) =>
+    operations[name].response.parse(await program.call(name, request, { isCommand: true })) as never;
+  await work(call).finally(() => program.close());
+}
 
-test('version 1 data can be sold on the new market', async () => {
-  // A discarded copy must not make the original unusable.
-  await removeDataset(owner, (await tableOfDataset(owner, net.contents.unpublished)).datasetId);
-  const { datasetId } = await tableOfDataset(owner, net.contents.unpublished);
-  expect(datasetId).not.toBe(net.contents.unpublished);
-  await advanceTable(owner, datasetId);
-  const claims = [{ fact: 'least', atLeast: '0' }] as const;
-  const words: Requirement = { version: 2, slots: [{ asks: 'temperature', kind: 'number', unit: '', claims: [...claims] }], keywords: [] };
-  const deadline = Number(await buyer.trade.timeSeconds()) + DAY;
-  const { requestId } = await saveRequestDraft(buyer, words, { price: String(PRICE), deadline, exclusiveUntil: 0, everyReading: true }, 0);
-  await publishRequest(buyer, requestId);
-  const { offerId } = await draftSale(owner, requestId, datasetId);
-  await advanceSale(owner, offerId);
-  expect(await advanceBuying(buyer, BigInt(offerId), { buy: true, confirm: true })).toMatchObject({ state: 'ended', outcome: 'paid' });
-  const copy = join(net.folder, 'copy.csv');
-  await saveBought(buyer, offerId, copy);
-  expect(readFileSync(copy, 'utf8')).toBe(readFileSync(join(net.folder, 'unpublished.csv'), 'utf8'));
-});
-
-test('the lists hold the entries of both versions, and each entry opens', async () => {
-  const program = await openProgram(buyer, host);
-  const call: Call = async (name, request) => operations[name].response.parse(await program.call(name, request)) as never;
-  const { paid } = net.contents.offers;
-  const requests = await call('requirement.mine', {});
-  const pages = await Promise.all(requests.items.map((_, offset) => call('requirement.mine', { offset, limit: 1 })));
-  expect(pages.flatMap(({ items }) => items)).toEqual(requests.items);
-  const unused = await call('requirement.get', { requestId: net.contents.unused });
-  expect(requests.items).toContainEqual({ ...unused, escrow: String(2n * PRICE), publishedInBlock: expect.any(Number) });
-  await expect(call('requirement.discard', { requestId: unused.requestId })).rejects.toMatchObject({ code: 'REQUIREMENT_NOT_A_DRAFT' });
-  const five = { total: 5, wei: String(5n * PRICE) };
-  expect(await call('offer.list', { state: 'paid', limit: 2 })).toMatchObject({ ...five, items: { length: 2 } });
-  expect(await call('offer.payments', {})).toMatchObject(five);
-  expect(await call('received.list', {})).toMatchObject({ total: 5 });
-  expect(await call('offer.get', { offerId: paid })).toMatchObject({ chainState: 'paid', received: true });
-  expect((await call('received.check', { offerId: paid })).checks.filter(({ holds }) => !holds)).toEqual([]);
-  const { steps } = await call('protection.get', { offerId: paid });
-  expect(steps.filter(({ state }) => state !== 'done')).toMatchObject([{ id: 're-encryption', state: 'unknown' }]);
-  expect((await call('protection.check', { offerId: paid })).results).toMatchObject([{ outcome: 'not-checked' }, { outcome: 'passed' }]);
-  await expect(call('evidence.plan', { offerId: paid })).rejects.toThrow('version 1 of the market');
-  await expect(call('offer.get', { offerId: '1' })).rejects.toMatchObject({ code: 'OFFER_UNKNOWN' });
-  await program.close();
-  buyer = await net.open('buyer');
-});
-
-test('the owner sees a dataset of version 1 with its rows, and a restore finds its trades', async () => {
-  const { datasetId, offers } = net.contents;
-  const program = await openProgram(owner, host);
-  const dataset = await program.call('dataset.get', { datasetId });
-  expect(dataset).toMatchObject({ fileName: 'readings.csv', obstacle: null, offers: Object.keys(offers).length });
-  const page = await program.call('viewer.rows', {
-    subject: { kind: 'dataset', id: datasetId },
-    from: null,
-    to: null,
-    offset: 0,
-    count: 2,
+/** Returns the wei that the first market has paid out to a member's own account, and the wei that it still holds for anybody. */
+function coinsOf(member: string) {
+  return withHome(member, async ({ index, keysOf, network }) => {
+    const account = keysOf(0).account.address;
+    const withdrawals = await index.read((tables) => tables.named('Withdrawn', account));
+    const own = withdrawals.filter(({ contract, args }) => contract === 'sharingMarket' && args.to === account);
+    const paidOut = own.reduce((sum, { args }) => sum + args.amount, 0n);
+    return { paidOut, left: await net.provider.getBalance(network.contracts.sharingMarket) };
   });
-  expect(page.totalRows).toBe(dataset.rows);
-  expect(page.rows.map(({ length }) => length)).toEqual([dataset.columns.length, dataset.columns.length]);
-  await owner.documents.remove(offerDocument(offers.paid));
-  const { restored } = await restoreMemberHome(owner);
-  expect(restored).toContainEqual({ kind: 'offer', id: offers.paid, state: 'ended', known: false });
-  await program.close();
+}
+
+describe('members who only run commands', () => {
+  useNetwork();
+
+  test('a storage node has erased its key shares from the disk', async () => {
+    mkdirSync(at('archived'));
+    await unpack('network-version-1.tar.gz', at('archived'));
+    const archived = new DatabaseSync(at('archived', 'network', 'proxy-1', 'proxy.sqlite'));
+    const shares = archived.prepare('SELECT share_box FROM share_grant').all();
+    archived.close();
+    const sharesIn = (folder: string) => {
+      const names = readdirSync(folder).filter((name) => /^proxy\.sqlite(-wal)?$/.test(name));
+      const stored = Buffer.concat(names.map((name) => readFileSync(join(folder, name))));
+      return shares.filter(({ share_box }) => stored.includes((share_box as Uint8Array).subarray(-32))).length;
+    };
+    await net.stop(at('network', 'proxy-1'));
+    expect([sharesIn(at('archived', 'network', 'proxy-1')), sharesIn(at('network', 'proxy-1'))]).toEqual([2, 0]);
+    await net.start(at('network', 'proxy-1'));
+  });
+
+  test('before the upgrade, the buyer lists and saves its data, and the owner collects what needs no deadline', async () => {
+    const { paid } = net.contents.offers;
+    expect(await run('buyer', 'purchase', 'list')).toContain(`${paid}  ended  dataset ${net.contents.datasetId}`);
+    await run('buyer', 'purchase', 'save', paid, at('saved.csv'));
+    expect(textOf('saved.csv')).toBe(textOf('readings.csv'));
+    await run('owner', 'offer', 'list');
+    // The paid sale with its deposit, and the deposits of the offers in Proving and Verified.
+    expect((await coinsOf('owner')).paidOut).toBe(PRICE + 3n * BOND);
+    expect((await coinsOf('buyer')).paidOut).toBe(0n);
+  });
+
+  test('after the deadlines, the first market is empty', async () => {
+    await net.upgrade();
+    await net.wait(8 * DAY);
+    await run('buyer', 'purchase', 'list');
+    await run('owner', 'offer', 'list');
+    // The owner gets the deposit of the offer in Granted back, and loses that of the offer in Accepted to the buyer.
+    expect(await coinsOf('owner')).toEqual({ paidOut: PRICE + 4n * BOND, left: 0n });
+    expect(await coinsOf('buyer')).toEqual({ paidOut: ESCROW - PRICE + BOND, left: 0n });
+  });
+
+  test('the paid trade stays in the lists and the statements', async () => {
+    const { datasetId, offers } = net.contents;
+    const offerId = offers.paid;
+    const one = { total: 1, wei: String(PRICE) };
+    expect(await run('buyer', 'activity', offerId)).toMatch(/OfferConfirmed.*\nnow: paid/);
+    await withProgram('buyer', async (call) => {
+      expect(await call('offer.list', { state: 'paid' })).toMatchObject(one);
+      expect(await call('offer.list', { state: 'under-way' })).toMatchObject({ total: 0 });
+      expect(await call('offer.payments', {})).toMatchObject(one);
+      expect((await call('received.list', {})).items).toMatchObject([{ offerId, fileName: 'readings.csv', state: 'ended' }]);
+      for (const name of ['evidence.plan', 'protection.get', 'received.check', 'purchase.confirm'] as const)
+        await expect(call(name, { offerId })).rejects.toMatchObject({ code: 'OFFER_ON_FIRST_MARKET' });
+    });
+    await withProgram('owner', async (call) => {
+      expect(await call('offer.earnings', { side: 'owner' })).toMatchObject([{ count: 1, wei: String(PRICE) }]);
+      expect(await call('dataset.trades', { datasetIds: [datasetId] })).toMatchObject([{ recipients: { length: 1 } }]);
+    });
+  });
+
+  test('the purchase and the dataset have the same table', async () => {
+    const { datasetId, offers } = net.contents;
+    await run('buyer', 'purchase', 'export', offers.paid, at('exported.csv'));
+    const lines = textOf('exported.csv').trimEnd().split(/\r?\n/);
+    expect([lines.length, ...lines.slice(0, 3), lines.at(-1)]).toMatchInlineSnapshot(`
+      [
+        61,
+        "time,temperature,state",
+        "2026-01-01T00:00:00Z,20.0,idle",
+        "2026-01-01T00:01:00Z,20.1,running",
+        "2026-01-01T00:59:00Z,25.9,running",
+      ]
+    `);
+    await withProgram('owner', async (call) => {
+      const dataset = await call('dataset.get', { datasetId });
+      expect(dataset).toMatchObject({ fileName: 'readings.csv', rows: lines.length - 1, state: 'ready', obstacle: null });
+    });
+  });
+
+  test('a draft is sold under its own id, and a recorded dataset as a copy', async () => {
+    const { datasetId: recorded, unpublished } = net.contents;
+    const owner = await net.open('owner');
+    const buyer = await net.open('buyer');
+    expect((await tableOfDataset(owner, unpublished)).datasetId).toBe(unpublished);
+    // A discarded copy must not make the original unusable.
+    await removeDataset(owner, (await tableOfDataset(owner, recorded)).datasetId);
+    const copy = (await tableOfDataset(owner, recorded)).datasetId;
+    expect(copy).not.toBe(recorded);
+
+    const slot = { asks: 'temperature', kind: 'number', unit: '', claims: [{ fact: 'least', atLeast: '0' }] };
+    const words = { version: 2, slots: [slot], keywords: [] } as Requirement;
+    const deadline = Number(await buyer.trade.timeSeconds()) + DAY;
+    const terms = { price: String(PRICE), deadline, exclusiveUntil: 0, everyReading: true };
+    const { requestId } = await saveRequestDraft(buyer, words, terms, 0);
+    await publishRequest(buyer, requestId);
+    for (const [datasetId, file] of [
+      [unpublished, 'unpublished.csv'],
+      [copy, 'readings.csv'],
+    ] as const) {
+      await advanceTable(owner, datasetId);
+      const { offerId } = await draftSale(owner, requestId, datasetId);
+      await advanceSale(owner, offerId);
+      expect(await advanceBuying(buyer, BigInt(offerId), { buy: true, confirm: true })).toMatchObject({ outcome: 'paid' });
+      await saveBought(buyer, offerId, at(`bought-${file}`));
+      expect(textOf(`bought-${file}`)).toBe(textOf(file));
+    }
+    await Promise.all([owner.close(), buyer.close()]);
+  });
+
+  test('both sides delete the data, and the trade stays', async () => {
+    const { datasetId, offers } = net.contents;
+    await withProgram('buyer', async (call) => {
+      await call('received.delete', { offerId: offers.paid });
+      expect(await call('received.list', { offerId: offers.paid })).toMatchObject({ total: 0 });
+    });
+    await withProgram('owner', async (call) => {
+      const { obstacle, nodes } = await call('dataset.delete', { datasetId });
+      expect([obstacle, nodes.filter(({ state }) => state !== 'deleted')]).toEqual([null, []]);
+      expect(await call('offer.get', { offerId: offers.paid })).toMatchObject({ chainState: 'paid' });
+    });
+  });
 });
 
-test('both sides delete data of version 1', async () => {
-  const { datasetId, offers } = net.contents;
-  const selling = await openProgram(await net.open('owner'), host);
-  const buying = await openProgram(buyer, host);
-  await buying.call('received.delete', { offerId: offers.paid });
-  expect(await buying.call('received.list', {})).toMatchObject({ total: 4 });
-  const [trades] = await selling.call('dataset.trades', { datasetIds: [datasetId] }, { isCommand: true });
-  expect(trades?.recipients).toEqual([buyer.keysOf(0).account.address]);
-  const { obstacle, nodes } = await selling.call('dataset.delete', { datasetId }, { isCommand: true });
-  expect([obstacle, nodes.filter(({ state }) => state !== 'kept' && state !== 'deleted')]).toEqual([null, []]);
-  expect(await selling.call('offer.get', { offerId: offers.paid })).toMatchObject({ chainState: 'paid' });
-  await Promise.all([selling.close(), buying.close()]);
-  buyer = await net.open('buyer');
+describe('a buyer who has the data of the offer in Granted, and a damaged purchase', () => {
+  useNetwork();
+
+  test('the background work pays the owner, and the original of the damaged purchase can be saved', async () => {
+    const { paid, granted } = net.contents.offers;
+    // The archive's folders are not encrypted yet, so they can be copied and changed.
+    cpSync(at('buyer', 'received', paid), at('buyer', 'received', granted), { recursive: true });
+    const description = JSON.parse(textOf(join('buyer', 'received', paid, 'dataset.json')));
+    rmSync(at('buyer', 'received', paid, 'dataset.json'));
+    writeFileSync(at('buyer', 'received', paid, 'dataset.json'), JSON.stringify({ ...description, rows: description.rows + 1 }));
+    await net.upgrade();
+    await withHome('buyer', (openHome) => openHome.renewNetwork());
+    await net.wait(8 * DAY);
+
+    const program = await openProgram(await net.open('buyer'), host);
+    await program.begin();
+    const { openHome } = program.member;
+    const withdrawals = () => openHome.index.read((tables) => tables.named('Withdrawn', openHome.keysOf(0).account.address));
+    await expect.poll(withdrawals, { timeout: 120_000 }).toMatchObject([{ args: { amount: ESCROW - 2n * PRICE + BOND } }]);
+    await program.close();
+    await run('owner', 'offer', 'list');
+    expect(await coinsOf('owner')).toEqual({ paidOut: 2n * PRICE + 4n * BOND, left: 0n });
+
+    expect(await run('buyer', 'purchase', 'received')).toContain(paid);
+    await run('buyer', 'purchase', 'save', paid, at('saved.csv'));
+    expect(textOf('saved.csv')).toBe(textOf('readings.csv'));
+    const { errors } = await vouchsafe(['purchase', 'export', paid, at('exported.csv'), '--home', at('buyer')], lock);
+    expect(errors).toContain('could not be converted');
+  });
 });
 
-test('the buyer reclaims the money locked for a requirement without offers', async () => {
-  await net.wait(8 * DAY);
-  const { address } = buyer.keysOf(0).account;
-  const before = await buyer.credit(address);
-  await reclaimEscrow(asFirst(buyer), net.contents.unused);
-  expect((await buyer.credit(address)) - before).toBe(2n * PRICE);
-});
+describe('an owner who has only its phrase, and an offer in Delivered', () => {
+  useNetwork();
 
-test('`request continue` recognises a request that version 1 published', async () => {
-  await buyer.close();
-  const { code, output } = await vouchsafe(['request', 'continue', net.contents.unused, '--home', buyer.home], lock);
-  expect([code, output]).toEqual([0, expect.stringContaining('before the network was upgraded')]);
+  test('the restored home gets its dataset back, and claims the price', async () => {
+    const { datasetId, offers } = net.contents;
+    await withHome('buyer', ({ outbox, keysOf }) =>
+      outbox.perform('acknowledge', keysOf(0).account, { contract: 'sharingMarket', method: 'acknowledge', arguments: [offers.granted] }),
+    );
+    await net.upgrade();
+    const phrase = await withHome('owner', async (openHome) => openHome.phrase);
+    const networkFile = textOf(join('network', 'network.json'));
+    const { openHome } = await createMemberHome({ home: at('restored'), lock, networkFile, phrase });
+    const report = await restoreMemberHome(openHome).finally(() => openHome.close());
+    expect(report.missing).toEqual([]);
+
+    await net.wait(8 * DAY);
+    await run('restored', 'dataset', 'save', datasetId, at('saved.csv'));
+    expect(textOf('saved.csv')).toBe(textOf('readings.csv'));
+    await withHome('restored', async (home) => expect((await tableOfDataset(home, datasetId)).datasetId).not.toBe(datasetId));
+    await run('buyer', 'purchase', 'list');
+    expect(await coinsOf('restored')).toEqual({ paidOut: 2n * PRICE + 4n * BOND, left: 0n });
+    expect((await coinsOf('buyer')).paidOut).toBe(ESCROW - 2n * PRICE + BOND);
+  });
 });

@@ -10,12 +10,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Hex } from '../../../core/base/bytes.ts';
-import { firstHome } from '../../../core/features/version-1/home.ts';
-import { openFirstFiles } from '../../../core/features/version-1/index.ts';
 import { ChainProvider } from '../../../core/platform/chain/connection/ethers-provider.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { networkFolders } from '../../../core/platform/network-file/folders.ts';
-import { loadPoseidon } from '../../../core/platform/proving/poseidon.ts';
 import { unlockMemberHome } from '../../../core/program/home/home-opening.ts';
 import { type Running, startService } from '../../../core/program/launch/service-home.ts';
 import { upgradeNetwork } from '../../../core/program/operator/changes/upgrade.ts';
@@ -40,10 +37,6 @@ interface Contents {
   /** The chain's time when it was archived, in Unix seconds. */
   readonly endedAt: number;
 }
-
-/** Returns what the inner functions of version 1 take. */
-export const asFirst = (member: OpenHome) =>
-  firstHome(member, async () => openFirstFiles(member.home, await loadPoseidon(), member.folders.keyOf));
 
 export type FirstNetwork = Awaited<ReturnType<typeof startFirstNetwork>>;
 

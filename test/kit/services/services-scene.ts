@@ -5,19 +5,18 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { z } from 'zod';
-import { assert } from '../../../core/base/assert.ts';
 import { type Hex, toHex } from '../../../core/base/bytes.ts';
-import { encodeGrantContext, encodeSourceContext, type GrantContext, type SourceContext } from '../../../core/crypto/context.ts';
+import type { GrantContext, SourceContext } from '../../../core/crypto/context.ts';
 import { formatIdentity } from '../../../core/crypto/identity.ts';
 import { encapsulate, setUp } from '../../../core/crypto/identity-encryption.ts';
 import { addressOfPrivateKey, type PseudonymKeys } from '../../../core/crypto/key-derivation.ts';
 import { createMclEngine } from '../../../core/crypto/mcl-engine.ts';
-import { messageKeyFrom, sealBox } from '../../../core/crypto/message-box.ts';
+import { messageKeyFrom } from '../../../core/crypto/message-box.ts';
 import type { PairingEngine } from '../../../core/crypto/pairing-engine.ts';
 import { generateReEncryptionKey, shareReEncryptionKey } from '../../../core/crypto/re-encryption.ts';
 import { requestKeyFrom } from '../../../core/crypto/request-key.ts';
 import type { Header } from '../../../core/crypto/scheme-algebra.ts';
-import { encodeGrant, encodeHeader, encodeProxyShare, type Grant, type ProxyShare } from '../../../core/crypto/scheme-encodings.ts';
+import type { Grant, ProxyShare } from '../../../core/crypto/scheme-encodings.ts';
 import { grantHash, headerHash, publicParametersHash } from '../../../core/crypto/scheme-hashes.ts';
 import { ShareKeeper } from '../../../core/network/authority/keeper/share-keeper.ts';
 import { type PkgConfig, startPkg } from '../../../core/network/authority/pkg/pkg.ts';
@@ -26,16 +25,8 @@ import { ProxyClient } from '../../../core/platform/clients/proxy.ts';
 import { freshnessOf } from '../../../core/platform/hosting/service-chain.ts';
 import { keySigner, pseudonymSigner, type RequestSigner } from '../../../core/platform/http/request-signature.ts';
 import type { ServiceEvent } from '../../../core/platform/http/server/http-service.ts';
-import {
-  type ChainDataRecord,
-  type ChainEntity,
-  type ChainGrant,
-  type ChainOffer,
-  type ChainReader,
-  entityRoles,
-} from '../../../core/platform/rules/chain/chain-reader.ts';
+import { type ChainDataRecord, type ChainEntity, type ChainReader, entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
 import type { Documents, StoredDocument } from '../../../core/platform/rules/documents/documents.ts';
-import { proxyShareLabel } from '../../../core/platform/rules/messages/proxy-messages.ts';
 import { systemRandom } from '../../../core/platform/system/system-random.ts';
 import { type ProxyConfig, startProxy } from '../../../core/program/storage-node/start.ts';
 import { generateIdentityKey } from '../released/first-identity-key.ts';
@@ -75,8 +66,6 @@ export class MemoryDocuments implements Documents {
 export class MemoryChain implements ChainReader {
   readonly entities = new Map<Hex, ChainEntity>();
   readonly records = new Map<Hex, ChainDataRecord>();
-  readonly offers = new Map<bigint, ChainOffer>();
-  readonly grants = new Map<bigint, ChainGrant>();
   parameters: Hex = `0x${'00'.repeat(32)}`;
   /** If this error is set, every read throws it. */
   failure: Error | null = null;
@@ -94,8 +83,6 @@ export class MemoryChain implements ChainReader {
 
   entity = (pseudonym: Hex) => this.#respond(this.entities.get(pseudonym) ?? null);
   dataRecord = (datasetId: Hex) => this.#respond(this.records.get(datasetId) ?? null);
-  offer = (offerId: bigint) => this.#respond(this.offers.get(offerId) ?? null);
-  grant = (offerId: bigint) => this.#respond(this.grants.get(offerId) ?? null);
   parametersHash = () => this.#respond(this.parameters);
 }
 
@@ -241,7 +228,7 @@ export interface Trade {
   readonly receiverKey: ReturnType<typeof generateIdentityKey>;
 }
 
-/** Records a dataset and an accepted offer, with a grant for the given proxies. */
+/** Records a dataset, and makes a grant for the given proxies. */
 export async function createTrade(
   world: World,
   proxies: readonly { readonly signingKey: Uint8Array }[],
@@ -302,23 +289,7 @@ export async function createTrade(
     proxies.map(({ signingKey }) => signingKey),
     systemRandom,
   );
-  chain.offers.set(offerId, {
-    offerId,
-    state: 'granted',
-    requestId: toHex(systemRandom.bytes(32)),
-    datasetId,
-    owner: owner.account.address,
-    consumer: consumer.account.address,
-  });
   const recordedGrantHash = toHex(grantHash(engine, grantContext, grant));
-  chain.grants.set(offerId, {
-    grantHash: recordedGrantHash,
-    threshold: grant.threshold,
-    proxies: grant.proxies.length,
-    liveUntil: BigInt(Math.floor(world.clock.nowMs() / 1000) + 3600),
-    revoked: false,
-    live: true,
-  });
   const receiverKey = generateIdentityKey(engine, masterSecret, receiverIdentity, systemRandom);
   const ciphertext = { path, sha256, bytes: content.length };
   return {
@@ -337,21 +308,6 @@ export async function createTrade(
     ciphertext,
     receiverKey,
   };
-}
-
-/** Returns the encoded grant and share that the owner sends to one proxy. */
-export async function grantMessage(world: World, trade: Trade, position: number, messageKey: Uint8Array) {
-  const share = trade.shares[position];
-  assert(share !== undefined, 'the trade must have a share at this position');
-  return {
-    grant: encodeGrant(world.engine, trade.grant),
-    context: encodeGrantContext(trade.grantContext),
-    shareBox: await sealBox(systemRandom, messageKey, proxyShareLabel(trade.grantContext), encodeProxyShare(world.engine, share)),
-  };
-}
-
-export function headerMessage(world: World, trade: Trade) {
-  return { header: encodeHeader(world.engine, trade.header), context: encodeSourceContext(trade.sourceContext) };
 }
 
 /** Returns the error code that `promise` rejects with, or 'no error' if it resolves. */

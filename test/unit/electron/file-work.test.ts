@@ -75,7 +75,6 @@ test('a malformed request is refused before any disk access', async () => {
     ['tables.work', { home: folder, keys: {}, name: 'remove', given: ['0x../../etc'] }],
     ['tables.work', { home: folder, keys: {}, name: 'constructor', given: [] }],
     ['tables.work', { home: folder, keys: {}, name: 'finishImport', given: [datasetId, 'more'] }],
-    ['files.work', { home: folder, keys: {}, name: 'description', given: [{ kind: 'own', datasetId: '0x../../etc' }] }],
   ] as const) {
     const worker = data.peerHandlers?.[channel] as (value: unknown, context: object) => Promise<unknown>;
     await expect(async () => worker(request, context)).rejects.toMatchObject({ name: 'ZodError' });

@@ -105,7 +105,7 @@ function applyMarketEvent(tables: IndexTables, event: EventOf<'tradeMarket'>): S
 
 /**
  * Applies an event of the older, version 1 market.
- * The index keeps only its parties and payments, and the states are read from the contract.
+ * The index keeps only its parties and payments, and the states follow from the stored events.
  */
 function applyVersion1MarketEvent(tables: IndexTables, event: EventOf<'sharingMarket'>): Subjects {
   if (event.event === 'RequirementPublished') tables.putItem('firstPublisher', event.args.requestId, event.args.publisher);

@@ -32,6 +32,5 @@ export function indexedChainReader(index: ChainIndex): ChainReader {
         }
         return null;
       }),
-    offer: (offerId) => index.remembered(offerId, 'offer', () => direct.offer(offerId)),
   };
 }

@@ -1,7 +1,6 @@
 /**
  * Reads what a pseudonym (one of a member's accounts) has done on the chain: its requests for data, datasets, offers and purchases.
- * A member who has lost its data folder needs this history to rebuild that folder. "Version 1" and "version 2" refer to the older and the
- * current market contract. Version 1 calls a request a "requirement", and a buyer a "consumer".
+ * A member who has lost its data folder needs this history to rebuild that folder.
  */
 
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
@@ -12,14 +11,6 @@ import type { StoredEvent } from '../index/final-events.ts';
 /** {@link ChainHistory.saltIn} searches at most this many bytes of calldata. A direct call to one of our contracts is far smaller. */
 const CALLDATA_BYTES_MAX = 64 * 1024;
 
-/** A published requirement of version 1. */
-export interface Publication {
-  readonly requestId: Hex;
-  /** In wei. */
-  readonly escrow: bigint;
-  readonly blockNumber: number;
-}
-
 export interface RecordedDataset {
   readonly datasetId: Hex;
   /** The recording time that the owner stated, in Unix seconds. */
@@ -28,7 +19,6 @@ export interface RecordedDataset {
   readonly transactionHash: Hex;
 }
 
-/** A published request of version 2. */
 export interface PublishedRequest {
   readonly requestId: Hex;
   readonly blockNumber: number;
@@ -37,13 +27,8 @@ export interface PublishedRequest {
 
 /** Lists a pseudonym's actions in final blocks, oldest first. Every method may throw `CHAIN_UNREACHABLE`. */
 export interface ChainHistory {
-  publications(publisher: Hex): Promise<Publication[]>;
   records(owner: Hex, afterBlock?: number): Promise<RecordedDataset[]>;
   record(datasetId: Hex): Promise<RecordedDataset | undefined>;
-  offersMade(owner: Hex): Promise<bigint[]>;
-  /** Returns the ids of the version 1 offers that the consumer has accepted. Accepting an offer locks its price. */
-  acceptances(consumer: Hex): Promise<bigint[]>;
-  /** The next two methods read the markets of version 2. */
   requests(buyer: Hex): Promise<PublishedRequest[]>;
   bought(buyer: Hex): Promise<bigint[]>;
   /**
@@ -71,16 +56,8 @@ export function createChainHistory(index: ChainIndex): ChainHistory {
     }));
 
   return {
-    publications: async (publisher) =>
-      (await own('RequirementPublished', 'publisher', publisher)).map(({ args: { requestId, escrow }, block }) => ({
-        requestId,
-        escrow,
-        blockNumber: block.number,
-      })),
     records: async (owner, afterBlock) => recorded(await own('DataRecorded', 'owner', owner, afterBlock)),
     record: async (datasetId) => (await recorded(await own('DataRecorded', 'datasetId', datasetId)))[0],
-    offersMade: async (owner) => offerIds(await own('OfferMade', 'owner', owner)),
-    acceptances: async (consumer) => offerIds(await own('OfferAccepted', 'consumer', consumer)),
     requests: async (buyer) =>
       (await index.withTransactions(await own('Published', 'buyer', buyer))).map(({ args, block, transactionHash }) => ({
         requestId: args.requestId,

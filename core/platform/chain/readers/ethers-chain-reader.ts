@@ -1,12 +1,12 @@
 /**
- * Implements {@link ChainReader}, which looks up members, dataset records, and the offers of the version 1 market.
+ * Implements {@link ChainReader}, which looks up members and dataset records.
  * This implementation calls the contracts directly, and reads their state in the newest final block.
  */
 
 import { ZeroHash } from 'ethers';
 import { AppError } from '../../../base/app-error.ts';
 import { addressOf, type ContractAddresses, noContract } from '../../rules/chain/chain.ts';
-import { type ChainReader, offerStates } from '../../rules/chain/chain-reader.ts';
+import type { ChainReader } from '../../rules/chain/chain-reader.ts';
 import { setResponseTimeout } from '../../system/timeout.ts';
 import { retryRemedy, withMovedNetworkAdvice } from '../connection/chain-failure.ts';
 import type { ChainProvider } from '../connection/ethers-provider.ts';
@@ -21,7 +21,6 @@ const responseTimeoutMs = 15_000;
 export function createEthersChainReader(provider: ChainProvider, addresses: ContractAddresses, confirmations: number): ChainReader {
   const registry = contractReader(provider, 'entityRegistry', addressOf(addresses, 'entityRegistry'));
   const records = contractReader(provider, 'dataRecords', addressOf(addresses, 'dataRecords'));
-  const market = contractReader(provider, 'sharingMarket', addressOf(addresses, 'sharingMarket'));
   const stateTag = () => finalStateTag(provider, confirmations);
 
   return {
@@ -35,22 +34,6 @@ export function createEthersChainReader(provider: ChainProvider, addresses: Cont
       if (owner === noContract) return null;
       const holder = addresses.earlierRecords && { holder: await records('holderOf', [datasetId], block) };
       return { ...holder, datasetId, owner, datasetRoot, headerHash, ciphertextHash, ciphertextSize };
-    }),
-    offer: withResponseTimeout(async (offerId) => {
-      if (addresses.sharingMarket === noContract) return null;
-      const block = await stateTag();
-      const { requestId, datasetId, owner, ...offer } = await market('offerOf', [offerId], block);
-      const state = offerStates[Number(offer.state)];
-      if (state === undefined || state === 'none') return null;
-      return { offerId, state, requestId, datasetId, owner, consumer: (await market('requirementOf', [requestId], block)).publisher };
-    }),
-    grant: withResponseTimeout(async (offerId) => {
-      if (addresses.sharingMarket === noContract) return null;
-      const block = await stateTag();
-      const { grantHash, threshold, proxies, liveUntil, revoked } = await market('grantOf', [offerId], block);
-      if (grantHash === ZeroHash) return null;
-      const live = await market('isGrantLive', [offerId], block);
-      return { grantHash, threshold: Number(threshold), proxies: Number(proxies), liveUntil, revoked, live };
     }),
     parametersHash: withResponseTimeout(async () => registry('parametersHash', [], await stateTag())),
   };

@@ -36,7 +36,6 @@ export function awaitedSteps(documents: Documents): IsAwaited {
     const [, step, id] = /^(publish|record)-([0-9a-f]{64})$/.exec(name) ?? [];
     if (step === undefined) return false;
     if (step === 'record') return isIn('uploaded', DATASET_PREFIX + id);
-    // A request of version 1 has a document with another prefix.
-    return (await isIn('proved', REQUEST_PREFIX + id)) || isIn('proved', `requirement-${id}`);
+    return isIn('proved', REQUEST_PREFIX + id);
   };
 }

@@ -23,17 +23,6 @@ export const dataRecordTypes: Fields = {
   ],
 };
 
-/** The message that an owner signs to make a grant. The contract `SharingMarket` verifies the signature. */
-export const grantTypes: Fields = {
-  Grant: [
-    { name: 'offerId', type: 'uint256' },
-    { name: 'grantHash', type: 'bytes32' },
-    { name: 'threshold', type: 'uint8' },
-    { name: 'proxies', type: 'uint8' },
-    { name: 'liveUntil', type: 'uint64' },
-  ],
-};
-
 /** Signs an EIP-712 message for the contract at `verifyingContract`. Returns the 65-byte signature. */
 export function signTypedData(
   account: ChainAccount,

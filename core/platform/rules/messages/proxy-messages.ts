@@ -14,13 +14,13 @@ import { hexOfLength, hexUpTo } from '../membership/enrolment.ts';
 
 export const proxyMessagesVersion = 1;
 const version = z.literal(proxyMessagesVersion);
-const decimal256 = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
+const _decimal256 = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 
 /** These sizes are only upper limits. The decoders check the exact lengths. */
 const grantBytesMax = 32 * 1024;
 const contextBytesMax = 2 * 1024;
 const headerBytesMax = 1024;
-const shareBoxBytesMax = 512;
+const _shareBoxBytesMax = 512;
 const fragmentBytesMax = 4 * 1024;
 
 /** The maximum body size of one PATCH request during an upload. */
@@ -40,7 +40,7 @@ export const proxyInfoSchema = z.strictObject({
   version,
   chainId: z.string().regex(/^[1-9][0-9]{0,19}$/),
   sharingMarket: hexOfLength(20),
-  /** The Ed25519 key that identifies the proxy in grants. It signs fragments and deletion receipts. */
+  /** The Ed25519 key that identifies the proxy in grants. It signs fragments. */
   signingKey: hexOfLength(32),
   /** The proxy's public X25519 key. An owner uses this key to encrypt a share for the proxy. */
   messageKey: hexOfLength(32),
@@ -56,20 +56,9 @@ export const compactKeySchema = (keyBytes: number) => z.object({ sha256: hexOfLe
 export const storedHeaderSchema = z.strictObject({ version, header: hexUpTo(headerBytesMax), context: hexUpTo(contextBytesMax) });
 export type StoredHeader = z.infer<typeof storedHeaderSchema>;
 
-/** The body of `PUT /v1/grants/:offerId`. It holds the encoded grant, the grant's context, and this proxy's encrypted share. */
-export const grantRequestSchema = z.strictObject({
-  version,
-  grant: hexUpTo(grantBytesMax),
-  context: hexUpTo(contextBytesMax),
-  shareBox: hexUpTo(shareBoxBytesMax),
-});
-
-/** `GET /v1/grants/:offerId`: the encoded grant and its context. */
+/** `GET /v2/grants/:offerId`: the encoded grant and its context. */
 export const storedGrantSchema = z.strictObject({ version, grant: hexUpTo(grantBytesMax), context: hexUpTo(contextBytesMax) });
 export type StoredGrant = z.infer<typeof storedGrantSchema>;
-
-/** `POST /v1/fragments`, signed by the offer's buyer. */
-export const fragmentRequestSchema = z.strictObject({ version, offerId: decimal256 });
 
 /** The encoded fragment with its proof. The proxy signs the bytes that {@link fragmentStatement} returns. */
 export const signedFragmentSchema = z.strictObject({
@@ -81,17 +70,6 @@ export const signedFragmentSchema = z.strictObject({
   signature: hexOfLength(64),
 });
 export type SignedFragment = z.infer<typeof signedFragmentSchema>;
-
-/** `DELETE /v1/grants/:offerId`: the proxy's signed confirmation that it deleted its share. */
-export const deletionReceiptSchema = z.strictObject({
-  version,
-  grantHash: hexOfLength(32),
-  /** Unix time in seconds. */
-  deletedAt: z.int().nonnegative(),
-  proxyKey: hexOfLength(32),
-  signature: hexOfLength(64),
-});
-export type DeletionReceipt = z.infer<typeof deletionReceiptSchema>;
 
 /** Derives the upload id from the owner and the file's hash, so neither the client nor the proxy has to store the id. */
 export function uploadIdOf(owner: Hex, sha256: Hex): string {
@@ -108,19 +86,8 @@ export function fragmentStatement(grantHash: Hex, headerHash: Hex, fragment: Uin
   return new Encoder().text('vouchsafe:fragment:1').fixed(fromHex(grantHash), 32).fixed(fromHex(headerHash), 32).bytes(fragment).finish();
 }
 
-/** Returns the bytes that a proxy signs when it has deleted its share. */
-export function deletionStatement(grantHash: Hex, deletedAt: number): Uint8Array {
-  return new Encoder().text('vouchsafe:share-deleted:1').fixed(fromHex(grantHash), 32).uint(deletedAt, 8).finish();
-}
-
 /** Returns whether `proxyKey` signed this fragment. Use `verifyFragment` to check the fragment's proof. */
 export function isFragmentSignedBy(proxyKey: Hex, fragment: SignedFragment): boolean {
   const statement = fragmentStatement(fragment.grantHash, fragment.headerHash, fromHex(fragment.fragment));
   return fragment.proxyKey === proxyKey && verifyRequestSignature(fromHex(proxyKey), statement, fromHex(fragment.signature));
-}
-
-/** Returns whether `proxyKey` signed this receipt. */
-export function isReceiptSignedBy(proxyKey: Hex, receipt: DeletionReceipt): boolean {
-  const statement = deletionStatement(receipt.grantHash, receipt.deletedAt);
-  return receipt.proxyKey === proxyKey && verifyRequestSignature(fromHex(proxyKey), statement, fromHex(receipt.signature));
 }

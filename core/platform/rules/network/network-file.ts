@@ -248,7 +248,7 @@ const secondVersion = z.object({
   contracts: z.object({
     entityRegistry: hexOf(20),
     dataRecords: hexOf(20),
-    /** Contracts of version 1. An upgraded network keeps them to finish old trades. */
+    /** Contracts of version 1. An upgraded network keeps them for the coins and the history there. */
     groth16Verifier: hexOf(20).optional(),
     sharingMarket: hexOf(20).optional(),
     markets: z.array(market).min(1).max(MARKETS_MAX),

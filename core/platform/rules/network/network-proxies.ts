@@ -26,7 +26,7 @@ export function everyProxy(network: Network): NetworkProxy[] {
 }
 
 /**
- * Returns the network's original proxies, which serve the version 1 trades that are still open.
+ * Returns the network's original proxies.
  * The homes of these proxies are in the network's folder.
  */
 export function firstProxies(network: Network): Pick<Network, 'proxies' | 'threshold'> {

@@ -36,7 +36,7 @@ export function coinMovement(step: Step, trade: Trade): Movement | undefined {
     'Ended.at-fault': { consumer: { how: 'compensated', wei: price + deposit }, owner: { how: 'forfeited', wei: deposit } },
     'Ended.no-verdict': { ...returned, owner: { how: 'returned', wei: deposit } },
     'Ended.unsold': { owner: { how: 'returned', wei: deposit } },
-    // The market contract of the first release (version 1) emits these events.
+    // The first market emits these events.
     OfferAccepted: locked,
     OfferConfirmed: paid,
     OfferClaimed: paid,

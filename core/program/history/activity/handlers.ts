@@ -13,7 +13,7 @@ import { orderDocument } from '../../../features/listings/orders/record.ts';
 import { searchedNames } from '../../../features/listings/partners/searched-names.ts';
 import { type Order, orderIn } from '../../../features/listings/rules/order.ts';
 import { subscriptionDocument } from '../../../features/subscriptions/record.ts';
-import { version1Of } from '../../../features/version-1/index.ts';
+import { timelineEntry } from '../../../platform/chain/index/timeline-entry.ts';
 import { orStoredIndex, readWithAge } from '../../../platform/member/home/stored-index.ts';
 import { ownAddresses } from '../../../platform/member/membership/delegate-records.ts';
 import type { Handlers, MemberContext } from '../../../platform/member/work/member-context.ts';
@@ -28,6 +28,8 @@ import { datasetNameOf, tradedIdsOf } from '../../../trade/datasets/offer-parts.
 import { loadPublishedRequest } from '../../../trade/market/requests/views.ts';
 import type { OfferView } from '../../../trade/operations/offers.ts';
 import { requestTexts } from '../../../trade/operations/requests.ts';
+import { firstOffer, hasFirstMarket } from '../../first-market/chain-state.ts';
+import { firstTrades } from '../../first-market/views.ts';
 import type { ActivityKind, ActivityView, EventView } from '../../operations/history.ts';
 import { pricedOffer } from '../trades/own-trades.ts';
 import { coinMovement, movingEvents, stepName } from './coin-movements.ts';
@@ -57,7 +59,7 @@ async function activityList(member: MemberContext, query: RequestOf<'activity.li
   const { search, kind, labels = {}, offset = 0, limit = Infinity } = query;
   const { openHome } = member;
   const filter = await eventFilter(member, query);
-  const older = once(async () => (await (await version1Of(openHome))?.views.trades()) ?? []);
+  const older = once(() => firstTrades(openHome));
   const describe = async (event: IndexedEvent) =>
     activityView(member, eventView(event), event.contract === 'sharingMarket' ? await older() : []);
 
@@ -109,7 +111,7 @@ function eventView({ event, contract, blockNumber, atSeconds, transactionHash, f
 }
 
 /**
- * Adds the details of an event's trade, request or dataset. `older` holds the member's trades on the first release's market (version 1).
+ * Adds the details of an event's trade, request or dataset. `older` holds the member's trades on the first market.
  * The view's `words` field holds the description of the trade's request.
  */
 async function activityView(member: MemberContext, event: EventView, older: readonly OfferView[]): Promise<ActivityView> {
@@ -135,7 +137,7 @@ async function activityView(member: MemberContext, event: EventView, older: read
   }
 
   if (requestId !== null) {
-    if (isOlder) return { ...view, words: older.find((each) => each.requestId === requestId)?.words ?? null };
+    if (isOlder) return view;
     const known = await loadPublishedRequest(member, requestId as Hex);
     const order = known && orderIn(known.request.words);
     const title = await orderedTitle(member, known?.request.words);
@@ -192,13 +194,21 @@ async function tradeOf(member: MemberContext, offerId: string): Promise<Trade | 
   };
 }
 
+async function timelineOf({ openHome }: MemberContext, offerId: bigint) {
+  const { index } = openHome;
+  const first = hasFirstMarket(openHome) ? await index.read((tables) => firstOffer(tables, offerId)) : undefined;
+  if (first !== undefined)
+    return (await index.withTransactions(await index.read((tables) => tables.timeline('sharingMarket', first)))).map(timelineEntry);
+  const offer = await openHome.trade.offer(offerId);
+  return offer && openHome.trade.timeline(offer);
+}
+
 export function historyHandlers(member: MemberContext): Handlers<'activity.' | 'outbox.'> {
   const { openHome } = member;
   return {
     'activity.list': (query) => orStoredIndex(openHome, () => activityList(member, query)),
     'activity.offer': async ({ offerId }) => {
-      const offer = await openHome.trade.offer(BigInt(offerId));
-      const events = offer && (await openHome.trade.timeline(offer));
+      const events = await timelineOf(member, BigInt(offerId));
       return events?.map(({ event, blockNumber, transactionHash }) => ({ event, blockNumber, transactionHash })) ?? null;
     },
     'activity.export': ({ path }) =>

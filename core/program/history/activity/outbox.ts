@@ -10,7 +10,7 @@ import { unlessMissing } from '../../../platform/system/atomic-file.ts';
 
 type OutboxStep = ResponseOf<'outbox.list'>[number];
 
-/** Maps the name of a transaction in the outbox to its subject. The first match wins. Some names occur only in trades of version 1. */
+/** Maps the name of a transaction in the outbox to its subject. The first match wins. Some names occur only on the first market. */
 const stepKinds: readonly (readonly [RegExp, OutboxStep['kind']])[] = [
   [/^record\b/, 'dataset'],
   [/^(publish|close|fund|reclaim)\b/, 'requirement'],

@@ -27,6 +27,7 @@ import { evidenceFiles } from '../../evidence/rules/files.ts';
 import { dataNotInHome, evidenceNotAvailable } from '../../evidence/rules/refusals.ts';
 import { isFinalOutcome } from '../../evidence/rules/trade.ts';
 import { encodeTable } from '../../evidence/table.ts';
+import { refuseFirstTrade } from '../../first-market/views.ts';
 import { keyTradeNote } from '../../operations/protection.ts';
 import { eventsOfSteps, readTimeline } from '../protection/events.ts';
 import { failedTestsInHome, falseColumnsInHome, readTradeTests } from '../protection/tests.ts';
@@ -58,7 +59,7 @@ async function saveEvidence(member: MemberContext, request: RequestOf<'evidence.
 
   const timeline = await trade.timeline(offer);
   const everyReading = (await trade.request(offer.requestId))?.everyReading ?? false;
-  const events = eventsOfSteps(await readTimeline(member, view, 2));
+  const events = eventsOfSteps(await readTimeline(member, view));
   const summaries =
     everyReading && events.verified?.event === 'Offered' ? events.verified.args.summaries.filter((summary) => summary !== 0n) : [];
   const tests = await readTradeTests(events, network);
@@ -101,6 +102,7 @@ async function loadEndedTrade(member: MemberContext, { offerId }: RequestOf<'evi
       onlySigned,
       say`You can save the evidence of the trade ${message.keyOfferId}. It shows that the owner gave you a key for this machine, but nothing about a single period.`,
     );
+  await refuseFirstTrade(openHome, offerId);
   const view = await requireOfferView(member, offerId, {}, { isCommand: true });
   const offer = await openHome.trade.offer(BigInt(offerId));
   if (offer === null || !isFinalOutcome(offer.state))

@@ -6,7 +6,6 @@
 
 import type { Hex } from '../../../base/bytes.ts';
 import { partnerNames, privateNames } from '../../../features/listings/partners/partner-names.ts';
-import { version1Of } from '../../../features/version-1/index.ts';
 import { joinedName } from '../../../platform/member/home/member-authorities.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { orStoredIndex } from '../../../platform/member/home/stored-index.ts';
@@ -16,6 +15,7 @@ import { savePartnerName, saveTypedName, unconfirmedNames } from '../../../platf
 import { type Handlers, type MemberContext, whileOnline } from '../../../platform/member/work/member-context.ts';
 import { matches, pageOf } from '../../../platform/operations/page.ts';
 import type { RoleName } from '../../../platform/operations/shapes.ts';
+import { firstTrades } from '../../first-market/views.ts';
 import { roleNames } from '../../identity/roles.ts';
 import type { PersonView } from '../../operations/history.ts';
 import { usesCoins } from './uses-coins.ts';
@@ -58,9 +58,8 @@ async function allPeople(member: MemberContext, refresh: boolean): Promise<Perso
 async function appearancesOnChain(member: MemberContext): Promise<Appearance[]> {
   const { index, pseudonyms, trade } = member.openHome;
   const own = pseudonyms.map(({ address }) => address);
-  const version1Trades = (await (await version1Of(member.openHome))?.views.trades()) ?? [];
   const pairs = await index.read((tables) => tables.tradingPairs(own));
-  const olderPairs = version1Trades.map(({ owner, consumer }) => ({ owner, buyer: consumer, offers: 1 }));
+  const olderPairs = (await firstTrades(member.openHome)).map(({ owner, consumer }) => ({ owner, buyer: consumer, offers: 1 }));
   return [
     ...[...pairs, ...olderPairs].flatMap(({ owner, buyer, offers }): Appearance[] => [
       [owner, 'owner', offers],

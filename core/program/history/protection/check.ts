@@ -30,7 +30,7 @@ const notChecked = (text: Sentence): Verdict => ({ outcome: 'not-checked', text 
 
 /**
  * Runs the checks. `facts` holds the trade's records from the blockchain and from this computer.
- * `compareReceived` compares a buyer's data with its record, and is passed in because the method depends on the market's version.
+ * `compareReceived` compares a buyer's data with its record.
  */
 export async function checkTrade(
   member: MemberContext,
@@ -82,8 +82,7 @@ function judgeTests({ requirement }: TradeTests, failed: readonly number[] | nul
 }
 
 async function verifyProof({ openHome }: MemberContext, facts: TradeFacts): Promise<Verdict> {
-  const { version, market, signals, proof, isOffline } = facts;
-  if (version === 1) return notChecked(say`This trade used version 1 of the market, so Vouchsafe cannot verify its proofs again.`);
+  const { market, signals, proof, isOffline } = facts;
   if (signals === null && !isOffline) return notChecked(say`The network has no proof for this offer.`);
   if (signals === null || proof === null) return notChecked(whyUnread(facts));
 

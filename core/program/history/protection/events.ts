@@ -8,10 +8,10 @@ import type { OfferView } from '../../../trade/operations/offers.ts';
 type EventName = StoredEvent['event'];
 export type TradeEvents = ReturnType<typeof eventsOfSteps>;
 
-/** `version` is that of the trade's market. @throws AppError `CHAIN_UNREACHABLE` */
-export function readTimeline({ openHome: { index } }: MemberContext, offer: OfferView, version: 1 | 2): Promise<readonly StoredEvent[]> {
+/** @throws AppError `CHAIN_UNREACHABLE` */
+export function readTimeline({ openHome: { index } }: MemberContext, offer: OfferView): Promise<readonly StoredEvent[]> {
   const ids = { offerId: BigInt(offer.offerId), requestId: offer.requestId as Hex, datasetId: offer.datasetId as Hex };
-  return index.read((tables) => tables.timeline(version === 1 ? 'sharingMarket' : 'tradeMarket', ids));
+  return index.read((tables) => tables.timeline('tradeMarket', ids));
 }
 
 /** Picks the event of each step. An unsold offer can be made again under the same id, so only its last round counts. */
@@ -20,13 +20,13 @@ export function eventsOfSteps(timeline: readonly StoredEvent[]) {
   const round = start < 0 ? [] : timeline.slice(start);
   const earlier = start < 0 ? timeline : timeline.slice(0, start);
   return {
-    published: lastOf(earlier, 'Published', 'RequirementPublished'),
+    published: lastOf(earlier, 'Published'),
     // A network can split its key service among several companies, and a dataset from before that change can then be recorded a second
     // time. Take the first record.
     recorded: lastOf(earlier.toReversed(), 'DataRecorded'),
-    verified: lastOf(round, 'Offered', 'OfferVerified'),
-    bought: lastOf(round, 'Bought', 'OfferAccepted'),
-    ended: lastOf(round, 'Ended', 'OfferConfirmed', 'OfferClaimed', 'OfferRefunded', 'OfferExpired', 'OfferRevoked'),
+    verified: lastOf(round, 'Offered'),
+    bought: lastOf(round, 'Bought'),
+    ended: lastOf(round, 'Ended'),
   };
 }
 

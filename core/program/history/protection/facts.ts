@@ -21,20 +21,12 @@ import { withSeal } from '../trades/offer-views.ts';
 import { eventsOfSteps, readTimeline, type TradeEvents } from './events.ts';
 import { readTradeTests, type TradeTests, withTestRecords } from './tests.ts';
 
-/**
- * A trade as the member sees it, and the version of its market. The market is the contract that runs the trade.
- * Version 1 is the first release's contract, and version 2 the current one.
- */
-export interface Trade {
+export interface TradeFacts {
   readonly offer: OfferView;
-  readonly version: 1 | 2;
-}
-
-export interface TradeFacts extends Trade {
   readonly network: Network;
   readonly isOffline: boolean;
   readonly events: TradeEvents;
-  /** Undefined for version 1, and if the request is not in the index. */
+  /** Undefined if the request is not in the index. */
   readonly market: TradeMarket | undefined;
   /**
    * Which source says that the data is sealed (end-to-end encrypted), or null if none does.
@@ -56,13 +48,13 @@ export interface TradeFacts extends Trade {
  * Collects a trade's facts, and omits those that need the network while offline.
  * Call this inside `index.reading` with `orOld`, so that an outdated index is accepted.
  */
-export async function collectFacts(member: MemberContext, { offer, version }: Trade): Promise<TradeFacts> {
+export async function collectFacts(member: MemberContext, offer: OfferView): Promise<TradeFacts> {
   const { openHome } = member;
   const { index, network } = openHome;
-  const events = eventsOfSteps(await whileOnline(() => readTimeline(member, offer, version), []));
+  const events = eventsOfSteps(await whileOnline(() => readTimeline(member, offer), []));
   const market = network.markets.find(({ address }) => address === events.published?.address);
   const offered = events.verified?.event === 'Offered' ? events.verified : undefined;
-  const paid = version === 2 && offer.outcome === 'paid' ? events.ended : undefined;
+  const paid = offer.outcome === 'paid' ? events.ended : undefined;
 
   const readCalls = () => Promise.all([callDataOf(member, offered), callDataOf(member, paid)]);
   const calls = index.status().isCurrent ? await whileOnline(readCalls, null) : null;
@@ -73,7 +65,6 @@ export async function collectFacts(member: MemberContext, { offer, version }: Tr
   const tests = await readTradeTests(events, network);
   return {
     offer,
-    version,
     network,
     isOffline: calls === null,
     events,

@@ -7,10 +7,11 @@
 import { findMessage } from '../../../features/listings/purchases/stored-messages.ts';
 import type { CallContext } from '../../../platform/hosting/link.ts';
 import { type Handlers, type MemberContext, whileOnline } from '../../../platform/member/work/member-context.ts';
+import { refuseFirstTrade } from '../../first-market/views.ts';
 import type { TradeRef } from '../../operations/protection.ts';
 import { requireOfferView } from '../trades/offer-views.ts';
 import { checkTrade } from './check.ts';
-import { collectFacts, type Trade } from './facts.ts';
+import { collectFacts } from './facts.ts';
 import { verifyFinalBlock } from './final-block.ts';
 import { checkMessageAgain, describeMessageProtection } from './message-view.ts';
 import { describeProtection } from './view.ts';
@@ -18,15 +19,13 @@ import { describeProtection } from './view.ts';
 /** The chain index is not updated again if its last update is this recent. */
 const FRESH_MS = 2000;
 
-/** `checkReceived` and `findTrade` are parameters because they differ between the versions of the market contract. */
-export function protectionHandlers(
-  member: MemberContext,
-  checkReceived: Handlers['received.check'],
-  findTrade = findVersion2,
-): Handlers<'protection.'> {
+export function protectionHandlers(member: MemberContext, checkReceived: Handlers['received.check']): Handlers<'protection.'> {
   const { openHome } = member;
   const reading = <Result>(work: () => Promise<Result>) => openHome.index.reading(work, { orOld: true, freshMs: FRESH_MS });
-  const factsOf = async (trade: TradeRef) => collectFacts(member, await findTrade(member, trade));
+  const factsOf = async ({ offerId, side }: TradeRef) => {
+    await refuseFirstTrade(openHome, offerId);
+    return collectFacts(member, await requireOfferView(member, offerId, { side }, {}));
+  };
   const check = async (trade: TradeRef, context: CallContext) => {
     const compareReceived = async () => (await checkReceived({ offerId: trade.offerId }, context)).checks;
     return checkTrade(member, await factsOf(trade), compareReceived, context);
@@ -51,8 +50,4 @@ export function protectionHandlers(
     },
     'protection.block': ({ number }) => whileOnline(() => verifyFinalBlock(openHome, number), null),
   };
-}
-
-async function findVersion2(member: MemberContext, { offerId, side }: TradeRef): Promise<Trade> {
-  return { version: 2, offer: await requireOfferView(member, offerId, { side }, {}) };
 }

@@ -165,8 +165,8 @@ export function describeTestProofs(facts: TradeFacts, tests: TradeTests): StepRe
  * Whether the request has a condition that the proofs of readings cannot cover, such as one on a median.
  * `offer.words` is the request's description.
  */
-export function hasUnprovedConditions({ offer, version }: TradeFacts): boolean {
-  return version === 2 && offer.words !== null && coverageOf(offer.words).afterDelivery !== null;
+export function hasUnprovedConditions({ offer }: TradeFacts): boolean {
+  return offer.words !== null && coverageOf(offer.words).afterDelivery !== null;
 }
 
 /**

@@ -69,13 +69,13 @@ function nameNodes({ market, network }: TradeFacts, indexes: readonly number[]):
 }
 
 /** Whether this computer has decrypted the data and found that it matches its record. The buyer may have deleted the data since. */
-function hasArrived({ offer, version }: TradeFacts): boolean {
-  return offer.side === 'consumer' && (version === 1 ? offer.received : offer.record?.received === true);
+function hasArrived({ offer }: TradeFacts): boolean {
+  return offer.side === 'consumer' && offer.record?.received === true;
 }
 
-function isReceiving({ offer, version }: TradeFacts): boolean {
+function isReceiving({ offer }: TradeFacts): boolean {
   const isBought = offer.chainState === 'sold' || offer.chainState === 'paid';
-  return version === 2 && isBought && ['found', 'fetched', 'bought', 'opened'].includes(offer.workState ?? '');
+  return isBought && ['found', 'fetched', 'bought', 'opened'].includes(offer.workState ?? '');
 }
 
 const unrecordedReason = say`The blockchain does not record the reason. Check the trade on this computer to see whether the data fails a quality test.`;
@@ -109,7 +109,7 @@ export function describeDecryption(facts: TradeFacts): StepReport {
 }
 
 export function describePayment(facts: TradeFacts): StepReport {
-  const { offer, version, events, paidBy } = facts;
+  const { offer, events, paidBy } = facts;
   const { bought, ended } = events;
   if (bought === undefined && ended === undefined) return notRecorded(facts);
   if (bought === undefined)
@@ -126,7 +126,7 @@ export function describePayment(facts: TradeFacts): StepReport {
   const isPaid =
     ended.event === 'Ended' ? saleStates[Number(ended.args.state)] === 'paid' : ['OfferConfirmed', 'OfferClaimed'].includes(ended.event);
   if (!isPaid) return { state: 'skipped', summary: describeRefund(facts), event: ended, details };
-  if (version === 2 && paidBy === null) details.push(textDetail(say`Who ended the trade`, whyUnread(facts)));
+  if (paidBy === null) details.push(textDetail(say`Who ended the trade`, whyUnread(facts)));
   return { state: 'done', summary: describePaid(facts), event: ended, details };
 }
 

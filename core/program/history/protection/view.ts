@@ -36,7 +36,7 @@ export function describeProtection(facts: TradeFacts): ProtectionView {
     provesEveryReading: provesEveryReading(facts),
     ...(facts.tests && { testAssurance: facts.tests.assurance }),
     hasValidators,
-    hasEvidence: facts.version === 2 && facts.events.bought !== undefined && facts.events.ended !== undefined,
+    hasEvidence: facts.events.bought !== undefined && facts.events.ended !== undefined,
     ...(facts.offer.isKeyTrade && { isKeyTrade: true }),
     isOffline: facts.isOffline,
     parties: describeParties(facts),
@@ -83,11 +83,9 @@ function describeParties({ sealedBy, hasPreview }: TradeFacts): ProtectionView['
 }
 
 function limitsOfProof(facts: TradeFacts): Sentence[] {
-  const { offer, version, market, network, sealedBy } = facts;
+  const { offer, market, network, sealedBy } = facts;
   const limits = [say`A proof cannot show that readings are genuine.`];
-  if (version === 1)
-    limits.push(say`This trade used version 1 of the market, so Vouchsafe cannot show the details of its proofs and its delivery.`);
-  else if (offer.checkOnDelivery)
+  if (offer.checkOnDelivery)
     limits.push(
       say`The single readings are only checked on delivery. Before that, the proof covers only the statistics that the owner recorded.`,
     );
@@ -96,7 +94,7 @@ function limitsOfProof(facts: TradeFacts): Sentence[] {
   if (sealedBy !== null)
     limits.push(say`The proof covers only the public conditions. By default, a sealed share proves only that the data has timestamps.`);
   const possibleMarkets = market === undefined ? network.markets : [market];
-  if (version === 1 || possibleMarkets.every(({ ceremony }) => ceremony === undefined))
+  if (possibleMarkets.every(({ ceremony }) => ceremony === undefined))
     limits.push(
       say`The keys for proofs were made by the network's creator alone, and not jointly in a ceremony. The creator could therefore forge the proof of this trade. This does not affect the encryption.`,
     );
@@ -123,11 +121,11 @@ function limitsOfNetwork(facts: TradeFacts): Sentence[] {
 
 export const sealLimit = say`The seal keeps the operator out only if the owner confirmed each partner with the code from that partner's screen, and not just by name.`;
 
-function describeReaders({ network, market, version, sealedBy }: TradeFacts): Sentence {
+function describeReaders({ network, market, sealedBy }: TradeFacts): Sentence {
   if (sealedBy === 'home') return sealLimit;
   if (sealedBy === 'chain') return say`The offer says that the data is sealed, but this computer has no record of its own to confirm that.`;
   const { names, needed } = judgesOf(network);
-  const hasSingleAuthority = needed === 1 || version === 1 || (market !== undefined && soleJudgeOf(network, market.address) !== null);
+  const hasSingleAuthority = needed === 1 || (market !== undefined && soleJudgeOf(network, market.address) !== null);
   return hasSingleAuthority
     ? say`The operator could read this data, because it runs the service that issues the keys.`
     : say`${needed} of the ${names.length} authorities together could read this data.`;

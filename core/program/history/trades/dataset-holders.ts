@@ -2,11 +2,11 @@
  * Tells an owner who has a dataset's readings, and what is on offer now. The answer covers all versions of the dataset, their parts and
  * their copies. While the chain is unreachable, it comes from the stored index and from the home's own records.
  */
+
 import type { Hex } from '../../../base/bytes.ts';
 import { newestListing, type StoredListing, storedListings } from '../../../features/listings/listing-records.ts';
 import { chainPrice, orderIn } from '../../../features/listings/rules/order.ts';
 import { sharesOf } from '../../../features/listings/selling/partners.ts';
-import { version1Of } from '../../../features/version-1/index.ts';
 import type { IndexTables } from '../../../platform/chain/index/index-tables.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { orStoredIndex } from '../../../platform/member/home/stored-index.ts';
@@ -20,7 +20,6 @@ import { periodOf } from '../../../trade/datasets/table-facts.ts';
 import { termsOfDataset, termsView } from '../../../trade/datasets/terms-of-use.ts';
 import { histories } from '../../../trade/datasets/versions.ts';
 import { loadPublishedRequest, timeNow } from '../../../trade/market/requests/views.ts';
-import { isOver, offerFilters } from '../../../trade/operations/offer-states.ts';
 import { sales } from '../../../trade/owner/offers.ts';
 import { isDraft } from '../../../trade/owner/withdrawal.ts';
 import { datasetDocument } from '../../../trade/rules/datasets/dataset-record.ts';
@@ -28,6 +27,7 @@ import type { Lineage } from '../../../trade/rules/datasets/lineage.ts';
 import { isPast } from '../../../trade/rules/deadline.ts';
 import { statedIn } from '../../../trade/rules/offer-description.ts';
 import type { SaleWork } from '../../../trade/rules/sale-record.ts';
+import { firstSalesOf } from '../../first-market/views.ts';
 import { type CoveredDataset, type HoldersView, type HolderView, newestFirst } from '../../operations/holders.ts';
 
 type List = Exclude<keyof HoldersView, 'covered'>;
@@ -51,7 +51,7 @@ export async function datasetHolders(member: MemberContext, datasetId: Hex): Pro
   const view: HoldersView = { covered: await coveredDatasets(openHome, datasetId), recipients: [], onOffer: [], unsold: [] };
   for (const dataset of view.covered) {
     const ids = await tradedIdsOf(openHome, dataset.datasetId as Hex);
-    const offers = [...(await offersOf(member, ids)), ...(await version1Offers(member, dataset.datasetId as Hex))];
+    const offers = [...(await offersOf(member, ids)), ...(await firstMarketSales(member, dataset.datasetId as Hex))];
     const delivered = new Set(offers.filter(({ list }) => list === 'recipients').map(({ shareId }) => shareId));
     const listed = (await storedListings(openHome)).flatMap((stored) => listedFrom(stored, ids));
     // A share is one entry: its delivery, or otherwise the share itself.
@@ -160,18 +160,17 @@ async function unrecordedOffer(openHome: LocalHome, sale: SaleWork): Promise<Tra
   return { list: listOf(state), sentId: datasetId, offerId, state, terms: termsView(terms) };
 }
 
-/** The market of version 1 keeps its own offers, which the lists of the index leave out. They deliver the whole file. */
-async function version1Offers({ openHome }: MemberContext, sentId: Hex): Promise<Trade[]> {
-  if ((await openHome.record(datasetDocument(sentId)))?.version !== 1) return [];
-  const trades = (await (await version1Of(openHome))?.views.trades()) ?? [];
-  return trades
-    .filter(({ datasetId }) => datasetId === sentId)
-    .map((trade) => {
-      const { offerId, chainState: state, consumer: member, price, outcome } = trade;
-      const isDelivered = offerFilters.locked(trade) || outcome === 'paid' || outcome === 'refunded';
-      const list = isDelivered ? 'recipients' : isOver(trade) ? 'unsold' : 'onOffer';
-      return { list, sentId, offerId, state, member, price, hasOriginal: true };
-    });
+/** A sale on the first market has delivered the whole file. */
+async function firstMarketSales({ openHome }: MemberContext, sentId: Hex): Promise<Trade[]> {
+  return (await firstSalesOf(openHome, sentId)).map(({ offerId, chainState: state, consumer: member, price }) => ({
+    list: 'recipients',
+    sentId,
+    offerId,
+    state,
+    member,
+    price,
+    hasOriginal: true,
+  }));
 }
 
 /** Returns the listing, or its shares, if it is running and was made from one of the datasets `ids`. */

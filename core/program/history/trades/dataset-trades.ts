@@ -2,9 +2,8 @@
  * Finds out where the readings of an owner's dataset are: which offers are open, and who has the data. The answer covers the parts that the
  * program has cut for offers, and the copies that a delegate sells. While the chain is unreachable, it comes from what the home has stored.
  */
+
 import type { Hex } from '../../../base/bytes.ts';
-import { version1Of } from '../../../features/version-1/index.ts';
-import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import { orStoredIndex } from '../../../platform/member/home/stored-index.ts';
 import { type MemberContext, whileOnline } from '../../../platform/member/work/member-context.ts';
 import type { IndexedOffer } from '../../../platform/rules/chain/chain-index.ts';
@@ -12,10 +11,9 @@ import { sourceOfCopy } from '../../../trade/datasets/copy-records.ts';
 import { offerPartsOf, tradedIdsOf } from '../../../trade/datasets/offer-parts.ts';
 import { loadPublishedRequest } from '../../../trade/market/requests/views.ts';
 import type { DatasetTrades } from '../../../trade/operations/datasets.ts';
-import { offerFilters } from '../../../trade/operations/offer-states.ts';
 import { sales } from '../../../trade/owner/offers.ts';
 import { isDraft } from '../../../trade/owner/withdrawal.ts';
-import { datasetDocument } from '../../../trade/rules/datasets/dataset-record.ts';
+import { firstSalesOf } from '../../first-market/views.ts';
 
 export async function datasetTrades(member: MemberContext, datasetIds: readonly Hex[]): Promise<DatasetTrades[]> {
   const { openHome } = member;
@@ -49,21 +47,12 @@ export async function datasetTrades(member: MemberContext, datasetIds: readonly 
     }
     // The storage nodes release the key once the price is locked, so a refunded buyer may have the data too.
     const delivered = recorded.filter(({ state }) => state !== 'open' && state !== 'unsold');
-    const recipients = new Set([...delivered.map(({ buyer }) => buyer), ...(await version1Recipients(openHome, datasetId))]);
+    const earlier = await firstSalesOf(openHome, datasetId);
+    const recipients = new Set([...delivered.map(({ buyer }) => buyer), ...earlier.map(({ consumer }) => consumer)]);
     return { offerParts: await offerPartsOf(openHome, datasetId), openOffers, recipients: [...recipients] };
   };
 
   const found: DatasetTrades[] = [];
   for (const [at, datasetId] of datasetIds.entries()) found.push(await tradesOf(datasetId, tradedIds[at] ?? [], allRecorded[at] ?? []));
   return found;
-}
-
-/** The market of version 1 keeps its own offers, which the lists of the index leave out. */
-async function version1Recipients(openHome: OpenHome, datasetId: Hex): Promise<string[]> {
-  if ((await openHome.record(datasetDocument(datasetId)))?.version !== 1) return [];
-  const trades = (await (await version1Of(openHome))?.views.trades()) ?? [];
-  return trades
-    .filter((trade) => trade.datasetId === datasetId)
-    .filter((trade) => offerFilters.locked(trade) || trade.outcome === 'paid' || trade.outcome === 'refunded')
-    .map(({ consumer }) => consumer);
 }

@@ -3,7 +3,6 @@
  * Every step that changes a trade runs as a job of the agenda, the member's queue of background jobs.
  */
 
-import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { archiveOf } from '../../../platform/home/archive.ts';
 import type { OpenHome } from '../../../platform/member/home/open-home.ts';
@@ -18,6 +17,7 @@ import { requirePublishedRequest } from '../../../trade/market/requests/publishe
 import type { StatedView, TradeTrustView } from '../../../trade/operations/offers.ts';
 import { boughtDocument } from '../../../trade/rules/purchase-workflow.ts';
 import { saleDocument } from '../../../trade/rules/sale-record.ts';
+import { refuseFirstTrade } from '../../first-market/views.ts';
 import type { DescribedOffer } from './described-offer.ts';
 import { endingBlock, endTrade, requireDone } from './ending.ts';
 import { listOffers } from './offer-list.ts';
@@ -41,21 +41,14 @@ export function tradeHandlers(member: MemberContext) {
   } satisfies Partial<Handlers>;
 }
 
-/**
- * Ends a trade with the step that the user chose, such as a refund. Steps that only the first release's market (version 1) had are refused.
- */
+/** Ends a trade with the step that the user chose, such as a refund. */
 async function takeStep(
   member: MemberContext,
   { offerId, step }: RequestOf<'offer.step'>,
   caller: Caller,
 ): Promise<ResponseOf<'offer.step'>> {
   const { openHome, agenda } = member;
-  if (step === 'post' || step === 'acknowledge' || step === 'notDelivered')
-    throw new AppError('OFFER_WRONG_STATE', {
-      what: 'This step applies only to older trades, which were made with version 1 of the market.',
-      consequence: 'Nothing was changed.',
-      remedy: 'Look up the id in the list, and try again.',
-    });
+  await refuseFirstTrade(openHome, offerId);
   const [kind, side] = step === 'refund' ? (['purchase', 'consumer'] as const) : (['offer', 'owner'] as const);
   const offer = await endTrade(openHome, step, offerId, () => agenda.attend({ kind, id: offerId }, caller));
   // Report the trade before `requireDone` can throw, so that a command prints it even if it has not ended as asked.

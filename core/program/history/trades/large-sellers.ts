@@ -10,7 +10,7 @@ import type { LocalHome } from '../../../platform/member/home/ports.ts';
 const SALES_IN_MEMORY_MAX = 1000;
 
 /**
- * Returns the addresses of the large sellers. A pseudonym with offers on the first release's market (version 1) is never included, because
+ * Returns the addresses of the large sellers. A pseudonym with offers on the first market is never included, because
  * the index counts those payments but cannot list them.
  */
 export function largeSellers({ pseudonyms }: LocalHome, tables: IndexTables): Hex[] {

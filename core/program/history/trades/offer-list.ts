@@ -18,6 +18,7 @@ import { partsOf } from '../../../trade/datasets/lineage.ts';
 import { offerPartsOf } from '../../../trade/datasets/offer-parts.ts';
 import { isMyTurn, isOver, offerFilters } from '../../../trade/operations/offer-states.ts';
 import type { OfferView } from '../../../trade/operations/offers.ts';
+import { listedFirstTrades } from '../../first-market/views.ts';
 import { largeSellers } from './large-sellers.ts';
 import { briefView, isReceived, listedView, withSeal } from './offer-views.ts';
 import { archivedTrades, type OwnTrade, ownTrades } from './own-trades.ts';
@@ -204,12 +205,7 @@ async function idsWithParts({ openHome }: MemberContext, datasetId: Hex): Promis
 }
 
 /** Lists trades in brief: first those that wait for the member, then the running ones by deadline, then the others, newest first. */
-export async function listedTrades(
-  member: MemberContext,
-  query: TradeQuery,
-  caller: Pick<Caller, 'isCommand'>,
-  older: readonly OfferView[] = [],
-): Promise<ListStart> {
+export async function listedTrades(member: MemberContext, query: TradeQuery, caller: Pick<Caller, 'isCommand'>): Promise<ListStart> {
   const { side, state, offerId, datasetId, requestId, person } = query;
   const trades = await readTrades(caller, (readsChain) => ownTrades(member.openHome, readsChain));
   const { running, ended } = sortedTrades(member, trades);
@@ -229,7 +225,7 @@ export async function listedTrades(
     (datasetIds === null || datasetIds.includes(view.datasetId)) &&
     (requestId === undefined || view.requestId === requestId) &&
     (person === undefined || view.owner === person || view.consumer === person);
-  const earlier = older.map(olderEntry).filter(passes);
+  const earlier = (await listedFirstTrades(member.openHome)).map(olderEntry).filter(passes);
 
   const due = ({ view }: ListEntry) => view.dueAt ?? Number.MAX_SAFE_INTEGER;
   const first = [...running.map((trade) => listEntry(member, trade, now)).filter(passes), ...earlier.filter(({ view }) => !isOver(view))];
@@ -245,10 +241,9 @@ export async function listOffers(
   member: MemberContext,
   query: RequestOf<'offer.list'>,
   caller: Pick<Caller, 'isCommand'>,
-  older: readonly OfferView[] = [],
 ): Promise<ResponseOf<'offer.list'>> {
   if (query.records !== undefined) return listRecords(member, query);
-  const { entries, rest } = await listedTrades(member, query, caller, older);
+  const { entries, rest } = await listedTrades(member, query, caller);
   const all = await searchEntries(member, entries, query.search);
   const { items, total } = pageOf(all, query);
   return { items: await completeViews(member, items), total: total + rest.count, wei: String(totalPrice(all) + rest.wei) };
@@ -264,7 +259,8 @@ async function listRecords(member: MemberContext, query: RequestOf<'offer.list'>
   const all = sold.concat([...purchases.values()].sort((left, right) => (left.offerId < right.offerId ? -1 : 1)));
   const trades = all.filter(({ side, work }) => work !== undefined && side === (query.side ?? side));
   const now = await timeFor(member, trades);
-  const entries = trades.map((trade) => listEntry(member, trade, now));
+  const older = (await listedFirstTrades(member.openHome)).filter(({ side }) => side === (query.side ?? side));
+  const entries = [...trades.map((trade) => listEntry(member, trade, now)), ...older.map(olderEntry)];
   const { items, total } = pageOf(entries, query);
   const views = await Promise.all(items.map(({ view }) => (view.workState === 'ended' ? view : withSeal(member, view))));
   return { items: views, total, wei: String(totalPrice(entries)) };

@@ -1,8 +1,8 @@
 /**
  * Lists a member's paid trades, and sums them by month and year. The payments come from three sources: the trades in memory, the archive of
  * a subscriber's finished purchases, and the index (the local database of blockchain events). The index serves the member's delegates
- * (installations that trade for it on unattended computers) and its large sellers (own accounts with too many sales for memory). The
- * parameter `older` adds the payments from a market contract that the network has since replaced.
+ * (installations that trade for it on unattended computers) and its large sellers (own accounts with too many sales for memory).
+ * The payments on the first market come from the index too.
  */
 
 import type { Hex } from '../../../base/bytes.ts';
@@ -15,7 +15,7 @@ import { pageOf } from '../../../platform/operations/page.ts';
 import type { RoleName } from '../../../platform/operations/shapes.ts';
 import type { RequestOf, ResponseOf } from '../../../platform/operations/table.ts';
 import { monthOf } from '../../../trade/operations/offer-states.ts';
-import type { PaymentView } from '../../../trade/operations/offers.ts';
+import { firstPayments } from '../../first-market/views.ts';
 import { largeSellers } from './large-sellers.ts';
 import {
   completeViews,
@@ -52,16 +52,13 @@ interface IndexedSide {
  * This needs the chain, because the local records alone could omit a payment.
  * @throws AppError `CHAIN_UNREACHABLE`
  */
-async function payments(
-  member: MemberContext,
-  side: RoleName | undefined,
-  older: readonly PaymentView[],
-): Promise<{ paid: Payment[]; indexed: IndexedSide[] }> {
+async function payments(member: MemberContext, side: RoleName | undefined): Promise<{ paid: Payment[]; indexed: IndexedSide[] }> {
   const { openHome } = member;
   const { ended } = sortedTrades(member, await ownTrades(openHome));
   const own = paymentsCache.get(ended) ?? paymentsIn(ended);
   paymentsCache.set(ended, own);
 
+  const older = await firstPayments(openHome);
   const large = await openHome.index.read((tables) => largeSellers(openHome, tables));
   const delegates = (await delegatesIn(openHome.documents)).map(({ address }) => address);
   const accounts = { owner: [...large, ...delegates], consumer: delegates };
@@ -125,21 +122,17 @@ async function indexedMonths({ openHome }: MemberContext, accounts: readonly Ind
   );
 }
 
-export async function listPayments(
-  member: MemberContext,
-  query: RequestOf<'offer.payments'>,
-  older: readonly PaymentView[] = [],
-): Promise<ResponseOf<'offer.payments'>> {
-  if (query.limit !== undefined) return paymentsPage(member, query, older);
+export async function listPayments(member: MemberContext, query: RequestOf<'offer.payments'>): Promise<ResponseOf<'offer.payments'>> {
+  if (query.limit !== undefined) return paymentsPage(member, query);
   return readWithAge(member.openHome, async (asOfMs) => {
-    const page = await paymentsPage(member, query, older);
+    const page = await paymentsPage(member, query);
     return asOfMs === undefined ? page : { ...page, asOfMs };
   });
 }
 
-async function paymentsPage(member: MemberContext, query: RequestOf<'offer.payments'>, older: readonly PaymentView[]) {
+async function paymentsPage(member: MemberContext, query: RequestOf<'offer.payments'>) {
   const { side, period = '' } = query;
-  const { paid, indexed: accounts } = await payments(member, side, older);
+  const { paid, indexed: accounts } = await payments(member, side);
   const indexed = await indexedPayments(member, accounts, query);
 
   const filter = side === 'owner' ? null : { within: period ? secondsOf(period) : undefined };
@@ -171,9 +164,8 @@ function archivedMonths({ openHome }: MemberContext): Iterable<MonthTotal> {
 export async function listEarnings(
   member: MemberContext,
   { side, search }: RequestOf<'offer.earnings'>,
-  older: readonly PaymentView[] = [],
 ): Promise<ResponseOf<'offer.earnings'>> {
-  const { paid: own, indexed } = await payments(member, side, older);
+  const { paid: own, indexed } = await payments(member, side);
   // Only a search needs each payment.
   const all = own.concat(search ? (await indexedPayments(member, indexed, {})).newest : []).filter(({ view }) => view.side === side);
   const { entries } = await newestArchived(member, search && side === 'consumer' ? {} : null, {}, { isCommand: true });

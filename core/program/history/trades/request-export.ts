@@ -8,7 +8,6 @@ import type { Hex } from '../../../base/bytes.ts';
 import { type LocalizedText, listed, type Sentence, say } from '../../../base/sentence.ts';
 import { visibleLine } from '../../../base/visible-text.ts';
 import { privateNames } from '../../../features/listings/partners/partner-names.ts';
-import { version1Of } from '../../../features/version-1/index.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import { type Caller, watchFor } from '../../../platform/member/work/progress.ts';
 import type { RequestOf, ResponseOf } from '../../../platform/operations/table.ts';
@@ -45,13 +44,6 @@ export async function exportPurchases(
   caller: Caller,
 ): Promise<ResponseOf<'requirement.export'>> {
   const { openHome, host } = member;
-  if (await (await version1Of(openHome))?.owns({ requestId }))
-    throw new AppError('EXPORT_NOT_POSSIBLE', {
-      what: 'The purchases for this request cannot be combined into one table. The request was made with version 1 of the market, where offers do not say which of their columns match the requested ones.',
-      consequence: 'No file was written. The received data is kept.',
-      remedy: 'Save each purchase as a separate file.',
-    });
-
   const { purchases, leftOut } = await selectPurchases(member, requestId as Hex, caller.signal);
   const missing = leftOut.map(({ text }) => text);
   if (purchases[0] === undefined) throw nothingToSave(missing);

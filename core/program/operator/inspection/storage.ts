@@ -3,7 +3,6 @@
 import { isNode, readNode } from '../../../network/company/node-folder.ts';
 import type { Link } from '../../../platform/hosting/link.ts';
 import { proxyClients } from '../../../platform/network-file/proxy-clients.ts';
-import { secondsMax } from '../../../platform/operations/shapes.ts';
 import type { Network, NetworkProxy } from '../../../platform/rules/network/network-file.ts';
 import { everyProxy, firstProxies } from '../../../platform/rules/network/network-proxies.ts';
 import { responseTimeout, setResponseTimeout } from '../../../platform/system/timeout.ts';
@@ -21,7 +20,6 @@ const nothingKnown = {
   uploadBytes: 0,
   headers: 0,
   freeBytes: 0,
-  grants: [],
   largestOwnerBytes: 0,
   totalBytesMax: 0,
   ownerBytesMax: 0,
@@ -68,10 +66,5 @@ async function storageOf(link: Promise<Link>, index: number) {
   const asked = link.then((proxy) => proxy.call<{ readonly storage: ProxyStorage | null }>('status', { index }));
   const late = new Promise<null>((resolve) => setResponseTimeout(() => resolve(null), RESPONSE_TIMEOUT_MS));
   const response = await Promise.race([asked.catch(() => null), late]); // shown as unreachable
-  const { grants, ...counts } = response?.storage ?? nothingKnown;
-  return { reachable: response?.storage != null, ...counts, grants: grants.map(grantView) };
-}
-
-function grantView({ offerId, state, liveUntil }: ProxyStorage['grants'][number]) {
-  return { offerId, state, liveUntil: liveUntil === null ? null : Math.min(liveUntil, secondsMax) };
+  return { reachable: response?.storage != null, ...(response?.storage ?? nothingKnown) };
 }

@@ -21,7 +21,6 @@ import { listingIdOf } from '../../../features/listings/rules/listing.ts';
 import { isKeySalt } from '../../../features/listings/rules/seals/key-trade.ts';
 import { innerKeyOf } from '../../../features/listings/rules/seals/keys.ts';
 import type { SealedFor } from '../../../features/listings/rules/seals/purpose.ts';
-import { version1Of } from '../../../features/version-1/index.ts';
 import { type ChainHistory, createChainHistory, type RecordedDataset } from '../../../platform/chain/readers/chain-history.ts';
 import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import type { ChainDataRecord } from '../../../platform/rules/chain/chain-reader.ts';
@@ -30,7 +29,7 @@ import type { CheckedSeal } from '../../../platform/rules/market/sealed-payload.
 import { downloadFromFastest } from '../../../platform/rules/messages/fastest-download.ts';
 import { everyProxy } from '../../../platform/rules/network/network-proxies.ts';
 import { isTransient } from '../../../platform/scheduler/retry-policy.ts';
-import { holdsTable } from '../../../platform/tables/table-folder.ts';
+import { holdsTable, isUnconverted } from '../../../platform/tables/table-folder.ts';
 import { datasetIdOf } from '../../../proofs/identifiers.ts';
 import { loadDeletion, newDeletion, saveDeletion } from '../../../trade/datasets/deletion-records.ts';
 import { deletionFinder } from '../../../trade/datasets/node-deletion.ts';
@@ -48,7 +47,6 @@ interface FolderDescription {
   readonly version: 1 | 2;
   readonly seed: Hex | null;
   readonly fileName: string;
-  readonly keywords: string[];
   readonly seal?: CheckedSeal | undefined;
 }
 
@@ -107,6 +105,7 @@ export class DatasetFetcher {
     if ((await loadDeletion(documents, datasetId)) !== undefined) return { state: 'deleted', known: true };
     const known = await documents.load(datasetDocument(datasetId));
     const folder = await this.#describeFolder(datasetId);
+    if (known !== undefined && isUnconverted(this.#openHome.folders.ownFolder(datasetId))) return { state: known.state, known: true };
     const held = known !== undefined && folder !== undefined ? known : undefined;
     // A backup from before the dataset was published has only its import. Recording it again would fail, so the record is taken over.
     const lacksRecord =
@@ -149,7 +148,7 @@ export class DatasetFetcher {
       pseudonymIndex: keys.index,
       owner,
       seed,
-      keywords: held?.keywords ?? found.keywords,
+      keywords: held?.keywords ?? [],
       ...(held?.archived && { archived: true as const }),
       ...(found.seal && { sealed: sealPurposeSchema.parse(found.seal) }),
       // The dataset of a channel's key holds no readings, so no list shows it.
@@ -172,17 +171,12 @@ export class DatasetFetcher {
     return { state: work.state, known: false };
   }
 
-  /** Reads the description of a dataset (version 1 or 2) from the dataset's folder. Returns undefined if there is no description. */
+  /** Reads the description of a dataset from the dataset's folder. Returns undefined if there is no description. */
   async #describeFolder(datasetId: Hex): Promise<FolderDescription | undefined> {
     const tables = await this.#openHome.tables;
-    if (holdsTable(tables.ownFolder(datasetId))) {
-      const { seed, original, seal } = await tables.document(datasetId);
-      return { version: 2, seed, fileName: original?.name ?? datasetId.slice(0, 10), keywords: [], seal };
-    }
-    const document = await (await (await version1Of(this.#openHome))?.restore.files())?.description({ kind: 'own', datasetId });
-    if (document === undefined) return undefined;
-    const { received, file } = document;
-    return { version: 1, seed: received?.seed ?? null, fileName: file.name, keywords: [...(received?.keywords ?? [])] };
+    if (!holdsTable(tables.ownFolder(datasetId))) return undefined;
+    const { seed, original, seal, isConverted } = await tables.document(datasetId);
+    return { version: isConverted ? 1 : 2, seed, fileName: original?.name ?? datasetId.slice(0, 10), seal };
   }
 
   /**
@@ -210,7 +204,7 @@ export class DatasetFetcher {
     context: Uint8Array,
     sealedFor: SealedFor | null,
   ): Promise<void> {
-    const { datasetId, owner, datasetRoot, ciphertextHash, ciphertextSize } = record;
+    const { datasetId, datasetRoot, ciphertextHash, ciphertextSize } = record;
     const tables = await this.#openHome.tables;
     const { signal } = this.#options;
     const transfer = signal ? { signal } : {};
@@ -222,10 +216,8 @@ export class DatasetFetcher {
     const expected = { datasetId, datasetRoot, asked: null, origin: { owner: keys.account.address, sealedFor } };
     const verdict = await tables.bringBack(datasetId, { key, label, innerKey: innerKeyOf(keys.account, datasetId) }, expected, transfer);
     if (verdict.ok) return;
-    const version1 = sealedFor === null && (await (await version1Of(this.#openHome))?.restore.files());
-    if (!version1) throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict.reason)}.`);
-    // The data is not a table in the current format (version 2), so try the older version 1 format.
-    await version1.unpack({ kind: 'own', datasetId }, key, label, { datasetRoot, owner, datasetId }, transfer);
+    if (sealedFor === null && (await tables.bringBackFirst(datasetId, { key, label }, transfer))) return;
+    throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict.reason)}.`);
   }
 
   /** Returns the result of the first proxy that succeeds. If all fail, the error lists their reasons, and its cause is any outage. */

@@ -6,7 +6,6 @@
 
 import type { Hex } from '../../../base/bytes.ts';
 import { newestListing, storedListings } from '../../../features/listings/listing-records.ts';
-import { subjectOf } from '../../../platform/chain/index/row-codec.ts';
 import { createChainHistory, type RecordedDataset } from '../../../platform/chain/readers/chain-history.ts';
 import type { TradingHome } from '../../../platform/member/home/ports.ts';
 import { hexIdsIn } from '../../../platform/rules/documents/documents.ts';
@@ -42,16 +41,13 @@ export async function lackingAmong({ documents }: TradingHome, records: readonly
 
 /**
  * Returns the datasets of listings, running offers and exclusive sales, because background work and new offers may need them immediately.
- * All offers on version 1 of the market count, because the local index of the chain does not know which of them have ended.
  */
 async function datasetsInUse(home: TradingHome, owner: Hex): Promise<Set<unknown>> {
   const { index } = home;
   const listings = (await storedListings(home)).map(newestListing).filter(({ ended }) => !ended);
   const { items } = await index.offers({ owners: [owner], states: ['open', 'sold'] });
   const exclusive = await index.offers({ owners: [owner], isExclusive: true, states: ['paid'] });
-  const olderIds = await createChainHistory(index).offersMade(owner);
-  const older = await index.read((tables) => olderIds.flatMap((offerId) => tables.item('firstOffer', subjectOf(offerId)) ?? []));
-  return new Set([...listings, ...items, ...exclusive.items, ...older].map(({ datasetId }) => datasetId));
+  return new Set([...listings, ...items, ...exclusive.items].map(({ datasetId }) => datasetId));
 }
 
 /**

@@ -108,7 +108,6 @@ export function storedRequestView(member: MemberContext, work: RequestWork, now:
     publisher: buyer,
     words: requirementOf(work),
     terms: { price, deposit: String(depositOf({ price: BigInt(price) })), deadline, exclusiveUntil, checkOnDelivery: !everyReading },
-    escrow: '0',
     requirementHash: work.state === 'proved' ? (work.statement.publicSignals[1] ?? null) : null,
     publishedInBlock: work.state === 'published' ? work.publishedInBlock : null,
     offers: 0,

@@ -51,7 +51,6 @@ export async function publishedRequestView(
       exclusiveUntil: secondsView(exclusiveUntil),
       checkOnDelivery: !request.everyReading,
     },
-    escrow: '0',
     requirementHash: String(requirementHash),
     publishedInBlock: null,
     offers: await whileOnline(() => orStoredIndex(openHome, () => offerCount(member, requestId)), 0),

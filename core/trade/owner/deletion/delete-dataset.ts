@@ -36,7 +36,7 @@ const LAG_MS = 1500;
 
 /**
  * Saves the owner's decision to delete a dataset. The background job `deletion` does the rest.
- * @throws AppError `DATASET_UNKNOWN`, `DATASET_IN_TRADE`
+ * @throws AppError `DATASET_UNKNOWN`
  */
 export async function beginDeletion(openHome: OpenHome, policy: OwnerPolicy, datasetId: Hex): Promise<void> {
   const { documents, clock } = openHome;
@@ -45,7 +45,6 @@ export async function beginDeletion(openHome: OpenHome, policy: OwnerPolicy, dat
   if (known !== undefined) return void (await saveDeletion(documents, { ...known, state: 'deleting', asksAll: true }));
 
   const work = await requireDataset(openHome, datasetId);
-  if (work.version === 1) await openHome.world.version1Datasets.requireNoTrade(openHome, work);
   const { name, pseudonymIndex } = work;
   await policy.deletion.dropCaches(openHome, work);
   // Keep the record of where the data came from.

@@ -25,7 +25,7 @@ export const sealPurposeSchema = checkedSealSchema.omit({ listingId: true });
 export type SealPurpose = z.infer<typeof sealPurposeSchema>;
 
 const facts = z.strictObject({
-  /** The data format: 1 is a CSV file with integer columns, 2 is a table. */
+  /** The format of the root that the id may have on the chain. Markets accept only 2, so a dataset with 1 is offered as a copy. */
   version: z.union([z.literal(1), z.literal(2)]),
   /** The id equals `datasetIdOf(owner, salt)`. The id depends on the owner, so no other account can record a dataset with the same id. */
   datasetId: hexOfLength(32),
@@ -87,6 +87,9 @@ export type ReadyDataset = Extract<DatasetWork, { state: 'ready' }>;
 
 /** Returns the name under which a dataset's record is stored. */
 export const datasetDocument = documentFamily('dataset-', datasetWorkSchema);
+
+/** Links a dataset with `version: 1` to the copy that is offered in its place. */
+export const renewedDocument = documentFamily('renewed-', z.strictObject({ version: z.literal(1), datasetId: hexOfLength(32) }));
 
 /** Whether a feed has made the dataset for one of its periods. */
 export const isPeriodDataset = ({ ofFeed }: DatasetWork): boolean => ofFeed === true;

@@ -1,7 +1,7 @@
 /** Tests the re-encryption scheme at the limits of its inputs. test/property has the tests with ordinary and with random inputs. */
 import { expect, test } from 'vitest';
 import { AssertionError } from '../../../../core/base/assert.ts';
-import { concatBytes, toBigEndian } from '../../../../core/base/bytes.ts';
+import { toBigEndian } from '../../../../core/base/bytes.ts';
 import { DecodeError } from '../../../../core/base/codec.ts';
 import { proxiesMax } from '../../../../core/base/limits.ts';
 import { encodeGrantContext } from '../../../../core/crypto/context.ts';
@@ -17,7 +17,6 @@ import {
   encodeProxyShare,
   isThresholdGroup,
 } from '../../../../core/crypto/scheme-encodings.ts';
-import { decodeGrantPreimage, grantPreimage } from '../../../../core/crypto/scheme-hashes.ts';
 import { addDeals, checkDeal } from '../../../../core/crypto/sealed-shares.ts';
 import { deliveryOf, fragmentsOf, grantOf, network, proxyKeys } from '../../../kit/crypto/sharing-scene.ts';
 
@@ -48,12 +47,7 @@ test('decodes the share of the last possible proxy, and of no proxy outside the 
   for (const index of [0, proxiesMax + 1]) expect(() => decode(index)).toThrow(DecodeError);
 });
 
-test('decodes the preimage of a grant only with its own tag and length, and encodes only a complete grant', () => {
-  const bytes = grantPreimage(engine, grantContext, grant);
-  expect(decodeGrantPreimage(engine, bytes).grantContext).toEqual(grantContext);
-  const otherTag = bytes.with(8, 'x'.charCodeAt(0));
-  for (const changed of [otherTag, concatBytes(bytes, Uint8Array.of(0))])
-    expect(() => decodeGrantPreimage(engine, changed)).toThrow(DecodeError);
+test('encodes only a complete grant', () => {
   for (const change of [{ commitments: [] }, { threshold: 2 }])
     expect(() => encodeGrant(engine, { ...grant, ...change })).toThrow(AssertionError);
 });

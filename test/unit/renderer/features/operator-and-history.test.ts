@@ -147,7 +147,6 @@ describe('the storage of a proxy', () => {
     uploads: 1,
     uploadBytes: 10,
     headers: 1,
-    grants: [],
     freeBytes: 60,
     totalBytesMax: 1000,
     ownerBytesMax: 1000,

@@ -11,7 +11,7 @@ import { datasetSteps, nextAction } from '../../../../renderer/features/datasets
 import { balanceOf } from '../../../../renderer/features/earnings/money.ts';
 import { firstTrade } from '../../../../renderer/features/home/first-trade.ts';
 import type { UnderWay } from '../../../../renderer/features/home/waiting.ts';
-import { canContinue, stagesOf, stepKey, turnKey } from '../../../../renderer/features/my-offers/offer-turn.ts';
+import { canContinue, stagesOf, turnKey } from '../../../../renderer/features/my-offers/offer-turn.ts';
 import { closedBecause } from '../../../../renderer/features/open-requests/matching.ts';
 import { keywordsOf } from '../../../../renderer/model/keywords.ts';
 
@@ -70,7 +70,6 @@ const requirement = (over: Partial<RequirementView> = {}): RequirementView => ({
   publisher: address('b'),
   words: asked,
   terms: { price: '5', deposit: '1', deadline: 1000, exclusiveUntil: 0 },
-  escrow: '5',
   requirementHash: null,
   publishedInBlock: 1,
   offers: 0,
@@ -96,8 +95,8 @@ const offer = (over: Partial<OfferView> = {}): OfferView => ({
   requestId: id32('5'),
   datasetId: id32('1'),
   datasetName: 'A',
-  workState: 'verified',
-  chainState: 'verified',
+  workState: 'offered',
+  chainState: 'open',
   waitsFor: 'consumer',
   dueAt: 100,
   owner: address('a'),
@@ -116,51 +115,37 @@ const offer = (over: Partial<OfferView> = {}): OfferView => ({
 describe('an offer of the owner', () => {
   const stages = (over: Partial<OfferView>) => stagesOf(offer(over)).map(({ state }) => state);
 
-  test('shows the progress of the sale in both market versions', () => {
+  test('shows the progress of the sale', () => {
     expect(stages({ chainState: 'none', isInProgress: true })).toEqual(['running', 'waiting', 'waiting']);
     expect(stages({ chainState: 'none' })).toEqual(['waiting', 'waiting', 'waiting']);
     expect(stages({ chainState: 'open' })).toEqual(['done', 'waiting', 'waiting']);
     expect(stages({ chainState: 'sold' })).toEqual(['done', 'done', 'waiting']);
-    expect(stages({ chainState: 'accepted' })).toEqual(['done', 'done', 'waiting']);
     expect(stages({ chainState: 'paid' })).toEqual(['done', 'done', 'done']);
   });
 
   test('shows the stage at which an unsuccessful sale stopped', () => {
     expect(stages({ chainState: 'unsold' })).toEqual(['done', 'failed', 'waiting']);
-    expect(stages({ chainState: 'expired' })).toEqual(['done', 'failed', 'waiting']);
     expect(stages({ chainState: 'at-fault' })).toEqual(['done', 'done', 'failed']);
-    expect(stages({ chainState: 'refunded' })).toEqual(['done', 'done', 'failed']);
   });
 
   test('says whose turn it is', () => {
     expect(turnKey(offer({ chainState: 'open' }))).toBe('open');
     expect(turnKey(offer({ chainState: 'open', possibleSteps: [] }))).toBe('open.over');
-    expect(turnKey(offer())).toBe('verified');
-    expect(turnKey(offer({ possibleSteps: ['expire'] }))).toBe('verified.over');
-    expect(turnKey(offer({ chainState: 'delivered', possibleSteps: ['claim', 'revoke'] }))).toBe('delivered.over');
-    expect(turnKey(offer({ chainState: 'granted', workState: 'grant-recorded' }))).toBe('granted.delivering-shares');
     expect(isMyTurn(offer())).toBe(false);
-    expect(isMyTurn(offer({ chainState: 'accepted', waitsFor: 'me' }))).toBe(true);
-    expect(isMyTurn(offer({ possibleSteps: ['expire'] }))).toBe(true);
+    expect(isMyTurn(offer({ chainState: 'none', waitsFor: 'me' }))).toBe(true);
     expect(isMyTurn(offer({ chainState: 'paid', waitsFor: 'nobody' }))).toBe(false);
   });
 
   test('can be continued only if this installation has to take the next step', () => {
-    expect(canContinue(offer({ chainState: 'accepted', waitsFor: 'me' }))).toBe(true);
+    expect(canContinue(offer({ chainState: 'none', waitsFor: 'me' }))).toBe(true);
     expect(canContinue(offer())).toBe(false);
-    expect(canContinue(offer({ workState: null, chainState: 'accepted', waitsFor: 'me' }))).toBe(false);
+    expect(canContinue(offer({ workState: null, chainState: 'none', waitsFor: 'me' }))).toBe(false);
     expect(canContinue(offer({ chainState: 'paid', waitsFor: 'nobody' }))).toBe(false);
   });
 
   test('asks nothing of the owner while it is being proved', () => {
     const proving = offer({ chainState: 'none', waitsFor: 'me', isInProgress: true });
     expect([isMyTurn(proving), canContinue(proving), turnKey(proving)]).toEqual([false, false, 'in-progress']);
-  });
-
-  test('explains the action "revoke" with a text that depends on the state of the offer', () => {
-    expect(
-      ['verified', 'accepted', 'granted', 'delivered', 'paid'].map((chainState) => stepKey('revoke', { chainState } as OfferView)),
-    ).toEqual(['revoke.offer', 'revoke.promised', 'revoke.promised', 'revoke.grant', 'revoke.grant']);
   });
 });
 

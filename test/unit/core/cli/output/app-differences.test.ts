@@ -17,7 +17,6 @@ const id = `0x${'ab'.repeat(32)}`;
 const original = { name: 'pump.csv', bytes: 1, isIncluded: true, beyond: [] };
 const plan = { warnings: [], notes: [], becomesPublic: [] };
 const member = {
-  'version1.owns': false,
   'dataset.current': { datasetId: id },
   'dataset.get': { state: 'imported', hasOriginal: true, fileBytes: 1, rows: 1, columns: [] },
   'offer.dryRun': { words: { slots: [] }, slots: [], columns: [] },

@@ -4,13 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { fromHex, type Hex, toHex, utf8 } from '../../../../../core/base/bytes.ts';
 import { requestKeyFrom, signWithRequestKey } from '../../../../../core/crypto/request-key.ts';
 import { keySigner, signRequest } from '../../../../../core/platform/http/request-signature.ts';
-import {
-  deletionStatement,
-  fragmentStatement,
-  isFragmentSignedBy,
-  isReceiptSignedBy,
-  uploadIdOf,
-} from '../../../../../core/platform/rules/messages/proxy-messages.ts';
+import { fragmentStatement, isFragmentSignedBy, uploadIdOf } from '../../../../../core/platform/rules/messages/proxy-messages.ts';
 
 const seed = new Uint8Array(32).fill(1);
 const key = requestKeyFrom(seed);
@@ -74,16 +68,6 @@ describe('service formats', () => {
       { proxyKey: word('44') },
     ])
       expect(isFragmentSignedBy(keyId, { ...fragment, ...change })).toBe(false);
-  });
-
-  it('the signed bytes of a deletion receipt are the tag, the grant hash and the time of deletion', () => {
-    const statement = deletionStatement(word('11'), 258);
-    const text = Buffer.from('vouchsafe:share-deleted:1').toString('hex');
-    expect(toHex(statement)).toBe(`0x00000019${text}${'11'.repeat(32)}0000000000000102`);
-    const signature = toHex(signWithRequestKey(key, statement));
-    const receipt = { version: 1 as const, grantHash: word('11'), deletedAt: 258, proxyKey: keyId, signature };
-    expect(isReceiptSignedBy(keyId, receipt)).toBe(true);
-    expect(isReceiptSignedBy(keyId, { ...receipt, grantHash: word('12') })).toBe(false);
   });
 
   it("an upload id consists of the file's hash and the owner's address", () => {

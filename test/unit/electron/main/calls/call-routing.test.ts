@@ -224,7 +224,7 @@ test("an operator's invitation goes where the user chooses, and its suggested na
 
 test('a malformed answer from a service is refused, and the log omits the content of the answer', async () => {
   const { perform, lines } = routing({}, () => ({ blockNumber: 'secret text' }));
-  expect(await perform('requirement.reclaim', { requestId: id })).toMatchObject({ ok: false, error: { code: 'PROGRAM_FAULT' } });
+  expect(await perform('requirement.close', { requestId: id })).toMatchObject({ ok: false, error: { code: 'PROGRAM_FAULT' } });
   expect(lines.join()).toContain('blockNumber');
   expect(lines.join()).not.toContain('secret text');
 });
@@ -232,7 +232,7 @@ test('a malformed answer from a service is refused, and the log omits the conten
 test("a service's error message reaches the window and the task", async () => {
   const locked = new AppError('LOCKED', { what: 'Locked.', consequence: 'None.', remedy: 'Unlock.' });
   const { perform, tasks } = routing({}, () => Promise.reject(locked));
-  expect(await perform('requirement.reclaim', { requestId: id })).toMatchObject({ ok: false, error: { code: 'LOCKED', what: 'Locked.' } });
+  expect(await perform('requirement.close', { requestId: id })).toMatchObject({ ok: false, error: { code: 'LOCKED', what: 'Locked.' } });
   expect(tasks.views()).toMatchObject([
     { state: 'failed', about: { kind: 'requirement', id, side: 'consumer' }, error: { code: 'LOCKED' } },
   ]);

@@ -15,7 +15,7 @@ const offer = (change: Partial<OfferView>): OfferView =>
     datasetId: `0x${'22'.repeat(32)}`,
     datasetName: null,
     workState: null,
-    chainState: 'verified',
+    chainState: 'open',
     waitsFor: 'me',
     dueAt: NOW + 3600,
     owner: `0x${'33'.repeat(20)}`,
@@ -44,61 +44,45 @@ describe('whose turn it is', () => {
     expect(leadingOffer(offers, null, NOW)).toBe(offers[2]);
   });
 
-  test.each<[Partial<OfferView>, string, string | null, string[]]>([
-    [{ chainState: 'open' }, 'open', 'buy', []],
-    [{ chainState: 'open', workState: 'fetched' }, 'open', 'buy', []],
-    [{ chainState: 'open', dueAt: NOW - 1 }, 'openLate', null, []],
-    [{ chainState: 'sold', workState: 'bought' }, 'sold', 'receive', []],
-    [{ chainState: 'sold', workState: 'received', received: true }, 'received', 'confirm', []],
-    [{ chainState: 'sold', workState: 'refused' }, 'refused', null, []],
-    [{ chainState: 'sold', workState: 'bought', dueAt: NOW - 1 }, 'soldLate', null, []],
-    [{ chainState: 'at-fault' }, 'at-fault', null, []],
-    [{ chainState: 'unsold' }, 'unsold', null, []],
-    [{ chainState: 'proving' }, 'proving', null, []],
-    [{ chainState: 'none' }, 'proving', null, []],
-    [{ chainState: 'none', workState: 'received', received: true }, 'unknown', null, []],
-    [{ chainState: 'verified' }, 'verified', 'fetch', ['accept']],
-    [{ chainState: 'verified', workState: 'fetched' }, 'fetching', 'fetch', ['accept']],
-    [{ chainState: 'verified', workState: 'keyed' }, 'checked', 'accept', []],
-    [{ chainState: 'verified', workState: 'keyed', dueAt: NOW - 1 }, 'expired', null, []],
-    [{ chainState: 'accepted' }, 'accepted', null, []],
-    [{ chainState: 'accepted', dueAt: NOW - 1, possibleSteps: ['refund'] }, 'acceptedLate', 'refund', []],
-    [{ chainState: 'granted', possibleSteps: ['notDelivered', 'acknowledge'] }, 'granted', 'receive', ['notDelivered', 'acknowledge']],
-    [{ chainState: 'granted', received: true, workState: 'received' }, 'received', 'confirm', []],
-    [{ chainState: 'granted', possibleSteps: ['refund'] }, 'grantedLate', 'receive', ['refund']],
-    [{ chainState: 'delivered' }, 'delivered', 'receive', []],
-    [{ chainState: 'delivered', received: true }, 'received', 'confirm', []],
-    [{ chainState: 'paid', received: true }, 'paidReceived', null, []],
-    [{ chainState: 'paid' }, 'paid', 'receive', []],
-    [{ chainState: 'refunded' }, 'refunded', null, []],
-    [{ chainState: 'revoked' }, 'revoked', null, []],
-  ])('%j', (change, turn, next, others) => {
-    expect(buyerTurn(offer(change), NOW)).toMatchObject({ turn, next, others });
+  test.each<[Partial<OfferView>, string, string | null]>([
+    [{ chainState: 'open' }, 'open', 'buy'],
+    [{ chainState: 'open', workState: 'fetched' }, 'open', 'buy'],
+    [{ chainState: 'open', dueAt: NOW - 1 }, 'openLate', null],
+    [{ chainState: 'sold', workState: 'bought' }, 'sold', 'receive'],
+    [{ chainState: 'sold', workState: 'received', received: true }, 'received', 'confirm'],
+    [{ chainState: 'sold', workState: 'refused' }, 'refused', null],
+    [{ chainState: 'sold', workState: 'bought', dueAt: NOW - 1 }, 'soldLate', null],
+    [{ chainState: 'at-fault' }, 'at-fault', null],
+    [{ chainState: 'unsold' }, 'unsold', null],
+    [{ chainState: 'none' }, 'proving', null],
+    [{ chainState: 'none', workState: 'received', received: true }, 'unknown', null],
+    [{ chainState: 'paid', received: true }, 'paidReceived', null],
+    [{ chainState: 'paid' }, 'paid', 'receive'],
+    [{ chainState: 'paid', outcome: 'paid', isOnFirstMarket: true }, 'paidReceived', null],
+    [{ chainState: 'sold', received: true, isOnFirstMarket: true }, 'queued', null],
+  ])('%j', (change, turn, next) => {
+    expect(buyerTurn(offer(change), NOW)).toMatchObject({ turn, next });
   });
 
   test('an action is shown as done only after the purchase has reached the state that the action leads to', () => {
     const done = (workState: string | null) =>
-      (['fetch', 'accept', 'receive', 'confirm'] as const).filter((action) => isDone(action, offer({ workState })));
+      (['buy', 'receive', 'confirm'] as const).filter((action) => isDone(action, offer({ workState })));
     expect(done(null)).toEqual([]);
     expect(done('found')).toEqual([]);
-    expect(done('keyed')).toEqual(['fetch']);
-    expect(done('accepted')).toEqual(['fetch', 'accept']);
-    expect(done('received')).toEqual(['fetch', 'accept', 'receive']);
-    expect(done('ended')).toEqual(['fetch', 'accept', 'receive', 'confirm']);
-    expect(done('closed')).toEqual([]);
+    expect(done('bought')).toEqual(['buy']);
+    expect(done('received')).toEqual(['buy', 'receive']);
+    expect(done('ended')).toEqual(['buy', 'receive', 'confirm']);
   });
 
   test('actions that move money ask for confirmation', () => {
-    expect(
-      (['fetch', 'receive', 'buy', 'accept', 'confirm', 'refund', 'notDelivered', 'acknowledge'] as const).filter(needsConfirmation),
-    ).toEqual(['buy', 'accept', 'confirm', 'refund', 'notDelivered', 'acknowledge']);
+    expect((['receive', 'buy', 'confirm'] as const).filter(needsConfirmation)).toEqual(['buy', 'confirm']);
   });
 });
 
 test('an offer is proved once the contract has checked it', () => {
   const proved = (chainState: OfferView['chainState']) => isProved({ chainState });
-  expect((['open', 'sold', 'paid', 'unsold', 'verified', 'accepted'] as const).every(proved)).toBe(true);
-  expect((['none', 'proving', 'expired', 'revoked'] as const).some(proved)).toBe(false);
+  expect((['open', 'sold', 'paid', 'unsold'] as const).every(proved)).toBe(true);
+  expect(proved('none')).toBe(false);
 });
 
 test.each<[string, Partial<OfferView>, string | null, string | undefined]>([

@@ -1,4 +1,5 @@
 /** Tests unusable answers from nodes and services, such as a login page, a gateway error or the error of a lagging node. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
@@ -8,9 +9,9 @@ import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { say } from '../../../../../../core/base/sentence.ts';
-import { createEthersMarket } from '../../../../../../core/features/version-1/ethers-market.ts';
 import { ChainProvider } from '../../../../../../core/platform/chain/connection/ethers-provider.ts';
 import { ChainIndex } from '../../../../../../core/platform/chain/index/chain-index.ts';
+import { firstMarketCredit } from '../../../../../../core/platform/chain/index/first-market-credit.ts';
 import { EthersTransactionSender } from '../../../../../../core/platform/chain/transactions/ethers-transaction-sender.ts';
 import { readCertificate } from '../../../../../../core/platform/http/certificates/service-certificate.ts';
 import { ServiceConnection } from '../../../../../../core/platform/http/connection/service-connection.ts';
@@ -51,12 +52,10 @@ test.each([
 ])('the chain client reports %s as CHAIN_UNREACHABLE', async (_, status, body) => {
   const provider = new ChainProvider([await responding(status, body)], 5);
   try {
-    const market = createEthersMarket(
-      new ChainIndex(provider, { network: { contracts, markets: [], chain: { chainId: 5, confirmations: 0 } } }, null),
-    );
+    const index = new ChainIndex(provider, { network: { contracts, markets: [], chain: { chainId: 5, confirmations: 0 } } }, null);
     const sender = new EthersTransactionSender(provider, contracts, 0);
-    expect(await codeOf(market.offerIds({}))).toBe('CHAIN_UNREACHABLE');
-    expect(await codeOf(market.marketOffer(5n))).toBe('CHAIN_UNREACHABLE');
+    expect(await codeOf(index.offers({}))).toBe('CHAIN_UNREACHABLE');
+    expect(await codeOf(firstMarketCredit(index, account))).toBe('CHAIN_UNREACHABLE');
     expect(await codeOf(sender.nextNonce(account))).toBe('CHAIN_UNREACHABLE');
     const call = { contract: 'sharingMarket', method: 'reclaim', arguments: [signed.hash] } as const;
     expect(await codeOf(sender.prepare(call, new Uint8Array(32).fill(1), 0))).toBe('CHAIN_UNREACHABLE');

@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
-import { requirementDocument } from '../../../../../../core/features/version-1/requirement-workflow.ts';
 import { awaitedSteps } from '../../../../../../core/platform/member/home/awaited-steps.ts';
 import { datasetDocument } from '../../../../../../core/trade/rules/datasets/dataset-record.ts';
 import { requestDocument } from '../../../../../../core/trade/rules/request-workflow.ts';
@@ -12,7 +11,6 @@ const id: Hex = `0x${'ab'.repeat(32)}`;
 
 test.each([
   ['publish', 'proved', 'published', requestDocument(id)],
-  ['publish', 'proved', 'published', requirementDocument(id)],
   ['record', 'uploaded', 'recorded', datasetDocument(id)],
 ])('the step %s is awaited while its record is %s, but not once it is %s', async (step, before, after, document) => {
   const documents = new MemoryDocuments();

@@ -1,7 +1,5 @@
 import { expect, test, vi } from 'vitest';
 import { z } from 'zod';
-import type { FirstHome } from '../../../../../../core/features/version-1/home.ts';
-import { owns } from '../../../../../../core/features/version-1/jobs.ts';
 import { homeDocuments } from '../../../../../../core/platform/home/home-documents.ts';
 import { documentFamily, hasDocument, removeRecord } from '../../../../../../core/platform/rules/documents/documents.ts';
 import { datasetDocument } from '../../../../../../core/trade/rules/datasets/dataset-record.ts';
@@ -36,10 +34,9 @@ test('removing a purchase deletes its column mapping too, and deletes the purcha
 });
 
 test('an id does not match a longer id that starts with it', async () => {
-  const documents = homeWith('bought-1234', 'offer-1');
+  const documents = homeWith('bought-1234');
   expect(await hasDocument(documents, boughtDocument('1'))).toBe(false);
-  const home = { documents, network: { markets: [{}] } } as unknown as FirstHome;
-  expect([await owns(home, { offerId: '1' }), await owns(home, { offerId: '1234' })]).toEqual([true, false]);
+  expect(await hasDocument(documents, boughtDocument('1234'))).toBe(true);
 });
 
 test('a home refuses to write a document of an undeclared kind', async () => {

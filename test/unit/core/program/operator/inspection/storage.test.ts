@@ -25,7 +25,7 @@ test('lists added and retired nodes, and shows an added node as reachable only i
   const network = { ...paperNetwork, serial: 2, firstBlock: 0, markets: [first, newest], proxies: newest.proxies };
   const peer = async (name: string) => {
     if (name !== 'proxy-2') throw new Error('stopped');
-    return { call: async () => ({ storage: { grants: [] } }) } as unknown as Link;
+    return { call: async () => ({ storage: {} }) } as unknown as Link;
   };
   expect(await storageViews(import.meta.dirname, peer, network)).toMatchObject([
     { index: 2, retired: false, reachable: true },
