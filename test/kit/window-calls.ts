@@ -347,7 +347,6 @@ export const windowCalls: { readonly [Name in DataChannel]: readonly [command: s
   'requirement.offers': ['request offers', { requestId: id }],
   'requirement.open': ['request browse', {}],
   'requirement.publish': ['request publish', { words, price: '10', days: 1, exclusiveDays: 0, pseudonymIndex: 0 }],
-  'requirement.reclaim': ['request reclaim', { requestId: id }],
   'requirement.wanted': ['request wanted', { datasetIds: [id] }],
   'share.add': ['share add', { datasetId: id, with: name }],
   'share.confirm': ['share confirm', { shareId: name, again: true }],

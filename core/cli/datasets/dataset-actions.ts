@@ -106,7 +106,7 @@ export async function history(text: string, options: HomeOptions): Promise<void>
     print(`${formatSeconds(atSeconds)}  block ${blockNumber}  ${event}${offerId === null ? '' : `  offer ${offerId}`}`);
 }
 
-/** Returns the dataset's id for new trades, and warns of doubtful units. A version 1 dataset is imported again, and gets a new id. */
+/** Returns the dataset's id for new trades, and warns of doubtful units. It differs if the dataset is offered as a copy. */
 export async function currentId(call: Call, text: string, home: string): Promise<Hex> {
   const asked = id32(text, 'dataset');
   const dataset = await call('dataset.current', { datasetId: asked });

@@ -230,10 +230,8 @@ const watched = object(
   '`folder` is null if none is watched.',
 );
 
-// The states are plain strings rather than enums, because trades of protocol version 1 have different states.
 const trade = { offerId, state: textOrNull, requestId: requestId.nullable(), datasetId: datasetId.nullable() };
 const offer = { ...trade, owner: textOrNull, buyer: textOrNull, dueAt: field(seconds, { conversion: 'unixTimeOrNull' }) };
-// The names are optional, because a trade of protocol version 1 has none. Its last steps print only their block.
 const namedOffer = { ...offer, ...optional({ ownerName, buyerName }) };
 const offerStates = 'The state is `none`, `open`, `sold`, `paid`, `at-fault`, `no-verdict` or `unsold`.';
 const endedOffer = object({ ...optional(offer), block }, 'The offer ended in `block`.');
@@ -242,8 +240,8 @@ const purchase = { ...trade, outcome: textOrNull, reason: localizedText.nullable
 const purchaseStates = 'The state is `found`, `fetched`, `bought`, `opened`, `received`, `refused` or `ended`.';
 const notes = { doubts: texts.nullable(), rounding: messages.nullable() };
 const purchaseStep = object(
-  { ...purchase, ownerName: ownerName.optional(), ...optional(notes), warnings: texts.optional(), block: block.optional() },
-  `${purchaseStates} An open offer has \`doubts\` and \`rounding\`. After delivery, \`warnings\` says how the data differs from the offer. Only a trade of version 1 has \`block\`.`,
+  { ...purchase, ownerName: ownerName.optional(), ...optional(notes), warnings: texts.optional() },
+  `${purchaseStates} An open offer has \`doubts\` and \`rounding\`. After delivery, \`warnings\` says how the data differs from the offer.`,
 );
 const trial = list({
   asks: text,
@@ -278,11 +276,6 @@ const payments = list(
   },
   "Without a period, the entries are months and years in this machine's time zone, with the first three fields. With a period, they are paid trades with the other fields, oldest first.",
 );
-const version1Step = <Fields extends z.ZodRawShape>(fields: Fields) =>
-  object(
-    { needed: flag.optional(), ...optional(fields), block: block.optional() },
-    'Only a trade of [version 1](spec/version-1.md) has this step. Otherwise the command does nothing and prints `"needed": false`.',
-  );
 
 const priced = object({ ...pricedView.shape, price: weiAndCoins, feed: unchanged(cadenceView.nullable()) });
 const entry = { ...catalogueEntryView.shape, datasetId: datasetId.nullable(), owner, ownerName, ...optional({ priced: flat(priced) }) };
@@ -733,20 +726,19 @@ const declarations = {
     '`--preview` adds `preview`, as in `offer preview`, and `together`, which is null without earlier previews of these readings. Each entry of `conditions` has `holds` and `found`, and `inColumnUnit` (`unit`, `bound`, `found`) if the column has another unit. A column with a doubt has `fits: false`, and `found` is null if its unit gives another number. Each entry of `tests` is a quality test with `holds`, `found` and up to 100 `faults` (`firstRow`, `lastRow`, `from`, `to`, `least`, `greatest`), in the requested unit. `provingSeconds` is null unless the data meets the request. If a test fails, `passingPart` can have a period for `dataset cut` that meets it. `obstacles` lists the other reasons why `offer make` would fail now, such as a closed request. They do not change the exit status.',
   ),
   'offer make': object(
-    { holds: flag, trial, ...optional({ deposit: coins, ...namedOffer }), block: block.optional() },
-    `The fields after \`trial\` appear if the data meets the request. With \`--only-asked\`, \`datasetId\` is the part. ${offerStates} Only a trade of version 1 has \`block\`.`,
+    { holds: flag, trial, ...optional({ deposit: coins, ...namedOffer }) },
+    `The fields after \`trial\` appear if the data meets the request. With \`--only-asked\`, \`datasetId\` is the part. ${offerStates}`,
   ),
   'offer preview': object(
     { offerId, preview: flat(preview), isChecked: named('checked', flag), judges: object({ outdated: texts, silent: texts }) },
     'A run has `time`, `count`, `least`, `mean` and `greatest`. `sample` is a list of rows. Values are decimal strings in the unit of their column, or null.',
   ),
-  'offer continue': object({ ...namedOffer, block: block.optional() }, 'Only a trade of version 1 has `block`.'),
+  'offer continue': object(namedOffer),
   'offer list': list(namedOffer, offerStates),
   'offer earnings': payments,
   'offer revoke': object({ ...optional({ ...offer, revoked: flag }), block }),
   'offer claim': endedOffer,
   'offer expire': endedOffer,
-  'offer post': version1Step(offer),
 
   'request publish': object({ requestId, state: text, block, checkOnDelivery: flag, tests: testCheck, ...proofPlan }),
   'request continue': object({ requestId, state: text, block }),
@@ -791,8 +783,6 @@ const declarations = {
     'The best match comes first. The verdict `meets` means that the dataset can be offered as it is, or with `--only-asked` if `onlyAsPart` is set.',
   ),
   'request wanted': list({ datasetId, requests: int }, '`requests` counts the open requests that the dataset can be offered for.'),
-  'request fund': version1Step({}),
-  'request reclaim': version1Step({}),
 
   'purchase fetch': purchaseStep,
   'purchase accept': purchaseStep,
@@ -849,8 +839,6 @@ const declarations = {
     ...optional({ isOnlySigned: flag }),
   }),
   'purchase spending': payments,
-  'purchase acknowledge': version1Step(purchase),
-  'purchase not-delivered': version1Step(purchase),
   'purchase refund': object({ ...optional(purchase), block }),
 
   'catalogue list': list(entry, `${withPrice} A feed's \`datasetId\` is null.`),

@@ -21,7 +21,6 @@ import { warnIfStale } from '../output/stale-index.ts';
 import { printTimeline } from '../trades/timeline-text.ts';
 import { offerFields, partyNameFields } from '../trades/trade-fields.ts';
 import { describeNextStep, stateLabel } from '../trades/trade-text.ts';
-import * as version1 from '../version-1/commands.ts';
 
 interface ListOptions extends HomeOptions {
   readonly search?: string;
@@ -40,7 +39,6 @@ function parsePage({ search, offset, limit }: ListOptions) {
 /** Shows the recorded events of an offer. */
 export async function showActivity(typed: string, options: HomeOptions): Promise<void> {
   await withMember(options, async (call) => {
-    if (await version1.showActivity(call, typed, options.home)) return;
     const offerId = String(offerIdArgument(typed));
     const events = await call('activity.offer', { offerId });
     if (events === null) throw argumentInvalid(`there is no offer ${typed} on the chain`);
@@ -51,7 +49,7 @@ export async function showActivity(typed: string, options: HomeOptions): Promise
     const { pseudonyms } = await call('identity.stored', {});
     const isOwn = (party: string) => pseudonyms.some(({ address }) => address === party);
     const side = isOwn(offer.owner) ? 'owner' : 'buyer';
-    print(`now: ${stateLabel(offer.sale?.state ?? 'none', side)}`);
+    print(`now: ${stateLabel(offer.sale?.state ?? 'none')}`);
     if (isOwn(offer.owner) || isOwn(offer.consumer)) print(describeNextStep(offer, side, await call('offer.trust', {}), options.home));
   });
 }

@@ -136,7 +136,7 @@ export async function upgrade(options: ChangeOptions): Promise<void> {
 }
 
 async function upgradeHere(options: HomeOptions): Promise<void> {
-  printMessage('Upgrading the network to version 2. Open trades keep the rules of version 1.');
+  printMessage("Upgrading the network to version 2. Each member's program ends its open trades, and collects its coins.");
   await withOperator(options, (call) => call('ownNetwork.upgrade', {}));
 }
 

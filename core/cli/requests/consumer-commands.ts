@@ -61,11 +61,6 @@ export function requirementCommand(): Command {
   homeCommand(requirement, 'wanted', 'count the open requests that your datasets meet')
     .argument('<datasets...>', 'ids of the datasets')
     .action(open.wanted);
-  homeCommand(requirement, 'fund', 'has no effect: the price is locked when you buy', { hidden: true })
-    .argument('<request>', 'id of the request')
-    .argument('<coins>', 'amount, such as 5')
-    .action((_, __, options) => own.fund(options));
-  onRequest('reclaim', 'version 1 only: take back unused locked money after the deadline').action(own.reclaim);
   return requirement;
 }
 

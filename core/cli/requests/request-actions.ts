@@ -1,7 +1,6 @@
 /**
  * Implements the commands with which a buyer manages its own requests: `vouchsafe request publish|continue|list|check|close|discard|...`.
  * A *request*, called a requirement in the code, states the conditions that data must meet, and a price.
- * Requests of the older protocol version 1 are passed to the `version1` module.
  */
 
 import { afterEffect, isAppError } from '../../base/app-error.ts';
@@ -19,9 +18,8 @@ import { command } from '../output/command-hints.ts';
 import { addEntries, addResult, print, printMessage, setExitCode, warn } from '../output/output.ts';
 import { printProgress } from '../output/progress.ts';
 import { trialFields } from '../trades/trade-fields.ts';
-import { notNeeded, printMisread, printTrial, requirementLine } from '../trades/trade-text.ts';
+import { printMisread, printTrial, requirementLine } from '../trades/trade-text.ts';
 import { printBeforeFirstTrade } from '../trades/trust-text.ts';
-import * as version1 from '../version-1/commands.ts';
 import {
   type ConditionOptions,
   estimateProofs,
@@ -104,9 +102,7 @@ async function draft(call: Call, asked: RequestOf<'requirement.publish'>) {
 
 /** Resumes publishing a request. */
 export async function resume(typed: string, options: HomeOptions): Promise<void> {
-  await withMember(options, async (call) => {
-    if (!(await version1.continueRequest(call, typed))) await finish(call, typed, options.home);
-  });
+  await withMember(options, (call) => finish(call, typed, options.home));
 }
 
 async function finish(call: Call, typed: string, home: string): Promise<void> {
@@ -120,29 +116,25 @@ async function finish(call: Call, typed: string, home: string): Promise<void> {
 
 /** Lists the requests that are stored in this home. */
 export async function list(options: HomeOptions): Promise<void> {
-  await withMember(options, (call) =>
-    version1.listRequests(call, options.home, async () => {
-      const { items } = await call('requirement.mine', { stored: true });
-      const entries = items
-        .toSorted((left, right) => (left.requestId < right.requestId ? -1 : 1))
-        .map(({ requestId, state, publishedInBlock, words, marketClosed }) => ({
-          requestId,
-          state: publishedInBlock === null ? state : 'published',
-          requirement: words as Requirement,
-          ...(marketClosed && { marketClosed }),
-        }));
-      addEntries('request list', entries);
-      if (entries.length === 0)
-        print(
-          `No request yet. Publish one with: ${command('request publish --column NAME --between LOW HIGH --price COINS', options.home)}`,
-        );
-      for (const { requestId, state, requirement, marketClosed } of entries) {
-        print(`${requestId}  ${state.padEnd(9)}  ${requirementLine(requirement)}`);
-        printMisread(requirement);
-        if (marketClosed) print(`  ${marketClosedNotice}`);
-      }
-    }),
-  );
+  await withMember(options, async (call) => {
+    const { items } = await call('requirement.mine', { stored: true });
+    const entries = items
+      .toSorted((left, right) => (left.requestId < right.requestId ? -1 : 1))
+      .map(({ requestId, state, publishedInBlock, words, marketClosed }) => ({
+        requestId,
+        state: publishedInBlock === null ? state : 'published',
+        requirement: words as Requirement,
+        ...(marketClosed && { marketClosed }),
+      }));
+    addEntries('request list', entries);
+    if (entries.length === 0)
+      print(`No request yet. Publish one with: ${command('request publish --column NAME --between LOW HIGH --price COINS', options.home)}`);
+    for (const { requestId, state, requirement, marketClosed } of entries) {
+      print(`${requestId}  ${state.padEnd(9)}  ${requirementLine(requirement)}`);
+      printMisread(requirement);
+      if (marketClosed) print(`  ${marketClosedNotice}`);
+    }
+  });
 }
 
 interface CheckOptions {
@@ -187,18 +179,4 @@ export async function discard(typed: string, options: HomeOptions): Promise<void
   await withMember(options, (call) => call('requirement.discard', { requestId }));
   addResult('request discard', { requestId, discarded: true });
   print('The draft was deleted. It was never published.');
-}
-
-/** Reports that a request needs no funding. The command exists so that older scripts keep working. */
-export async function fund(options: HomeOptions): Promise<void> {
-  // This call is made only so that the command fails on a network of version 1, where a request does need funding.
-  await withMember(options, (call) => call('requirement.mine', { stored: true, limit: 0 }));
-  notNeeded('request fund is not needed: the price is locked when you buy.');
-}
-
-/** Refunds the buyer's unspent coins that are still locked for a version 1 request. */
-export async function reclaim(requestId: string, options: HomeOptions): Promise<void> {
-  await withMember(options, async (call) => {
-    if (!(await version1.reclaim(call, requestId))) notNeeded('request reclaim is not needed: a request locks no money.');
-  });
 }

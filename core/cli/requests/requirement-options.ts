@@ -5,7 +5,6 @@
  */
 
 import { english } from '../../base/sentence.ts';
-import { readFirstRequirement } from '../../features/version-1/index.ts';
 import { askedUnit } from '../../proofs/conditions/asked-unit.ts';
 import type { Checks } from '../../proofs/conditions/coverage.ts';
 import { expectedRows, PROVING_BUDGET_SECONDS, planProofs } from '../../proofs/conditions/proof-plan.ts';
@@ -205,19 +204,10 @@ async function parseConditions(
 
 async function readRequestFile(file: string, onUnknownKeys: (problem: string) => void): Promise<Requirement> {
   const content = await jsonFile(file, 'a request');
-  // The schema of version 1 refuses unknown keys by itself.
-  if ((content as { version?: unknown } | null)?.version === 1) return fromFirstVersion(content);
   const requirement = validateRequirement(content);
   const keys = unknownKeys(content, requirement);
   const named = clipped(keys.join(', '));
   if (keys.length > 0) onUnknownKeys(`the file ${file} has ${keys.length === 1 ? 'an unknown key' : 'unknown keys'}: ${named}`);
-  return requirement;
-}
-
-/** Converts a version 1 requirement to version 2. */
-async function fromFirstVersion(content: unknown): Promise<Requirement> {
-  const requirement = await readFirstRequirement(content);
-  if (requirement === null) throw argumentInvalid('this request asks for more columns than the market allows');
   return requirement;
 }
 

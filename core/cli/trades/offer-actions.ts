@@ -1,7 +1,7 @@
 /**
  * Implements `vouchsafe offer check|make|continue|list`, with which an owner answers a buyer's request. The request has one *slot* for each
  * wanted column, with conditions called *claims*. A local *trial* first tests the dataset against them, and `make` then proves them and
- * publishes the offer. Offers of the older protocol version 1 are passed to the `version1` module.
+ * publishes the offer.
  */
 
 import { formatCoins } from '../../base/coins.ts';
@@ -22,7 +22,6 @@ import { command } from '../output/command-hints.ts';
 import { addEntries, addResult, print, printMessage, setExitCode } from '../output/output.ts';
 import { partiesOf, partyNames } from '../output/party-names.ts';
 import { printProgress } from '../output/progress.ts';
-import * as version1 from '../version-1/commands.ts';
 import { hintAtPart, printContents, printProving } from './offer-contents.ts';
 import { printPreview, showPlanned } from './preview-actions.ts';
 import { offerFields, partyNameFields, trialFields } from './trade-fields.ts';
@@ -143,7 +142,6 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
 /** Resumes the work on an offer after an interruption. */
 export function resume(offer: string, options: HomeOptions & UnsealedOptions): Promise<void> {
   return withMember(options, async (call) => {
-    if (await version1.continueOffer(call, offer, options.home)) return;
     const offerId = String(offerIdArgument(offer));
     const resumed = await call('offer.continue', { offerId, acceptUnsealed: options.acceptUnsealed }, { onProgress: printProgress });
     await printOffer(call, resumed, options.home);
@@ -158,7 +156,7 @@ async function printOffer(call: Call, offer: OfferView, home: string): Promise<v
 
 /** Lists the offers that are stored in this home. */
 export function list(options: HomeOptions): Promise<void> {
-  return withMember(options, (call) => version1.listOffers(call, options.home, () => listOffers(call, options.home)));
+  return withMember(options, (call) => listOffers(call, options.home));
 }
 
 async function listOffers(call: Call, home: string): Promise<void> {
@@ -177,7 +175,7 @@ async function listOffers(call: Call, home: string): Promise<void> {
           return { offerId, datasetId, error: failure };
         }
         print(
-          `${offerId}  ${stateLabel(sale?.state ?? 'none', 'owner')}  dataset ${datasetId}`,
+          `${offerId}  ${stateLabel(sale?.state ?? 'none')}  dataset ${datasetId}`,
           `  ${describeNextStep(offer, 'owner', trust, home)}`,
         );
         if (sale !== undefined) print(`  Requested by ${names.label(offer.consumer)}`);

@@ -51,7 +51,6 @@ export function offerCommand(): Command {
     revoke: 'take back an offer',
     claim: 'collect the payment for data that you have sold; fails unless the sale has ended with a payment to you',
     expire: 'take the deposit back after the offer’s deadline',
-    post: 'version 1 only: deliver on chain after the buyer reports that nothing arrived',
   } as const;
   for (const [step, description] of Object.entries(steps))
     onOffer(offer, step, description).action(async (offerId, options) =>

@@ -33,11 +33,8 @@ import {
 } from '../rules/messages/copies.ts';
 import {
   compactKeySchema,
-  type DeletionReceipt,
-  deletionReceiptSchema,
   downloadTimeoutMs,
   isFragmentSignedBy,
-  isReceiptSignedBy,
   type ProxyInfo,
   proxyInfoSchema,
   proxyMessagesVersion,
@@ -208,33 +205,6 @@ export class ProxyClient implements SignedRequests {
     return { header: fromHex(stored.header), context: fromHex(stored.context) };
   }
 
-  /**
-   * Sends the grant and this proxy's share of the re-encryption key. The grant must already be recorded in a final block.
-   * `shareBox` is the share, encrypted for the proxy. That encryption uses the label `proxyShareLabel`.
-   */
-  async putGrant(offerId: bigint, grant: Uint8Array, context: Uint8Array, shareBox: Uint8Array, signal?: AbortSignal): Promise<void> {
-    await this.sendJson({
-      method: 'PUT',
-      path: `/v1/grants/${offerId}`,
-      value: { version: proxyMessagesVersion, grant: toHex(grant), context: toHex(context), shareBox: toHex(shareBox) },
-      signal,
-    });
-  }
-
-  /** Returns the encoded grant and its context. The caller must compare their hash with the hash on the chain. */
-  async getGrant(offerId: bigint, signal?: AbortSignal): Promise<{ grant: Uint8Array; context: Uint8Array }> {
-    return this.#grant(`/v1/grants/${offerId}`, signal);
-  }
-
-  /**
-   * Fetches this proxy's re-encryption fragment, and checks the proxy's signature on it.
-   * This method does not check the fragment's proof of correctness. The buyer does that later, when combining the fragments.
-   * @throws AppError `PROXY_SIGNATURE_INVALID`, and the errors of {@link ServiceConnection}
-   */
-  async fragment(offerId: bigint, signal?: AbortSignal): Promise<SignedFragment> {
-    return this.#fragment('/v1/fragments', proxyMessagesVersion, offerId, signal);
-  }
-
   /** Stores the grant and this proxy's key share for an offer. Returns the receipt, the proxy's signed promise to deliver. */
   async keepGrant(
     offerId: bigint,
@@ -249,35 +219,20 @@ export class ProxyClient implements SignedRequests {
   }
 
   async saleGrant(offerId: bigint, signal?: AbortSignal): Promise<{ grant: Uint8Array; context: Uint8Array }> {
-    return this.#grant(`/v2/grants/${offerId}`, signal);
-  }
-
-  async #grant(path: string, signal: AbortSignal | undefined): Promise<{ grant: Uint8Array; context: Uint8Array }> {
-    const stored = await this.requestJson({ method: 'GET', path, signal }, storedGrantSchema);
+    const stored = await this.requestJson({ method: 'GET', path: `/v2/grants/${offerId}`, signal }, storedGrantSchema);
     return { grant: fromHex(stored.grant), context: fromHex(stored.context) };
   }
 
-  /** Works like {@link fragment}, but for an offer that was sold through version 2 of the market contract. */
+  /**
+   * Fetches this proxy's re-encryption fragment, and checks the proxy's signature on it.
+   * This method does not check the fragment's proof of correctness. The buyer does that later, when combining the fragments.
+   * @throws AppError `PROXY_SIGNATURE_INVALID`, and the errors of {@link ServiceConnection}
+   */
   async saleFragment(offerId: bigint, signal?: AbortSignal): Promise<SignedFragment> {
-    return this.#fragment('/v2/fragments', tradeMessagesVersion, offerId, signal);
-  }
-
-  async #fragment(path: string, version: number, offerId: bigint, signal: AbortSignal | undefined): Promise<SignedFragment> {
-    const value = { version, offerId: offerId.toString() };
-    const fragment = await this.requestJson({ method: 'POST', path, value, signal }, signedFragmentSchema);
+    const value = { version: tradeMessagesVersion, offerId: offerId.toString() };
+    const fragment = await this.requestJson({ method: 'POST', path: '/v2/fragments', value, signal }, signedFragmentSchema);
     if (!isFragmentSignedBy(this.#options.signingKey, fragment)) throw this.#unsigned(say`fragment`);
     return fragment;
-  }
-
-  /**
-   * Asks the proxy to delete its share of the re-encryption key, after the grant has ended.
-   * The proxy answers with a signed deletion receipt. This method checks that the receipt contains `grantHash`, and returns the receipt.
-   * Repeated calls return the same receipt.
-   */
-  async deleteGrant(offerId: bigint, grantHash: Hex): Promise<DeletionReceipt> {
-    const receipt = await this.requestJson({ method: 'DELETE', path: `/v1/grants/${offerId}` }, deletionReceiptSchema);
-    if (receipt.grantHash !== grantHash || !isReceiptSignedBy(this.#options.signingKey, receipt)) throw this.#unsigned(say`receipt`);
-    return receipt;
   }
 
   /**

@@ -20,10 +20,10 @@ import { type BeyondTable, beyondTable, readingKey } from '../../dataset/import/
 import { choosableOf, isAmong, namesForLater } from '../../dataset/import/columns/renaming.ts';
 import { optionsForPreset } from '../../dataset/import/columns/units.ts';
 import { requireSettled } from '../../dataset/import/doubts.ts';
-import { asWritten, type ImportOptions, withExpectedUnits } from '../../dataset/import/options.ts';
+import { type ImportOptions, withExpectedUnits } from '../../dataset/import/options.ts';
 import type { Reading } from '../../dataset/import/recipe.ts';
 import { fileChanged, noColumn, unreadable } from '../../dataset/import/refusals.ts';
-import { fillTable, type TableDestination, tableOf } from '../../dataset/import/rows/filled-table.ts';
+import { fillTable, type TableDestination } from '../../dataset/import/rows/filled-table.ts';
 import { blocksOf, type MadeTable } from '../../dataset/readings/table-of-readings.ts';
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { type ComparedVersions, compareVersions } from '../../dataset/table/changes.ts';
@@ -678,11 +678,7 @@ export class HomeTables extends HomeFolders {
   async export(offerId: string, target: ExportTarget, options: TransferOptions): Promise<Exported> {
     const folder = this.receivedFiles(offerId);
     const source = `Offer ${offerId}, received with Vouchsafe`;
-    if (holdsTable(folder.path)) return withTable(folder, (table) => exportTable(table, target, source, options), options.signal);
-    // Data of format version 1 has no stored table, so we build the table from the original file.
-    const original = { ...fileIn(folder, 'original'), name: 'original' };
-    const reading = await inspectTable(original, options, { ...asWritten, legacyDetection: true });
-    return exportTable(await tableOf(reading, {}), target, source, options);
+    return withTable(folder, (table) => exportTable(table, target, source, options), options.signal);
   }
 
   /** Exports several purchases of one request as one table. @throws the errors of `exportTable` */

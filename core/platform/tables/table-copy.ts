@@ -16,7 +16,7 @@ import { confirmUnitsIn, misreadUnitsIn } from './unit-check.ts';
  * `columns` may differ from the stored columns only in their units.
  */
 export async function copyTable(source: KeyedFolder, target: KeyedFolder, columns: readonly Column[], signal?: AbortSignal): Promise<void> {
-  const { seal: _, ...document } = await readTableDocument(source);
+  const { seal: _, isConverted: __, ...document } = await readTableDocument(source);
   try {
     await writing(target.path, () => mkdir(target.path, { recursive: true, mode: 0o700 }));
     for (const name of document.original === null ? ['table'] : ['table', 'original']) {

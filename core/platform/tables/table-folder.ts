@@ -9,6 +9,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, isHex, toHex, utf8 } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import type { TableDestination, TableFacts } from '../../dataset/import/rows/filled-table.ts';
@@ -46,6 +47,8 @@ const documentShape = z.object({
    * The flag is stored here, because backups omit the check's result file.
    */
   areGapsChecked: z.literal(true).exactOptional(),
+  /** Set if a migration made the table from data of another format. A root on the chain may belong to that format. */
+  isConverted: z.literal(true).exactOptional(),
 });
 
 /** The description of a stored table. */
@@ -54,6 +57,19 @@ export type TableDocument = Omit<z.infer<typeof documentShape>, 'version'>;
 /** Whether a folder contains a table of format version 2. */
 export function holdsTable(folder: string): boolean {
   return existsSync(join(folder, documentName)) || isArchived(folder);
+}
+
+/** Whether a folder has data that the home's migration could not turn into a table. */
+export function isUnconverted(folder: string): boolean {
+  return existsSync(join(folder, 'dataset.json'));
+}
+
+export function notConverted(name: string): AppError {
+  return new AppError('DATASET_NOT_CONVERTED', {
+    what: say`"${name}" has no table, because its files are missing or could not be converted.`,
+    consequence: 'You cannot view, export or offer this data.',
+    remedy: 'Save its original file with `vouchsafe dataset save` or `vouchsafe purchase save`, and import that file.',
+  });
 }
 
 /** The file from which a table was imported. */
@@ -132,7 +148,7 @@ export async function readTableDocument(folder: KeyedFolder): Promise<TableDocum
   const path = join(folder.path, documentName);
   const text = await storedText(path, say`the description of a dataset`).catch((error: unknown) => {
     const archived = archivedFile(folder.path, documentName);
-    if (archived === undefined) throw error;
+    if (archived === undefined) throw isUnconverted(folder.path) ? notConverted(folder.path) : error;
     return Buffer.from(archived).toString();
   });
   const read = documentShape.safeParse(openDescription(folder, documentName, text));

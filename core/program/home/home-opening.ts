@@ -1,6 +1,5 @@
 /** Creates and opens a member's home with the program's `World`, which adds the features to the platform's. */
 
-import { openFirstFiles, version1Datasets } from '../../features/version-1/index.ts';
 import * as opening from '../../platform/member/home/home-opening.ts';
 import type { WorldAdditions } from '../../platform/member/home/world.ts';
 import { loadPoseidon } from '../../platform/proving/poseidon.ts';
@@ -16,8 +15,6 @@ const programWorld: WorldAdditions = {
       await close();
     }
   },
-  openFirstFiles: async (home, keys) => openFirstFiles(home, await loadPoseidon(), keys),
-  version1Datasets,
 };
 
 export const createMemberHome = opening.createMemberHome.bind(undefined, programWorld);

@@ -5,11 +5,10 @@
  */
 
 import { isAppError } from '../../base/app-error.ts';
-import { type Hex, isHex } from '../../base/bytes.ts';
+import { isHex } from '../../base/bytes.ts';
 import { once } from '../../base/once.ts';
 import type { JournalReader } from '../../dataset/readings/readings.ts';
 import { stateFromHealth } from '../../features/fleets/machine-state.ts';
-import { version1Of } from '../../features/version-1/index.ts';
 import { faultText } from '../../platform/hosting/link.ts';
 import type { OpenHome } from '../../platform/member/home/open-home.ts';
 import { orStoredIndex } from '../../platform/member/home/stored-index.ts';
@@ -26,13 +25,13 @@ import type { ViewerSubject } from '../../platform/operations/viewer.ts';
 import { Scheduler } from '../../platform/scheduler/scheduler.ts';
 import type { Task } from '../../platform/scheduler/task.ts';
 import { backlogWarning, hasBacklog } from '../../trade/datasets/restore-backlog.ts';
+import { hasFirstMarket } from '../first-market/chain-state.ts';
 import { offlineQueries } from '../operations/offline.ts';
 import { operations } from '../operations/table.ts';
 import { ownerPolicy } from '../policies/owner.ts';
 import type { WatchedFiles } from '../watched-folder/handlers.ts';
 import { openRouter } from './router.ts';
 import { standaloneHandlers } from './standalone.ts';
-import type { Version2Handlers } from './version-1-overlay.ts';
 
 /** A query from the app's window does not ask the chain if the local index of the chain is at most this old. */
 const FRESH_MS = 2000;
@@ -100,7 +99,6 @@ export async function openProgram(
     changed,
     warnings,
     closing: closing.signal,
-    describeVersion1Dataset: async (datasetId) => (await version1Of(openHome))?.views.dataset(datasetId),
     get machines() {
       return router.machines;
     },
@@ -116,7 +114,7 @@ export async function openProgram(
 
   return {
     member,
-    call: createCall(member, await handlersOfAllVersions(member, router.handlers), () => chainPoll?.wake()),
+    call: createCall(member, openHome.isStandalone ? standaloneHandlers(router.handlers) : router.handlers, () => chainPoll?.wake()),
     journalOf: router.journalOf,
     async begin() {
       const [work] = await Promise.all([background(), openWatched()]);
@@ -140,10 +138,11 @@ export async function openProgram(
 }
 
 /**
- * Prints pending warnings and reports the member's accounts to the network's authorities, before a command makes its first call.
- * In the app, the background work does this.
+ * Prints pending warnings, reports the member's accounts to the network's authorities, and collects its coins from the first market,
+ * before a command makes its first call. In the app, the background work does this.
  */
-export async function prepareForCommand({ openHome, host }: MemberContext): Promise<void> {
+export async function prepareForCommand(member: MemberContext): Promise<void> {
+  const { openHome, host } = member;
   if (openHome.isStandalone) return;
   const hasCeremony = openHome.network.markets.at(-1)?.ceremony !== undefined;
   if (
@@ -153,35 +152,11 @@ export async function prepareForCommand({ openHome, host }: MemberContext): Prom
     host.log("Your contribution is missing from the network's proving keys. Run `vouchsafe ceremony check` and tell the operators.");
   if (await hasBacklog(openHome.documents)) host.log(backlogWarning);
   await openHome.membership.reportPseudonyms();
+  if (hasFirstMarket(openHome)) await (await import('../first-market/wind-up.ts')).windUpForCommand(member);
 }
 
 /** These operations send a transaction. The windows reload their data afterwards, even after a failure. */
-const sendingOperations: readonly OperationName[] = [
-  'requirement.close',
-  'requirement.reclaim',
-  'offer.step',
-  'identity.withdraw',
-  'identity.enrol',
-];
-
-/**
- * Version 1 is the first release's market contract, which has operations of its own.
- * These are stand-in handlers for a network that never had it. No command calls the other operations of version 1 there.
- */
-const withoutVersion1: Partial<Handlers> = {
-  'version1.owns': () => false,
-  'version1.listed': () => ({ version1: false, version2: true }),
-  'requirement.reclaim': async ({ requestId }) => {
-    throw (await import('../handlers/requests.ts')).unknownRequirement(requestId as Hex);
-  },
-};
-
-async function handlersOfAllVersions(member: MemberContext, version2: Version2Handlers): Promise<Handlers> {
-  const handlers = { ...version2, ...withoutVersion1 } as Handlers;
-  if (member.openHome.isStandalone) return standaloneHandlers(handlers);
-  const version1 = await version1Of(member.openHome);
-  return version1 === undefined ? handlers : (await import('./version-1-overlay.ts')).withVersion1(member, version1, handlers);
-}
+const sendingOperations: readonly OperationName[] = ['requirement.close', 'offer.step', 'identity.withdraw', 'identity.enrol'];
 
 /** These operations take a dataset's id only as a filter. */
 const filteringOperations: readonly OperationName[] = ['offer.list', 'activity.list', 'deletion.list', 'listing.mine', 'dataset.holders'];

@@ -152,7 +152,7 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
       ...route(['feed.', 'source.import'], feeds),
       ...route(['share.'], shares),
       ...route(deletions, deletion),
-      ...route(['requirement.'], requests, [...matchingOperations, 'requirement.offers', 'requirement.reclaim']),
+      ...route(['requirement.'], requests, [...matchingOperations, 'requirement.offers']),
       ...route(['purchase.'], purchases),
       ...route(['received.', 'market.origin'], received, deletions),
       ...route(['order.'], orders),

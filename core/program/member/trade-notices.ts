@@ -1,7 +1,6 @@
 /**
  * Notifies the user of new offers, sales and payments, and of new requests that match the user's data. Each event is reported once.
  * The events come from the index, the local database of the blockchain.
- * Trades are on the current market contract (`tradeMarket`), or on the first release's (`sharingMarket`, called version 1).
  */
 
 import type { Hex } from '../../base/bytes.ts';
@@ -9,7 +8,6 @@ import { isFree } from '../../base/coins.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { privateLabel } from '../../features/listings/partners/partner-names.ts';
 import type { Order } from '../../features/listings/rules/order.ts';
-import { version1Of } from '../../features/version-1/index.ts';
 import { isOwn, type MemberContext, type Notice } from '../../platform/member/work/member-context.ts';
 import type { RoleName } from '../../platform/operations/shapes.ts';
 import { isEarlierMarket } from '../../platform/rules/authorities/split.ts';
@@ -24,25 +22,18 @@ import { roleNames } from '../identity/roles.ts';
 /** The texts of the notifications. Each key is the user's role in the trade (owner or consumer), followed by the trade's state. */
 const noticeTexts: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>> = {
   'consumer open': [say`An offer arrived`, say`The offer's proof was checked. You can buy the data.`],
-  'consumer verified': [say`An offer arrived`, say`The offer's proof was checked. You can buy the data.`],
-  'consumer granted': [say`Data can be received`, say`The owner has given you access.`],
-  'consumer delivered': [say`Data can be received`, say`The owner has delivered the data.`],
   'consumer at-fault': [
     say`You got your money back`,
     say`The data did not match what the owner recorded. You also got the owner's deposit.`,
   ],
   'consumer no-verdict': [say`You got your money back`, say`Nobody confirmed or checked the data in time.`],
-  'consumer refunded': [say`You got your money back`, say`The owner did not deliver in time.`],
-  'consumer revoked': [say`An offer was taken back`, say`The owner has taken the offer back. Your locked price is back in your balance.`],
   'owner sold': [say`Your data was bought`, say`You are paid once the data is checked. You need not be online.`],
-  'owner accepted': [say`Your data was bought`, say`Vouchsafe gives the buyer access automatically while it is running and unlocked.`],
   'owner paid': [say`You were paid`, say`The price and your deposit are in your balance.`],
   'owner at-fault': [
     say`A sale ended without payment`,
     say`The data did not match what you recorded. The buyer got the price back, and also received your deposit.`,
   ],
   'owner no-verdict': [say`A sale ended without payment`, say`Nobody confirmed or checked the data in time. You have your deposit back.`],
-  'owner refunded': [say`A sale ended without payment`, say`The buyer got the price back, because the data was not delivered in time.`],
 };
 
 /** For free data, these replace the texts that mention money. */
@@ -76,8 +67,6 @@ async function needsNoNotice(member: MemberContext, { requestId, owner, state }:
   return !isOwn(member, owner) || !isNews;
 }
 
-const version1Trades = async ({ openHome }: MemberContext) => (await (await version1Of(openHome))?.views.trades()) ?? [];
-
 /** Finds the notices in the events of new blocks. */
 export class Notices {
   readonly #notify: (notice: Notice) => void;
@@ -99,19 +88,13 @@ export class Notices {
       index.onChange((more) => this.#changes?.push(more));
     }
     // The index has just caught up, so these reads need no call to the chain.
-    const read = () => (changes === undefined ? this.#begin(member) : this.#inspect(member, changes));
+    const read = () => (changes === undefined ? removeCopies(member.openHome, member.closing) : this.#inspect(member, changes));
     return index.reading(read, { orOld: true, freshMs: Number.POSITIVE_INFINITY });
-  }
-
-  async #begin(member: MemberContext): Promise<void> {
-    for (const { side, offerId, chainState } of await version1Trades(member)) this.#states.set(`${side} ${offerId}`, chainState);
   }
 
   async #inspect(member: MemberContext, changes: readonly ChainChanges[]): Promise<void> {
     const { pseudonyms, applied } = member.openHome;
     const own = changes.filter(({ accounts }) => pseudonyms.some(({ address }) => accounts.has(address))).flatMap(({ events }) => events);
-    if (own.some(({ contract }) => contract === 'sharingMarket'))
-      for (const { side, offerId, chainState } of await version1Trades(member)) this.#noteState(side, offerId, chainState);
 
     for (const offerId of new Set(own.flatMap(({ contract, fields }) => (contract === 'tradeMarket' && fields.offerId) || []))) {
       const offer = await pricedOffer(member.openHome, BigInt(offerId));

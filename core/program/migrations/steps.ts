@@ -21,6 +21,7 @@ export const migrations: readonly Migration[] = [
       () => import('./listed-tests.ts'),
       // The steps that work on tables must come after this one.
       () => import('./encrypt-folders.ts'),
+      () => import('./first-format/migrate.ts'),
     ],
   },
 ];

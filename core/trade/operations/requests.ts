@@ -1,7 +1,7 @@
 /**
  * Declares the calls with which a buyer publishes and closes requests for data, and an owner finds the requests that its datasets can meet.
  * The code calls a request a "requirement", and its field `words` holds the conditions.
- * A slot is a requested column, and a claim is a condition on it. Version 1 is the old trade protocol.
+ * A slot is a requested column, and a claim is a condition on it.
  * Each call has a request schema and a response schema. The app runs `vault` calls in the process that holds the member's keys.
  * See operation.ts for the details.
  */
@@ -10,18 +10,7 @@ import { z } from 'zod';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { vault } from '../../platform/operations/operation.ts';
 import { pageRequest, pageView, searchRequest } from '../../platform/operations/page.ts';
-import {
-  address,
-  done,
-  errorView,
-  final,
-  id32,
-  line,
-  localizedText,
-  requirementRef,
-  seconds,
-  wei,
-} from '../../platform/operations/shapes.ts';
+import { address, done, errorView, id32, line, localizedText, requirementRef, seconds, wei } from '../../platform/operations/shapes.ts';
 import { boundOf, requirementSchemaFor, testChecks } from '../../proofs/conditions/requirement.ts';
 import { healthyParts } from '../../proofs/quality/tests.ts';
 import { columnView } from './datasets.ts';
@@ -48,7 +37,7 @@ export const termsView = z.strictObject({
   deadline: seconds,
   /** No other buyer may buy the same data until this time. The value is 0 if the request is not exclusive. */
   exclusiveUntil: seconds,
-  /** Whether owners need not prove every reading. The readings are then checked only after delivery. Missing in version 1. */
+  /** Whether owners need not prove every reading. The readings are then checked only after delivery. */
   checkOnDelivery: z.boolean().exactOptional(),
 });
 export type TermsView = z.infer<typeof termsView>;
@@ -67,8 +56,6 @@ export const requirementView = z.strictObject({
   publisher: address,
   words: requirementDescriptionView.nullable(),
   terms: termsView,
-  /** The money that is still locked for a request of version 1. */
-  escrow: wei,
   requirementHash: line(80).nullable(),
   publishedInBlock: z.int().nullable(),
   /** The number of offers so far. */
@@ -255,5 +242,4 @@ export const requestOperations = {
   'requirement.continue': vault.task(requirementRef, requirementView, { renewsMembership: true }),
   'requirement.discard': vault.action(requirementRef, done, { renewsMembership: true }),
   'requirement.close': vault.task(requirementRef, done, { cancellable: false, renewsMembership: true }),
-  'requirement.reclaim': vault.task(requirementRef, final, { cancellable: false, renewsMembership: true }),
 } as const;

@@ -54,7 +54,6 @@ import { ProxyDeletions } from './deletions.ts';
 import { DiskSpace } from './disk-space.ts';
 import type { NodeContext, NodeExtension, OpenExtension } from './extension.ts';
 import { OVERHEAD_BYTES } from './footprint.ts';
-import { type GrantStorage, ProxyGrants } from './grants.ts';
 import { ProxyHeaders } from './headers.ts';
 import { addInventoryRoute } from './inventory.ts';
 import { proxyMigrations } from './migrations.ts';
@@ -159,13 +158,9 @@ const statuses: Partial<Record<ErrorCode, number>> = {
   PROXY_HEADER_NOT_RECORDED: 403,
   PROXY_GRANT_UNKNOWN: 404,
   PROXY_GRANT_REFUSED: 403,
-  PROXY_GRANT_NOT_RECORDED: 403,
-  PROXY_GRANT_NOT_LIVE: 403,
-  PROXY_GRANT_STILL_LIVE: 409,
   PROXY_GRANT_NOT_FOR_ME: 403,
   PROXY_GRANT_COMMITMENTS: 422,
   PROXY_SHARE_REFUSED: 422,
-  PROXY_SHARE_DELETED: 409,
   PROXY_SHARE_DAMAGED: 500,
   PROXY_NOT_THE_CONSUMER: 403,
   PROXY_NOT_THE_OWNER: 403,
@@ -182,7 +177,7 @@ const statuses: Partial<Record<ErrorCode, number>> = {
   REQUEST_RANGE_REFUSED: 416,
 };
 
-export type ProxyStorage = UploadStorage & GrantStorage & Required<QuotaSettings>;
+export type ProxyStorage = UploadStorage & Required<QuotaSettings> & { readonly headers: number };
 
 interface ProxyReports {
   /** Returns storage statistics from the database. This method is cheap enough to be called every second. */
@@ -203,8 +198,8 @@ export async function startStorageNode(config: StorageNodeConfig): Promise<Runni
   };
   try {
     for (const extension of config.extensions) extensions.push(extension.open(config.home, config.random));
-    // Make SQLite overwrite deleted data, so that no deleted share remains on disk.
-    database.exec('PRAGMA secure_delete = ON; PRAGMA temp_store = MEMORY');
+    // Make SQLite overwrite deleted data, so that no deleted share remains on disk. The log may hold what a migration has deleted.
+    database.exec('PRAGMA secure_delete = ON; PRAGMA temp_store = MEMORY; PRAGMA wal_checkpoint(TRUNCATE)');
     // A member may replace what it deletes (fair-share.ts), so deleted rows must really free their room.
     enableAutoVacuum(database);
     const options = {
@@ -333,9 +328,8 @@ async function addProxy(
   scheduler.repeat('stray-files-not-removed', deletionMs, () => uploads.removeStrayFiles(scheduler.signal));
   const headers = new ProxyHeaders(basics);
   const shares = new ProxyShares({ engine, parameters: config.parameters, keys, random, headers });
-  const grants = new ProxyGrants({ ...basics, headers, shares });
   const authenticate = authenticated({ roles: 0, expiredAllowed: true, revokedAllowed: true });
-  const deletions = new ProxyDeletions({ ...basics, trade: config.sales?.trade, uploads, grants, authenticate });
+  const deletions = new ProxyDeletions({ ...basics, trade: config.sales?.trade, uploads, authenticate });
   const files = { artifactsFolder: config.artifactsFolder, headers, uploads, deletions };
   const copyKinds = extensions.flatMap((extension) => Object.entries(extension.copyKinds(node)));
   const copies =
@@ -367,7 +361,7 @@ async function addProxy(
     signal: scheduler.signal,
   });
   scheduler.repeat('storage-not-freed', quotaPollMs, () => cleanup.freeOrdered(), { isInterruptible: true });
-  deleteEndedDaily(scheduler, [grants, ...(sales === undefined ? [] : [sales]), deletions, cleanup], log);
+  deleteEndedDaily(scheduler, [...(sales === undefined ? [] : [sales]), deletions, cleanup], log);
 
   const info: ProxyInfo = {
     version: proxyMessagesVersion,
@@ -405,7 +399,6 @@ async function addProxy(
   addProxyReadiness(app, { ...basics, world: config.world });
   uploads.addRoutes(app);
   headers.addRoutes(app);
-  grants.addRoutes(app);
   addCatalogueRoutes(app, node);
   for (const extension of extensions) extension.attach(app, node);
   if (config.copying !== undefined) {
@@ -419,7 +412,7 @@ async function addProxy(
   await quotaUse();
   scheduler.repeat('quotas-not-applied', quotaPollMs, async () => void (await quotaUse()));
   return {
-    storage: async () => ({ ...(await quotaUse()), ...grants.storage() }),
+    storage: async () => ({ ...(await quotaUse()), headers: headers.count }),
     localFileBytes: () => (bucket === null ? usage.totals().bytes : 0),
     copies: async () => copies?.status,
   };

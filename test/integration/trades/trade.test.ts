@@ -148,7 +148,7 @@ async function offered(requestId: Hex, dataset = datasetId): Promise<bigint> {
 /** Returns how a trade was protected: its records, the states of its last three steps, and all its sentences. */
 async function protectionOf(openHome: OpenHome, offerId: bigint) {
   const member = { openHome, agenda: { view: () => undefined } } as unknown as MemberContext;
-  const facts = await collectFacts(member, { version: 2, offer: await requireOfferView(member, String(offerId), {}, {}) });
+  const facts = await collectFacts(member, await requireOfferView(member, String(offerId), {}, {}));
   const { steps, limits } = protectionView.parse(describeProtection(facts));
   const text = [...steps.map(({ summary }) => summary), ...limits].map(english).join(' ');
   const titles = steps.map(({ title }) => english(title));

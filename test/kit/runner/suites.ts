@@ -70,8 +70,6 @@ const expensive = [
   'test/unit/core/trade/market/catalogue/read-entries.test.ts',
   'test/unit/core/{trade/owner/policy,program/policies/owner}.test.ts',
   'test/unit/core/trade/rules/{offer,purchase}-workflow.test.ts',
-  'test/unit/core/features/version-1/{absent-proxies,cell,commitment,csv-import,dataset-files,dataset-payload,requirement,schema}.test.ts',
-  'test/unit/core/features/version-1/workflows.test.ts',
   'test/unit/core/{bucket-credentials,dataset/typed,templates}.test.ts',
   'test/unit/core/cli/{command-line,json,released-commands,trust-text}.test.ts',
   'test/unit/core/cli/{input/home-folder,input/ignored-options,input/shared-options}.test.ts',
@@ -95,7 +93,7 @@ export const stateless = findFiles([
   'test/unit/core/platform/tables/{*,export/*,import/*}.test.ts',
   'test/unit/core/trade/{buyer,datasets,market,owner}/**/*.test.ts',
   'test/unit/core/network/health/*.test.ts',
-  'test/unit/core/features/{alarms,feeds,periods,shares,subscriptions,version-1}/**/*.test.ts',
+  'test/unit/core/features/{alarms,feeds,periods,shares,subscriptions}/**/*.test.ts',
   'test/unit/core/features/{channels,fleets,listings,sources}/{*,buying/*,catalogue/*,journal/*,purchases/*,selling/*,status/*/*}.test.ts',
   'test/unit/core/program/{handlers,history,member,operator,recovery,watched-folder}/**/*.test.ts',
 ]).filter((file) => !/\bvi\.|\bprocess\.|globalThis|shifted-clock|'mcl-wasm'|^import \* as (?!fc )/m.test(readSource(file)));

@@ -4,6 +4,7 @@
  * be sealed (end-to-end encrypted). exposure.ts uses the list to warn if sealed readings are also uploaded without a seal. In the app, a
  * profile has a second home, the delegate, which keeps selling while the app is locked. The two homes exchange their outlets.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
@@ -17,8 +18,8 @@ import { allDeletions } from '../../../trade/datasets/deletion-records.ts';
 import { lineages } from '../../../trade/datasets/lineage.ts';
 import { datasetNameOf } from '../../../trade/datasets/offer-parts.ts';
 import { linkedFilesFinder } from '../../../trade/datasets/shared-rows.ts';
-import { renewedDocument } from '../../../trade/datasets/tables.ts';
 import type { DatasetWork } from '../../../trade/rules/datasets/dataset-record.ts';
+import { renewedDocument } from '../../../trade/rules/datasets/dataset-record.ts';
 import type { Footprint } from '../../../trade/rules/overlap.ts';
 import { formerSeries } from '../../feeds/selling/corrected-columns.ts';
 import { feedDocument, seriesOf } from '../../feeds/selling/records.ts';
@@ -72,7 +73,7 @@ async function datasetOutlets({ openHome, agenda }: MemberContext): Promise<Outl
   const outlets: Outlet[] = [];
   const add = async (datasetId: Hex, outlet: Omit<Outlet, 'footprint'>) => {
     // The footprint comes from the lineage, the record of a dataset's origin.
-    // A version 1 dataset has none, so we use that of its version 2 copy.
+    // A dataset that is offered as a copy has none, so we use that of its copy.
     const lineage = known.get(datasetId) ?? known.get((await openHome.documents.load(renewedDocument(datasetId)))?.datasetId ?? '0x');
     if (lineage !== undefined) outlets.push({ ...outlet, footprint: comparable(lineage) });
   };

@@ -335,11 +335,6 @@ export class IndexTables {
     return events.sort((left, right) => left.block.number - right.block.number);
   }
 
-  /** Returns the ids of all requirements or offers of version 1, oldest first. */
-  firstIds(kind: 'firstPublisher' | 'firstOffer'): Hex[] {
-    return this.file.rows('SELECT id FROM item WHERE kind = ? ORDER BY rowid', kind).map(({ id }) => this.#texts.get(Number(id)) as Hex);
-  }
-
   idsWithin(ranges: readonly (readonly [least: bigint, greatest: bigint])[]): Hex[] {
     return this.#texts.idsWithin(ranges);
   }

@@ -130,7 +130,7 @@ export const memberKinds = {
   'terms-of-': { belongsTo: 'dataset-', whenDeleted: 'removed-if-unused', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
   /** The previews of a dataset that have been sent to others. Later previews of the same readings take them into account. */
   'preview-sent-': { belongsTo: 'dataset-', whenDeleted: 'removed-if-unused', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
-  /** The version 2 copy of a version 1 dataset. */
+  /** The copy that is offered in place of a dataset of version 1. */
   'renewed-': { belongsTo: 'dataset-', whenDeleted: 'removed', afterPhrase: 'made-again', afterNetwork: 'kept' },
   /** The copies of a dataset that a delegate sells. */
   'copied-': { belongsTo: 'dataset-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept' },
@@ -226,14 +226,8 @@ export const memberKinds = {
   'invitation-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
 
   // Version 1
-  /** A request of version 1. */
-  'requirement-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
-  /** A copy of another buyer's request of version 1. */
-  'seen-requirement-': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
-  /** An offer of version 1. */
-  'offer-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
   /** A purchase of version 1. */
-  'purchase-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
+  'purchase-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
 
   // Only in homes of format 1
   /** All jobs in one document. The migration splits it. */

@@ -7,7 +7,6 @@ import type { Hex } from '../../../base/bytes.ts';
 import type { ErrorCode } from '../../../base/error-codes/index.ts';
 import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
 import type { IdentityKey } from '../../../crypto/scheme-algebra.ts';
-import type { DeletionReceipt, SignedFragment } from './proxy-messages.ts';
 
 /** Codes of temporary service errors. */
 const temporaryServiceErrors: readonly ErrorCode[] = [
@@ -124,11 +123,6 @@ export interface ProxyPort {
   downloadCiphertext(file: CiphertextDownload): Promise<void>;
   putHeader(headerHash: Hex, header: Uint8Array, context: Uint8Array, signal?: AbortSignal): Promise<void>;
   getHeader(headerHash: Hex, signal?: AbortSignal): Promise<{ header: Uint8Array; context: Uint8Array }>;
-  putGrant(offerId: bigint, grant: Uint8Array, context: Uint8Array, shareBox: Uint8Array, signal?: AbortSignal): Promise<void>;
-  getGrant(offerId: bigint, signal?: AbortSignal): Promise<{ grant: Uint8Array; context: Uint8Array }>;
-  fragment(offerId: bigint, signal?: AbortSignal): Promise<SignedFragment>;
-  /** Asks the proxy to delete its share of the grant. Returns the proxy's signed confirmation. */
-  deleteGrant(offerId: bigint, grantHash: Hex): Promise<DeletionReceipt>;
 }
 
 /** Returns a client for each of the network's proxies, in order. The clients sign their requests with `keys`. */

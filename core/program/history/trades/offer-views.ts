@@ -32,6 +32,7 @@ import { onlySigned } from '../../../trade/operations/purchases.ts';
 import { datasetDocument } from '../../../trade/rules/datasets/dataset-record.ts';
 import { saleDocument } from '../../../trade/rules/sale-record.ts';
 import { nextTurn, type Turn } from '../../../trade/rules/turn.ts';
+import { findFirstTrade } from '../../first-market/views.ts';
 import type { DescribedOffer } from './described-offer.ts';
 import { readDescribedOffer } from './described-offer.ts';
 import { type OwnTrade, pricedOffer, sidesIn } from './own-trades.ts';
@@ -137,6 +138,7 @@ export async function withSeal({ openHome }: MemberContext, view: OfferView): Pr
 
 /** Adds the dataset's name and the request's conditions to a brief view. */
 export async function listedView(member: MemberContext, view: OfferView): Promise<OfferView> {
+  if (view.isOnFirstMarket) return view;
   const { offerId, side, requestId, datasetId } = view;
   const ownId = await sourceOfCopy(member.openHome, datasetId as Hex);
   const dataset = await member.openHome.documents.load(datasetDocument(ownId));
@@ -206,6 +208,8 @@ export async function findTrade(
   { isCommand = false }: Pick<Caller, 'isCommand'>,
 ): Promise<{ readonly view: OfferView; readonly seen: DescribedOffer | null } | undefined> {
   const { openHome } = member;
+  const first = await findFirstTrade(openHome, offerId, { side: preferred, everybody });
+  if (first !== undefined) return { view: first, seen: null };
   const read = async () => {
     const offer = await pricedOffer(openHome, BigInt(offerId));
     if (offer === null) return null;

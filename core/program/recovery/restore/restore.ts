@@ -10,7 +10,6 @@ import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { restoreListings } from '../../../features/listings/selling/own-listings.ts';
 import { foundViews } from '../../../features/subscriptions/orphaned.ts';
-import { version1Of } from '../../../features/version-1/index.ts';
 import { createChainHistory } from '../../../platform/chain/readers/chain-history.ts';
 import type { OpenHome, OpenHomeConfig } from '../../../platform/member/home/open-home.ts';
 import { findDelegates } from '../../../platform/member/membership/delegate-records.ts';
@@ -154,7 +153,6 @@ async function restoreEssentials(restoration: Restoration): Promise<void> {
   const { signal, newest = shortHistory } = options;
   const history = createChainHistory(openHome.index);
   const fetcher = new DatasetFetcher(openHome, { signal });
-  const version1 = (await version1Of(openHome))?.restore;
 
   let lastBlock = 0;
   const findDatasets = async (address: Hex) => {
@@ -167,12 +165,7 @@ async function restoreEssentials(restoration: Restoration): Promise<void> {
   };
   const findSales = (address: Hex) => firstSales(openHome, address);
 
-  if (version1) await restoreEach(restoration, 'requirements', history.publications, version1.requirement);
   await restoreEach(restoration, 'datasets', findDatasets, (keyed) => fetcher.fetch(keyed));
-  if (version1) {
-    await restoreEach(restoration, 'offers', history.offersMade, (keyed) => version1.offer(keyed, miss));
-    await restoreEach(restoration, 'purchases', history.acceptances, (keyed) => version1.purchase(keyed, miss, signal));
-  }
   await restoreEach(restoration, 'requirements', history.requests, (keyed) => restoreRequest(openHome, history, keyed));
   await restoreEach(restoration, 'offers', findSales, (keyed) => restoreSale(openHome, keyed, miss));
   await restoreEach(restoration, 'purchases', history.bought, (keyed) => restoreBought(openHome, keyed, signal));

@@ -1,7 +1,6 @@
 /** Tests that services release and delete nothing on an old state of the chain, with real HTTP and real cryptography. */
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { AppError } from '../../../../../core/base/app-error.ts';
-import { fromHex } from '../../../../../core/base/bytes.ts';
 import type { Approvals } from '../../../../../core/network/authority/approvals.ts';
 import { ChangeHandler } from '../../../../../core/network/authority/changes/handler.ts';
 import { memberSeat } from '../../../../../core/network/authority/changes/seats.ts';
@@ -29,15 +28,7 @@ import {
   recordDataset,
   setOffer,
 } from '../../../../kit/services/sale-scene.ts';
-import {
-  codeOf,
-  createTrade,
-  createWorld,
-  freshPseudonym,
-  grantMessage,
-  headerMessage,
-  type World,
-} from '../../../../kit/services/services-scene.ts';
+import { codeOf, createWorld, freshPseudonym, type World } from '../../../../kit/services/services-scene.ts';
 
 let world: World;
 let dataset: RecordedDataset;
@@ -86,19 +77,6 @@ describe('a storage node', () => {
     await buyer.saleFragment(offerId);
     world.chain.onBlock = () => become('no-verdict');
     expect(await codeOf(buyer.saleFragment(offerId))).toBe('PROXY_OFFER_NOT_SOLD');
-  });
-
-  test('makes no fragment of version 1 on a halted chain', async () => {
-    const { url } = await world.startProxy();
-    const info = await (await world.proxyClient(url)).info();
-    const trade = await createTrade(world, [{ signingKey: fromHex(info.signingKey) }]);
-    const owner = await world.proxyClient(url, trade.owner);
-    const { header, context } = headerMessage(world, trade);
-    const message = await grantMessage(world, trade, 0, fromHex(info.messageKey));
-    world.chain.onBlock = halted;
-    await owner.putHeader(trade.headerHash, header, context);
-    await owner.putGrant(trade.offerId, message.grant, message.context, message.shareBox);
-    expect(await codeOf((await world.proxyClient(url, trade.consumer)).fragment(trade.offerId))).toBe('SERVICE_BUSY');
   });
 
   test('deletes only with a new block that shows no sale, and needs no block to refuse', async () => {
