@@ -14,7 +14,6 @@ import type { Random } from '../base/ports.ts';
 import { say } from '../base/sentence.ts';
 
 type BoxPurpose =
-  | 'identity-key'
   | 'proxy-share'
   | 'key-part'
   | 'preview'

@@ -85,7 +85,7 @@ test('resumes an interrupted download, and does not turn to an authority for the
   expect(Math.min(...progress)).toBeGreaterThanOrEqual(keptBytes);
 });
 
-test('takes the whole key from an older storage node', async () => {
+test('takes the whole key from a storage node that has no compact key', async () => {
   const { storeWith, remote, downloads, key, expectComplete } = await startScene();
   await storeWith({ ...remote, compactKey: () => Promise.reject(failure('NOT_FOUND')) }).filesOf(circuit, {});
   expectComplete();

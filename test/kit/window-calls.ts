@@ -202,7 +202,6 @@ export const windowCalls: { readonly [Name in DataChannel]: readonly [command: s
   'offer.planPreview': ['offer preview', { datasetId: id, cut: {}, level: 'chart' }],
   'offer.preview': ['offer preview', { offerId }],
   'offer.step': ['offer revoke', { offerId, step: 'revoke' }],
-  'offer.updatesNeeded': ['offer preview', {}],
   'order.cancel': ['catalogue cancel', { requestId: id }],
   'order.list': ['catalogue orders', {}],
   'order.place': ['catalogue buy', { listing: id, pseudonymIndex: 0, waitSeconds: 0 }],

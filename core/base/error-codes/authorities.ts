@@ -20,7 +20,6 @@ export const authorityCodes = {
   PKG_APPLICATIONS_FULL: 'The authority accepts no more applications until its operator has decided the waiting ones.',
   PKG_APPLICATION_EXISTS: 'An application with the same key, but another name or contact, already exists.',
   PKG_APPLICATION_UNKNOWN: 'The application does not exist, or belongs to somebody else.',
-  PKG_CANNOT_REVOKE: 'The authority runs an older version, which cannot revoke a single pseudonym.',
   PKG_COMPARISON_REFUSED: 'The operator does not allow you to compare these datasets.',
   PKG_ENROLMENT_INVALID: 'An authority sent an enrolment with a wrong pseudonym, signature or expiry date.',
   PKG_IDENTITY_MALFORMED: 'A key was requested for something that is neither a dataset nor an offer.',
@@ -40,6 +39,6 @@ export const authorityCodes = {
   PKG_PSEUDONYM_TAKEN: 'The pseudonym is already enrolled.',
   PKG_REVOCATION_INVALID: 'An authority sent a revocation with an invalid signature.',
   PKG_ROLES_NOT_APPROVED: 'You asked to enrol a pseudonym for a role that was not approved for you.',
-  PKG_UPDATE_NEEDED: 'The network has several authorities, but your program asked as if there were only one.',
+  PKG_UPDATE_NEEDED: 'The network has several authorities, but your network file lists only one.',
   SPLIT_PKG_BEHIND: 'The split into authorities is unfinished, because the key generator (PKG) does not serve the new network file.',
 };

@@ -5,7 +5,7 @@ export const connectionCodes = {
   CONNECTION_TEST_FAILED: 'You have not joined the network, because the test of the connection to it failed.',
   DOWNLOAD_HASH_MISMATCH: 'A service sent a different file than the one that was requested.',
   DOWNLOAD_TOO_SLOW: 'A storage node sends a file so slowly that Vouchsafe tries the others.',
-  NOT_FOUND: 'The service does not have the requested file, or does not know the URL. It may run an older version.',
+  NOT_FOUND: 'The service does not have the requested file, or does not know the URL.',
   PROGRAM_OUTDATED: 'A service runs a newer version of Vouchsafe that cannot work with yours. You must update.',
   REQUEST_DIGEST_MISMATCH: 'The HTTP request was changed or cut off on its way to the service.',
   REQUEST_ENROLMENT_EXPIRED: 'The service refuses your pseudonym, because its enrolment has expired.',

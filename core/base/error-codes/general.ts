@@ -18,6 +18,6 @@ export const generalCodes = {
   WEBHOOK_FAILED: 'A message could not be delivered to the webhook.',
   WEBHOOK_MISSING: 'No webhook is set.',
   WEBHOOK_REFUSED: 'The webhook works, but it refuses this particular message.',
-  WEBHOOK_UNAVAILABLE: 'Your authority cannot use a webhook, because it has no network yet or runs an older version.',
+  WEBHOOK_UNAVAILABLE: 'Your authority cannot use a webhook, because it has no network yet.',
   WEBHOOK_URL_INVALID: "The webhook's URL must use HTTPS, or HTTP on this computer, and must not contain a user name.",
 };

@@ -1,8 +1,6 @@
 /** Error codes and their meanings: membership, names and delegates. */
 export const membershipCodes = {
   ADMISSIONS_FULL: 'The limit of open invitations to the network has been reached.',
-  PSEUDONYM_LIMITS_UNSUPPORTED: 'Your authority runs an older version, which has one limit of pseudonyms for all members.',
-  ADMISSIONS_UNSUPPORTED: 'Your authority runs an older version, which cannot admit members by invitation.',
   ADMISSION_NEEDS_HAND_OVER: 'An invitation can include coins only after the operator has handed control to the authorities.',
   ADMISSION_OTHER_NETWORK: 'The invitation was not issued by a company that operates this network.',
   ADMISSION_REFUSED: 'The invitation did not admit you, because it is used, expired, withdrawn, cancelled or unknown.',
@@ -22,13 +20,12 @@ export const membershipCodes = {
   IDENTITY_NOT_LIVE: 'The pseudonym or delegate is not enrolled for this step, or its enrolment has ended.',
   IDENTITY_NOT_RENEWED: 'Your membership could not be renewed.',
   NAMES_UNREACHABLE: 'Too few storage nodes sent their list of confirmed names.',
-  NAMES_UNSUPPORTED: 'The network needs an update before it can confirm names.',
+  NAMES_UNSUPPORTED: 'The network cannot confirm names until its single key service is split into authorities.',
   NAME_FIXED: 'The pseudonym already has another confirmed name, which cannot be changed.',
   NAME_INVALID: 'The name cannot be used, for example because it is too long.',
   NAME_NOT_REQUESTED: 'The member has not asked for exactly this name, or has since asked for another.',
   NAME_SIGNED: 'Your authority has already signed this name, and cannot take the signature back.',
   NAME_TAKEN: 'This name, or one that looks like it, is confirmed for another member.',
-  ROLES_UNSUPPORTED: 'An authority runs an older version, which cannot add a role to a membership.',
   ROLE_APPROVED: 'Your authority has already approved this role, and cannot take the approval back.',
   ROLE_MISSING: 'The pseudonym does not have the role, owner or buyer, that this step needs.',
   ROLE_NOT_REQUESTED: 'The member has not asked for this role.',

@@ -38,7 +38,7 @@ export const networkCodes = {
   PLAN_ENDED: "The proposal to change the network's nodes is unknown to your authority, or was dropped.",
   PLAN_INVALID: "The proposed change of the network's nodes is not possible.",
   PORTS_NOT_FREE: "This computer has too few free ports for the network's services.",
-  QUALITY_KEY_REFUSED: 'The network cannot get a key for quality tests yet, for example because a company must update first.',
+  QUALITY_KEY_REFUSED: 'The network cannot get a key for quality tests yet, for example because that key needs a ceremony.',
   RATE_REFUSED: 'The rate between coins and a currency cannot be set in this way.',
   SERVICE_CERTIFICATE_UNUSABLE: "The service's TLS certificate is missing, or cannot be used with its key.",
   SERVICE_NOT_LISTENING: 'The service cannot listen on its address and port.',

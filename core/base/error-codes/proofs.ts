@@ -13,7 +13,6 @@ export const proofCodes = {
   CEREMONY_NAME_INVALID: "The contributor's name is empty, is too long, or has characters that are not allowed.",
   CEREMONY_NEEDS_NODES: 'A ceremony among nodes needs a network that several companies operate.',
   CEREMONY_NODES_MISSING: "Some companies' nodes do not answer, or have not contributed to the ceremony.",
-  CEREMONY_NODES_TOO_OLD: 'Some nodes need an update before they can contribute to a ceremony.',
   CEREMONY_NOT_OPEN: 'No open ceremony was found.',
   CEREMONY_POWERS_INVALID: "The file of the ceremony's first phase (the powers of tau) is incomplete or invalid.",
   CEREMONY_PROCESSOR_UNSUPPORTED: "This computer's processor lacks the fused multiply-add instruction, which the ceremony needs.",

@@ -34,7 +34,6 @@ export const shareCodes = {
   SHARE_ENDED: 'The share has ended, or its partner must be confirmed again.',
   SHARE_INVALID: 'A setting of the share is missing or cannot be used.',
   SHARE_NEEDS_CONSENT: "The share's conditions would be public, so it needs your agreement.",
-  SHARE_NEEDS_UPDATE: 'Some authorities need an update before the network supports sealed shares.',
   SHARE_PARTNER_UNKNOWN: 'Vouchsafe cannot identify the partner among those who have accepted the invitation, or nobody has accepted it.',
   SHARE_UNKNOWN: 'You have no such share.',
   SUPPLY_CHANGED: 'The machine would send more than you have agreed to, and you have not accepted that change.',

@@ -37,6 +37,6 @@ export const storageCodes = {
   PROXY_UPLOAD_REFUSED: 'The storage node refuses the upload.',
   PROXY_UPLOAD_UNKNOWN: 'The storage node has no such upload or file from you.',
   PROXY_WRITE_FAILED: 'The storage node could not store a piece of the upload.',
-  STORAGE_NODES_TOO_FEW: 'Too few storage nodes accepted the change, for example because they need an update.',
+  STORAGE_NODES_TOO_FEW: 'Too few storage nodes accepted the change.',
   SLOTS_FULL: 'The storage nodes have no room for further messages from you, so your data waits on this computer.',
 };

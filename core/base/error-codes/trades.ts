@@ -31,7 +31,6 @@ export const tradeCodes = {
   OWNER_NOT_NAMED: 'The request is only for owners with a confirmed name, and this owner has none.',
   PREVIEW_FALSE: 'The stored preview is not the one that the offer names.',
   PREVIEW_MISSING: 'None of the storage nodes that answered has the preview.',
-  PREVIEW_NEEDS_UPDATE: 'Some storage nodes need an update before they can store previews.',
   PREVIEW_NONE: 'The owner made this offer without a preview.',
   PREVIEW_UNKNOWN: 'The offer has a kind of preview that this version of Vouchsafe does not know.',
   PURCHASE_NOT_AS_RECORDED:
@@ -53,5 +52,5 @@ export const tradeCodes = {
   TERMS_OF_USE_INVALID: 'The terms of use are empty, are too long, or contain invisible characters.',
   TERMS_OF_USE_MISSING: 'No storage node supplied the text of the terms of use.',
   TERMS_OF_USE_NOT_AGREED: 'The data has terms of use that you have not agreed to.',
-  TESTS_NEED_UPDATE: 'Too few authorities can check quality tests, or the network file lacks the key for their proofs.',
+  TESTS_NEED_UPDATE: "The network file lacks the key for the proofs of a request's quality tests.",
 };

@@ -19,8 +19,6 @@ function describeNodeState({ state, until, error }: NodeDeletionView): string {
     kept: `kept for a buyer until ${formatSeconds(until ?? 0)}`,
     away: 'not confirmed: it does not answer',
     refused: `not confirmed. ${english(error?.what ?? '')}`,
-    outdated: 'not deleted: its operator must update Vouchsafe',
-    'file-deleted': 'the encrypted file is deleted; for the rest, its operator must update Vouchsafe',
   }[state];
 }
 

@@ -627,7 +627,8 @@ const declarations = {
       trust: flat(object(pick(trustView, 'authorities', 'needed'))),
       warnings: list({ company: text, warning: localizedText, atMs: named('time', int) }),
       alarms: z.array(alarmView),
-      updatesNeeded: previewOperations['offer.updatesNeeded'].response,
+      // Both lists are always empty. They stay because scripts read them.
+      updatesNeeded: z.strictObject({ storageNodes: z.array(z.int()), judges: z.array(z.string()) }),
       health: list({
         about: flat(object(pick(healthEntryView.shape.about, 'kind', 'id'))),
         name: text,
@@ -730,6 +731,7 @@ const declarations = {
     `The fields after \`trial\` appear if the data meets the request. With \`--only-asked\`, \`datasetId\` is the part. ${offerStates}`,
   ),
   'offer preview': object(
+    // `outdated` is always empty. It stays because scripts read it.
     { offerId, preview: flat(preview), isChecked: named('checked', flag), judges: object({ outdated: texts, silent: texts }) },
     'A run has `time`, `count`, `least`, `mean` and `greatest`. `sample` is a list of rows. Values are decimal strings in the unit of their column, or null.',
   ),

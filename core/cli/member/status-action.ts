@@ -13,7 +13,6 @@ import { reconciliationLabels } from '../network/reconcile-action.ts';
 import { command, shellWord } from '../output/command-hints.ts';
 import { describeFlow } from '../output/health-text.ts';
 import { addResult, formatMs, formatSeconds, print, printFields } from '../output/output.ts';
-import { updateLines } from '../trades/preview-actions.ts';
 import { connectionTestFields, problemLines, testHome } from './connection-test.ts';
 import { looksStandalone } from './standalone-home.ts';
 
@@ -41,15 +40,10 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
   const answers = await withMember(options, async (call, running) => {
     if (options.dismiss !== undefined) await call('network.dismissWarning', { company: options.dismiss.slice(0, 80) });
     if (looksStandalone(options.home)) throw networkNeeded();
-    const [status, test, updatesNeeded] = await Promise.all([
-      call('network.status', { readsClock: true }),
-      testHome(options.home, running?.documents),
-      call('offer.updatesNeeded', {}),
-    ]);
+    const [status, test] = await Promise.all([call('network.status', { readsClock: true }), testHome(options.home, running?.documents)]);
     return {
       status,
       test,
-      updatesNeeded,
       verification: await call('network.verification', {}),
       freshness: await call('network.freshness', {}),
       entries: await call('health.list', {}),
@@ -58,7 +52,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
     };
   });
 
-  const { status, test, updatesNeeded, verification, entries, reconciliation } = answers;
+  const { status, test, verification, entries, reconciliation } = answers;
   const { state, checkedAtMs } = answers.freshness;
   const { addressesToAllow } = status;
   addResult('status', {
@@ -69,7 +63,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
     checkedAtMs,
     verification,
     reconciliation: reconciliation.state,
-    updatesNeeded,
+    updatesNeeded: { storageNodes: [], judges: [] },
     health: entries,
   });
 
@@ -99,7 +93,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
   for (const { company, warning } of status.warnings) print(`Warning about ${company}: ${english(warning)}`);
   if (needsAttention(reconciliation))
     print(`${reconciliationLabels[reconciliation.state]} See: ${command('network reconcile', options.home)}`);
-  print(...updateLines(updatesNeeded), ...alarmLines(answers.alarms));
+  print(...alarmLines(answers.alarms));
   if (entries.length > 0)
     print('', ...entries.map((entry) => `${entry.machineState ? 'machine' : entry.about.kind} "${entry.name}": ${describeFlow(entry)}`));
 }

@@ -11,7 +11,7 @@ export async function warnIfUsed(networkFile: string, admission: Admission, path
   const { isAdmissionUsed } = await import('../../platform/network-file/admission-state.ts');
   const isUsed = await isAdmissionUsed(readNetworkFile(networkFile).network, admission).catch((error: unknown) => {
     if (!isAppError(error)) throw error;
-    // An authority of 0.4.0 lacks the route, and one company's outage must not keep a newcomer from applying.
+    // One company's outage must not keep a newcomer from applying.
     warn('Vouchsafe could not check whether this invitation is unused. If you have joined before, restore your backup instead.');
     return false;
   });

@@ -32,10 +32,7 @@ export function shareCommand(): Command {
     .option('--every <length>', 'when you share a source: combine the readings into one row per interval of this length, such as 1min')
     .option('--take <value>', 'how to combine the readings of each interval: mean, min, max or last')
     .optionsGroup('What others can see:')
-    .option(
-      '--unsealed',
-      "send a free share without the extra encryption (sealing), so the network's operator can read the data; use this if the partner or the network has an older Vouchsafe",
-    )
+    .option('--unsealed', "send a free share without the extra encryption (sealing), so the network's operator can read the data")
     .option(
       '--public-conditions',
       'agree that every member can see what you promise about the data (the conditions), with column names and limits; the readings stay private',

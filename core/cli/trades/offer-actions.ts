@@ -23,7 +23,7 @@ import { addEntries, addResult, print, printMessage, setExitCode } from '../outp
 import { partiesOf, partyNames } from '../output/party-names.ts';
 import { printProgress } from '../output/progress.ts';
 import { hintAtPart, printContents, printProving } from './offer-contents.ts';
-import { printPreview, showPlanned } from './preview-actions.ts';
+import { previewLine, showPlanned } from './preview-actions.ts';
 import { offerFields, partyNameFields, trialFields } from './trade-fields.ts';
 import { showRecords } from './trade-records.ts';
 import { describeNextStep, describeUnknownStep, printTrial, stateLabel } from './trade-text.ts';
@@ -135,7 +135,7 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
     );
     if (asked.part !== undefined) print(`The offer holds the dataset ${offer.datasetId}.`);
     await printOffer(call, offer, home);
-    if (preview !== undefined) await printPreview(call, offer.offerId, preview, home);
+    if (preview !== undefined) print(previewLine(offer.offerId, preview, home));
   });
 }
 

@@ -1,13 +1,13 @@
 /**
  * Implements `vouchsafe offer preview` and the option `--preview`. A *preview* shows a buyer a coarse chart of the offered data, and
  * perhaps sample rows, before payment. If the buyer does not confirm the purchase, the network's *judges* compare the delivered data with
- * the preview. So the output also names the judges and storage nodes that are too old for previews.
+ * the preview. So the output also names the judges that do not answer.
  */
 
 import { nameForPeople } from '../../dataset/table/exported.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
-import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
+import type { RequestOf } from '../../platform/operations/table.ts';
 import { gridsOf, meanCell, type PreviewRun, type PreviewView } from '../../trade/operations/previews.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { offerIdArgument } from '../input/arguments.ts';
@@ -22,14 +22,13 @@ export function showPreview(offer: string, options: HomeOptions): Promise<void> 
   return withMember(options, async (call) => {
     const { preview, described, isChecked, judges } = await call('offer.preview', { offerId });
     if (described !== null) await call('purchase.read', { offers: [{ offerId, described }] });
-    addResult('offer preview', { offerId, preview, isChecked, judges });
+    addResult('offer preview', { offerId, preview, isChecked, judges: { ...judges, outdated: [] } });
     print(...previewLines(preview), '');
     if (isChecked) print('Checked: if the delivered data does not match this preview, the buyer gets the price and the deposit.');
     else
       print(
-        "NOT CHECKED: too few of the network's judges are known to support previews. The buyer may have to pay even if the data does not match this preview.",
+        "NOT CHECKED: too few of the network's judges answer, or they run another version of Vouchsafe. The buyer may have to pay even if the data does not match this preview.",
       );
-    print(...updateLines({ storageNodes: [], judges: judges.outdated }));
     if (judges.silent.length > 0) print(`These judges did not answer: ${judges.silent.join(', ')}`);
     print('A preview cannot show that readings are genuine.');
   });
@@ -52,20 +51,8 @@ export async function showPlanned(call: Call, asked: RequestOf<'offer.contents'>
   print('Together they show:', ...readingLines(together.preview));
 }
 
-/** Tells the owner where to see the preview of a new offer. */
-export async function printPreview(call: Call, offerId: string, level: PreviewLevel, home: string): Promise<void> {
-  print(previewLine(offerId, level, home), ...updateLines(await call('offer.updatesNeeded', {})));
-}
-
 export function previewLine(offerId: string, level: string, home: string): string {
   return `Preview (${level}): ${command(`offer preview ${offerId}`, home)}`;
-}
-
-export function updateLines({ storageNodes, judges }: ResponseOf<'offer.updatesNeeded'>): string[] {
-  return [
-    ...(storageNodes.length === 0 ? [] : [`These storage nodes need an update: ${storageNodes.join(', ')}`]),
-    ...(judges.length === 0 ? [] : [`These judges need an update: ${judges.join(', ')}`]),
-  ];
 }
 
 export function previewLines(preview: PreviewView): string[] {

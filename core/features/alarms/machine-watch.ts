@@ -22,9 +22,7 @@ export function watchMachine(statuses: StatusSource, store: AlarmStore, machine:
   const promisedMs = record.statusPromise?.isOn ? endOf(record.statusPromise.period) : null;
   const lastDeliveryMs = endOf(lastSnapshot?.books.lastDelivered);
   const status = keys.isActive ? describeStatus(statuses, { listingId, template, limits, promisedMs, lastDeliveryMs }, nowMs) : null;
-  // Version 0.5.0 reports a machine as running while any of its columns gets readings.
-  const isUnchecked = status === null || (status.state === 'running' && status.version?.startsWith('0.5.'));
-  if (!isUnchecked) return { status, missingColumn: status.missingColumn, behindSinceMs: null };
+  if (status !== null) return { status, missingColumn: status.missingColumn, behindSinceMs: null };
 
   const { latest, scanned } = store.logOf(machine);
   const period = new PeriodSet(scanned ?? []).last;

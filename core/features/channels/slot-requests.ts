@@ -1,4 +1,4 @@
-/** Calls the routes for slots at one storage node (docs/spec/channels.md). Each function throws `NOT_FOUND` if the node needs an update. */
+/** Calls the routes for slots at one storage node (docs/spec/channels.md). */
 import type { SignedRequests } from '../../platform/rules/market/ports.ts';
 import { type Slot, type SlotPage, slotKey, slotPageSchema } from './rules/slots.ts';
 

@@ -11,8 +11,6 @@ import type { MemberContext } from '../../platform/member/work/member-context.ts
 import { failureToReport, resultsOf } from '../../platform/rules/messages/service-ports.ts';
 import type { Network, NetworkProxy } from '../../platform/rules/network/network-file.ts';
 import type { Task } from '../../platform/scheduler/task.ts';
-import { nodesKnowing } from '../../trade/market/rule-support.ts';
-import { CHANNEL_RULE } from './rules/channel.ts';
 import { inFairOrder, type ListedSlot, type Slot, slotKey, slotSchema, slotTag } from './rules/slots.ts';
 import { SlotNode } from './slot-node.ts';
 
@@ -31,17 +29,6 @@ interface PseudonymSlots {
 const POLL_MS = 5000;
 const noRoomCodes: readonly ErrorCode[] = ['SLOTS_FULL', 'PROXY_QUOTA_EXCEEDED', 'PROXY_STORAGE_FULL'];
 const slotsOfHomes = new WeakMap<SlotHome, Map<number, PseudonymSlots>>();
-
-/** Whether the storage nodes carry channels: none needs an update. @throws AppError `SERVICE_UNREACHABLE` if none answers */
-export async function supportsChannels(openHome: TradingHome, _pseudonymIndex?: number): Promise<boolean> {
-  const { knowing, outdated } = await nodesKnowing(openHome, [CHANNEL_RULE]);
-  if (knowing.length + outdated.length > 0) return outdated.length === 0;
-  throw new AppError('SERVICE_UNREACHABLE', {
-    what: 'No storage node answers.',
-    consequence: 'Nothing was changed.',
-    remedy: 'Try again later. If the problem persists, tell the operator of the network.',
-  });
-}
 
 /**
  * Puts a message into a slot at one storage node, at one node of each company, or at all nodes. Succeeds if at least one node has taken it.

@@ -56,7 +56,7 @@ export function mailboxId(opener: Hex, secret: Hex): Hex {
 /**
  * Reads a mailbox and verifies its letters.
  * The reader's own letter does not count as stored if it is older than `sentSerial`, as at a node that was restored from a backup.
- * @throws AppError `MAILBOX_UNREACHABLE`, `STORAGE_NODES_TOO_FEW`
+ * @throws AppError `MAILBOX_UNREACHABLE`
  */
 export async function readLetters(
   openHome: TradingHome,
@@ -79,8 +79,8 @@ export async function readLetters(
 /**
  * Replaces the letter of one of the member's accounts (a pseudonym), and returns the new letter. `box` is its encrypted content.
  * The opener's first letter opens the mailbox. The call is safe to repeat.
- * @throws AppError `MAILBOX_CLOSED`, `MAILBOX_NOT_ADMITTED`, `MAILBOX_UNKNOWN`, `MAILBOX_LETTER_TOO_LARGE`, and those of
- * {@link readLetters}
+ * @throws AppError `MAILBOX_CLOSED`, `MAILBOX_NOT_ADMITTED`, `MAILBOX_UNKNOWN`, `MAILBOX_LETTER_TOO_LARGE`, `STORAGE_NODES_TOO_FEW`,
+ * and those of {@link readLetters}
  */
 export async function sendLetter(
   openHome: TradingHome,
@@ -150,7 +150,7 @@ async function queryAllNodes<Item>(sources: CatalogueSources, ask: (node: Catalo
   } catch (error) {
     const failure = failureToReport(failures);
     if (failure === undefined || !isAppError(error, 'CATALOGUE_UNREACHABLE')) throw error;
-    throw failure.code === 'NOT_FOUND' ? oldNodesError() : unreachableError(failure);
+    throw unreachableError(failure);
   }
 }
 
@@ -171,21 +171,12 @@ function unknownMailbox(): AppError {
   });
 }
 
-function oldNodesError(): AppError {
-  return new AppError('STORAGE_NODES_TOO_FEW', {
-    what: 'The storage nodes need an update before they can carry invitations to a fleet.',
-    consequence: 'Your data is unchanged.',
-    remedy: 'Ask the operator of the network to update the storage nodes.',
-  });
-}
-
 function unreachableError(cause: AppError): AppError {
   const what = say`Too few storage nodes answered about the invitation. ${sentenceOf(cause.sentences.what)}`;
   return new AppError('MAILBOX_UNREACHABLE', { what, consequence: 'Your data is unchanged.', remedy: cause.sentences.remedy }, { cause });
 }
 
 function notSentError(cause: AppError): AppError {
-  if (cause.code === 'NOT_FOUND') return oldNodesError();
   const what = say`Too few storage nodes accepted the change. ${sentenceOf(cause.sentences.what)}`;
   const consequence = say`The other side may not see the change. The step is safe to repeat.`;
   return new AppError('STORAGE_NODES_TOO_FEW', { what, consequence, remedy: cause.sentences.remedy }, { cause });

@@ -1,35 +1,37 @@
 /** Sends listings and their previews to one storage node, and fetches them (docs/spec/catalogue.md). Callers check signatures and hashes. */
 import { isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
-import { nullIfAbsent } from '../../platform/clients/missing-route.ts';
 import { tradeMessagesVersion } from '../../platform/rules/market/messages.ts';
 import type { SignedRequests } from '../../platform/rules/market/ports.ts';
 import { previewBoxSchema } from '../../platform/rules/market/preview-claim.ts';
 import { type ListingPage, listingMessageSchema, listingPageSchema, type SignedListing } from './rules/listing.ts';
 import { versionNumbersSchema } from './rules/version-numbers.ts';
 
-const nullIfUnknown = (error: unknown) => (isAppError(error, 'PROXY_LISTING_UNKNOWN') ? null : nullIfAbsent(error));
+function nullIfUnknown(error: unknown): null {
+  if (isAppError(error, 'PROXY_LISTING_UNKNOWN')) return null;
+  throw error;
+}
 
 export function putListing(node: SignedRequests, listing: SignedListing): Promise<void> {
   return node.sendJson({ method: 'PUT', path: '/v2/listings', value: { version: tradeMessagesVersion, listing } });
 }
 
-/** Returns one version of a listing, by default the newest. Returns null if the node has none, or keeps no listings. */
+/** Returns one version of a listing, by default the newest. Returns null if the node has none. */
 export async function getListing(node: SignedRequests, id: Hex, version?: number, signal?: AbortSignal): Promise<SignedListing | null> {
   const request = { method: 'GET', path: `/v2/listings/${id}/${version ?? 'newest'}`, signal };
   return (await node.requestJson(request, listingMessageSchema).catch(nullIfUnknown))?.listing ?? null;
 }
 
-/** Returns the number of each listing's newest version, or 0. Returns null if the node lacks this route. */
-export async function getListingVersions(node: SignedRequests, listingIds: readonly Hex[], signal?: AbortSignal): Promise<number[] | null> {
+/** Returns the number of each listing's newest version, or 0. */
+export async function getListingVersions(node: SignedRequests, listingIds: readonly Hex[], signal?: AbortSignal): Promise<number[]> {
   const request = { method: 'POST', path: '/v2/listing-versions', value: { version: tradeMessagesVersion, listingIds }, signal };
-  return (await node.requestJson(request, versionNumbersSchema).catch(nullIfUnknown))?.newest ?? null;
+  return (await node.requestJson(request, versionNumbersSchema)).newest;
 }
 
-/** Returns the newest versions of the catalogue's listings, or of the caller's. A node that keeps no listings has an empty page. */
+/** Returns the newest versions of the catalogue's listings, or of the caller's. */
 export async function getListingPage(node: SignedRequests, whose: 'all' | 'own', from: Hex, signal?: AbortSignal): Promise<ListingPage> {
   const request = { method: 'GET', path: `/v2/listing-pages/${whose}/${from}`, signal };
-  return (await node.requestJson(request, listingPageSchema).catch(nullIfUnknown)) ?? { version: 2, listings: [], next: null };
+  return node.requestJson(request, listingPageSchema);
 }
 
 export function putListingPreview(node: SignedRequests, listingId: Hex, hash: Hex, box: Uint8Array): Promise<void> {

@@ -11,8 +11,6 @@ import type { PaidPeriod } from '../listings/rules/feed-books.ts';
 export interface PartsFor<Subscription> {
   /** Creates the parts of one subscription. Its constructor calls this, so only the subscription's `record` may be read at once. */
   create(subscription: Subscription): { keys: KeyState; receiver: MessageReceiver; alarms: DeliveryScanner };
-  /** Whether the storage nodes carry channels. @throws AppError `SERVICE_UNREACHABLE` */
-  supportsChannels(): Promise<boolean>;
 }
 
 /** Decides whether the subscription asks for a channel's key, and reads the keys that it has bought. See channels/buying/keys.ts. */
@@ -21,10 +19,8 @@ export interface KeyState {
   readonly isActive: boolean;
   readonly isWanted: boolean;
   readonly hasFailed: boolean;
-  readonly awaitsNodes: boolean;
   update(snapshot: SubscriptionSnapshot): boolean;
   notePublished(asksForKey: boolean): void;
-  checkNodes(): Promise<void>;
   checkNewest(caller: Caller): Promise<void>;
 }
 

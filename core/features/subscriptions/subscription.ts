@@ -20,12 +20,12 @@ import { transientErrors } from '../../platform/rules/messages/service-ports.ts'
 import type { Task } from '../../platform/scheduler/task.ts';
 import { loadPurchase } from '../../trade/buyer/purchases.ts';
 import { publishDraft } from '../../trade/buyer/requests/publish-request.ts';
+import { checkJudges } from '../../trade/market/judge-check.ts';
 import { draftRequest } from '../../trade/rules/request-workflow.ts';
 import { agreeToListing, isRevoked, termsFor } from '../listings/orders/accepted-listing.ts';
 import { hasPassedCheck, ignoreRefusal, runPurchase, signingGuard } from '../listings/orders/automatic-purchase.ts';
 import { checkedOrder } from '../listings/orders/prepare-order.ts';
 import { claimFor } from '../listings/partners/accepted-invitations.ts';
-import { judgesKnowDeliveries } from '../listings/purchases/delivery-check.ts';
 import {
   acceptedElsewhere,
   isStoppedOnChain,
@@ -283,7 +283,6 @@ export class Subscription {
   /** Publishes the next request if it is due, and closes those of a stopped subscription. The caller must hold the task's mutex. */
   async reconcileRequests(caller: Caller): Promise<void> {
     const { openHome } = this.#member;
-    if (this.keys.awaitsNodes && isActiveSubscription(await this.snapshot())) await this.keys.checkNodes();
     for (let hasPublished = false; ;) {
       const snapshot = await this.#skipEarlierFeeds(await this.adoptVersion());
       const step = requestStep(snapshot);
@@ -429,9 +428,9 @@ export class Subscription {
   async #buy(offer: FeedOffer, snapshot: Snapshot, caller: Caller): Promise<void> {
     const { offerId } = offer;
     const rules = snapshot.books.keyTrades.has(offerId) ? keyRules : purchaseRules;
-    const judgesKnow = await judgesKnowDeliveries(this.#member.openHome, offer.market);
-    const what = refusal({ offer, described: offer.described, judgesKnow }, snapshot, rules);
-    if (what !== null && !judgesKnow)
+    const { isMajority: judgesAnswer } = await checkJudges(await this.#member.openHome.pkg.current(), offer.market);
+    const what = refusal({ offer, described: offer.described, judgesAnswer }, snapshot, rules);
+    if (what !== null && !judgesAnswer)
       throw new AppError('JUDGES_CANNOT_CHECK', {
         what,
         consequence: 'Nothing was paid.',
@@ -451,7 +450,7 @@ export class Subscription {
       signingGuard(this.#member, this.#account.address, caller.signal, async () => {
         const now = await this.snapshot();
         const current = (rules === keyRules ? openKeyOffers(now) : openOffers(now)).find((open) => open.offerId === offerId);
-        return current === undefined ? offerReplaced : refusal({ offer: current, described, judgesKnow }, now, rules);
+        return current === undefined ? offerReplaced : refusal({ offer: current, described, judgesAnswer }, now, rules);
       })();
     try {
       await runPurchase(this.#member, offerId, caller, rule);

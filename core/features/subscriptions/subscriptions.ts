@@ -67,7 +67,7 @@ export class Subscriptions implements Feature<'subscription.'> {
     this.#byListing = Map.groupBy(this.all, ({ listingId }) => listingId);
     member.health.watch(() => this.all.map((subscription) => subscriptionSubject(member, subscription)));
     this.cleanup = cleanupTask(member, this.all);
-    this.versionWatch = new VersionWatch(member, this.all, () => parts.supportsChannels());
+    this.versionWatch = new VersionWatch(member, this.all);
   }
 
   readonly handlers: Handlers<'subscription.'> = {

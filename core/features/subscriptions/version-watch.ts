@@ -11,15 +11,12 @@ import { isActiveSubscription } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 
 const PAUSE_MS = 60_000;
-/** How often each listing is read if the storage nodes cannot report many version numbers at once. */
-const ONE_BY_ONE_MS = 10 * 60_000;
 
 export class VersionWatch {
   /** Called once a minute with the newest known version of each machine's listing. */
   readonly listeners: ((versions: ReadonlyMap<Hex, number>) => void)[] = [];
   readonly #member: MemberContext;
   readonly #all: readonly Subscription[];
-  readonly #supportsChannels: () => Promise<boolean>;
   readonly #task: Task;
   /**
    * The version numbers that the storage nodes had reported when each listing was last read.
@@ -27,10 +24,9 @@ export class VersionWatch {
    */
   readonly #named = new WeakMap<Subscription, string>();
 
-  constructor(member: MemberContext, all: readonly Subscription[], supportsChannels: () => Promise<boolean>) {
+  constructor(member: MemberContext, all: readonly Subscription[]) {
     this.#member = member;
     this.#all = all;
-    this.#supportsChannels = supportsChannels;
     // This task raises no notice when it fails, because each machine's health already shows that the storage nodes do not answer.
     this.#task = member.scheduler.add({
       name: 'versions of machines',
@@ -50,28 +46,20 @@ export class VersionWatch {
     );
     if (machines.length === 0) return PAUSE_MS;
     const reported = await readVersionNumbers(this.#member.openHome, [...new Set(machines.map(({ listingId }) => listingId))]);
-    await Promise.all(machines.map((machine) => this.#update(machine, reported?.get(machine.listingId), signal)));
+    await Promise.all(machines.map((machine) => this.#update(machine, reported.get(machine.listingId) ?? [], signal)));
     const newest = new Map(machines.map(({ listingId, versions }) => [listingId, versions.newest.version]));
     for (const listener of this.listeners) listener(newest);
-    await this.#switchToChannels(machines);
     return PAUSE_MS;
   }
 
-  /** Wakes the machines that can use a channel, because the storage nodes have been updated. */
-  async #switchToChannels(machines: readonly Subscription[]): Promise<void> {
-    const waiting = machines.filter(({ keys }) => keys.awaitsNodes);
-    if (waiting.length > 0 && (await this.#supportsChannels())) for (const { task } of waiting) task.wake();
-  }
-
-  async #update(machine: Subscription, reported: readonly number[] | undefined, signal: AbortSignal): Promise<void> {
+  async #update(machine: Subscription, reported: readonly number[], signal: AbortSignal): Promise<void> {
     const { versions, task } = machine;
     const known = versions.newest.version;
-    const stamp =
-      reported
-        ?.filter((version) => version > known)
-        .sort()
-        .join() ?? '';
-    const isDue = reported === undefined ? versions.isOlderThan(ONE_BY_ONE_MS) : stamp !== '' && stamp !== this.#named.get(machine);
+    const stamp = reported
+      .filter((version) => version > known)
+      .sort()
+      .join();
+    const isDue = stamp !== '' && stamp !== this.#named.get(machine);
     if (!isDue || (await this.#member.throttles.listings(signal, () => versions.refresh())) !== null) return;
     this.#named.set(machine, stamp);
     if (versions.newest.version === known) return;

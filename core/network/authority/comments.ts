@@ -5,13 +5,12 @@
  */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { z } from 'zod';
-import type { Hex } from '../../base/bytes.ts';
 import { requireSignedBody } from '../../platform/hosting/request-authentication.ts';
 import { bodyBytes, readJsonBody } from '../../platform/http/server/http-service.ts';
 import { COMMENTS_MAX, commentListSchema } from '../../platform/rules/authorities/approvals.ts';
 import type { Approvals } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';
-import { askPeers, peersOf } from './peers.ts';
+import { askPeers } from './peers.ts';
 import type { Signatures } from './signatures.ts';
 
 const COMMENT_BYTES_MAX = 4096;
@@ -40,12 +39,4 @@ export async function sendComments(context: AuthorityContext, approvals: Approva
     }))
     .slice(-COMMENTS_MAX);
   if (comments.length > 0) await askPeers(context, { method: 'POST', path: '/v3/comments', value: { version: 3, comments } }, z.object({}));
-}
-
-/** Whether the authority with this account is known to run 0.1.0, the only release without comments. */
-export async function lacksComments(context: AuthorityContext, account: Hex | undefined): Promise<boolean> {
-  const peers = peersOf(context).filter((peer) => peer.account === account);
-  const request = { method: 'POST', path: '/v3/comments', value: { version: 3, comments: [] } };
-  const { responses, hasFailures } = await askPeers(context, request, z.object({}), peers);
-  return responses.length < peers.length && !hasFailures;
 }

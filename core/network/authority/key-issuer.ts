@@ -6,9 +6,9 @@
  */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { AppError, isAppError } from '../../base/app-error.ts';
-import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import { fromHex, toHex } from '../../base/bytes.ts';
 import { decodeTwins } from '../../crypto/authority-encodings.ts';
-import { type BoxLabel, sealBox } from '../../crypto/message-box.ts';
+import { sealBox } from '../../crypto/message-box.ts';
 import type { PublicParameters } from '../../crypto/scheme-algebra.ts';
 import { decodePublicParameters } from '../../crypto/scheme-encodings.ts';
 import { checkTwins } from '../../crypto/sealed-shares.ts';
@@ -22,14 +22,7 @@ import {
   shareMissing,
 } from '../../platform/rules/authorities/key-part-messages.ts';
 import type { AuthoritiesState } from '../../platform/rules/authorities/reader.ts';
-import type { ChainEntity } from '../../platform/rules/chain/chain-reader.ts';
-import {
-  identityKeyLabel,
-  identityKeyRequestSchema,
-  type PkgInfo,
-  pkgMessagesVersion,
-  updateNeeded,
-} from '../../platform/rules/messages/pkg-messages.ts';
+import { type PkgInfo, pkgMessagesVersion } from '../../platform/rules/messages/pkg-messages.ts';
 import type { Approvals } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';
 import { KeyRights } from './key-rights.ts';
@@ -64,7 +57,6 @@ export class KeyIssuer {
 
   addRoutes(app: FastifyInstance): void {
     app.get('/v1/info', async () => this.#info());
-    app.post('/v1/identity-keys', async (request) => this.#issueKey(request));
     app.post('/v3/key-parts', async (request) => this.#issuePart(request));
   }
 
@@ -97,30 +89,16 @@ export class KeyIssuer {
     };
   }
 
-  async #issueKey(request: FastifyRequest): Promise<{ version: 1; identity: string; box: Hex }> {
-    const { authentication, chain, freshness, keys } = this.#context;
-    const entity = await authentication.entity(request, chain, { ...anyPseudonym, freshness });
-    const { identity } = readJsonBody(bodyBytes(request), identityKeyRequestSchema);
-    const state = await this.state();
-    if (state?.accounts.some((account) => account !== keys.account.address)) throw updateNeeded();
-    await this.#rights.require(entity, identity, { offerId: null }, state);
-    const box = await this.#seal(entity, identityKeyLabel(identity), await this.part(identity, state));
-    return { version: pkgMessagesVersion, identity, box };
-  }
-
   async #issuePart(request: FastifyRequest): Promise<KeyPartResponse> {
-    const { authentication, chain, freshness, followed, log } = this.#context;
+    const { authentication, chain, freshness, followed, log, random } = this.#context;
     const entity = await authentication.entity(request, withJudges(chain, followed), { ...anyPseudonym, freshness });
     const { identity, ...purpose } = readJsonBody(bodyBytes(request), keyPartRequestSchema);
     const state = await this.state();
     await this.#rights.require(entity, identity, purpose, state);
-    const box = await this.#seal(entity, keyPartLabel(identity), await this.part(identity, state));
+    const part = await this.part(identity, state);
+    const box = toHex(await sealBox(random, fromHex(entity.messageKey), keyPartLabel(identity), part));
     if (purpose.offerId !== null) log({ event: 'sold-key-issued', data: { offerId: purpose.offerId, to: entity.pseudonym } });
     return { version: 3, changes: state?.changes ?? 0, box };
-  }
-
-  async #seal({ messageKey }: ChainEntity, label: BoxLabel, part: Uint8Array): Promise<Hex> {
-    return toHex(await sealBox(this.#context.random, fromHex(messageKey), label, part));
   }
 
   /**

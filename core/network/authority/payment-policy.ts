@@ -19,10 +19,10 @@ export function paymentPolicy(context: AuthorityContext, starting: StartingSigna
   const treasuryWei = withChainErrors(() => provider.getBalance(addressOf(followed.network.contracts, 'authorities')));
   return {
     beforeSigning: (call) => starting.reserve(call),
-    async rule(call, _support, _state, proposer) {
+    async rule(call) {
       const { target, value, data } = call;
       if (data !== '0x') return null;
-      const isStartingCoins = await starting.covers(call, proposer);
+      const isStartingCoins = await starting.covers(call);
       const reason = await starting.refusal(call);
       if (isStartingCoins && reason !== null) return { kind: 'refuse', reason };
       if (BigInt(value) > (await treasuryWei())) return { kind: 'refuse', reason: say`the treasury does not hold enough coins` };

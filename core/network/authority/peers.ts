@@ -21,7 +21,7 @@ export function peersOf({ followed, keys }: Pick<AuthorityContext, 'followed' | 
 
 /**
  * Sends the request to all peers in parallel, and returns their responses. A failure is logged and sets `hasFailures`.
- * A peer whose release lacks the route gives no response, but does not count as failed.
+ * A peer that has not finished joining lacks most routes. It has nothing to report, so it does not count as failed.
  */
 export async function askPeers<Response>(
   { followed, keys, log, stopped }: AuthorityContext,

@@ -37,7 +37,7 @@ export async function ruleOnQualityKey(
   if (added === undefined)
     return {
       kind: 'refuse',
-      reason: say`the proposed network file lacks the key for quality tests, so the proposing company must update Vouchsafe`,
+      reason: say`the proposed network file lacks the key for quality tests`,
     };
   if (!changesOnly(presentText, text, { quality: [...(known.quality ?? []), added] }))
     return { kind: 'refuse', reason: say`the proposed network file may only add one key for quality tests` };

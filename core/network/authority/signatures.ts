@@ -77,7 +77,7 @@ export interface CallPolicy {
    * Decides about a call. Returns null if this policy does not handle that kind of call.
    * The method must check the call's target, value and data. It must return within a few seconds.
    */
-  rule(call: AuthoritiesCall, support: string | undefined, state: AuthoritiesState, proposer?: Hex): Promise<Ruling | null>;
+  rule(call: AuthoritiesCall, support: string | undefined, state: AuthoritiesState): Promise<Ruling | null>;
   /** Runs before the authority signs any call, including the calls that other policies handle. */
   beforeSigning?(call: AuthoritiesCall, support: string | undefined): Promise<void>;
   /** Runs after any approved call is final, including the calls that other policies handle. The method must be safe to repeat. */
@@ -130,7 +130,7 @@ export class Signatures {
     signatures: readonly Hex[],
   ): Promise<Approval['state'] | 'checking'> {
     const state = await this.#reader.state();
-    const ruling = await this.#rule(call, support, state, proposer.account);
+    const ruling = await this.#rule(call, support, state);
     const id = this.idOf(call);
     const terms = { id, call, proposer: proposer.name, needed: state.threshold, untilMs: call.until * 1000 };
     if (ruling.kind === 'refuse') {
@@ -278,10 +278,10 @@ export class Signatures {
     return Math.max(blockSeconds, this.#context.clock.nowMs() / 1000);
   }
 
-  async #rule(call: AuthoritiesCall, support: string | undefined, state: AuthoritiesState, proposer: Hex): Promise<Ruling> {
+  async #rule(call: AuthoritiesCall, support: string | undefined, state: AuthoritiesState): Promise<Ruling> {
     if (call.until <= this.#nowSeconds(state)) return { kind: 'refuse', reason: say`the proposal has expired` };
     for (const policy of this.#policies) {
-      const ruling = await policy.rule(call, support, state, proposer);
+      const ruling = await policy.rule(call, support, state);
       if (ruling !== null) return ruling;
     }
     return { kind: 'refuse', reason: say`this version of Vouchsafe does not know what the proposal would do` };

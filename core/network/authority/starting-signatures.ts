@@ -9,11 +9,10 @@ import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import { paymentEffect } from '../../platform/chain/contracts/call-effects.ts';
-import { APPROVAL_SECONDS, type Approval, paysStartingCoins, STARTING_COINS_UNTIL } from '../../platform/rules/authorities/approvals.ts';
+import { type Approval, paysStartingCoins, STARTING_COINS_UNTIL } from '../../platform/rules/authorities/approvals.ts';
 import { type AuthoritiesCall, callSchema } from '../../platform/rules/authorities/calls.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import type { Approvals } from './approvals.ts';
-import { lacksComments } from './comments.ts';
 import type { AuthorityContext } from './context.ts';
 import { callRefused } from './signatures.ts';
 
@@ -33,15 +32,10 @@ export class StartingSignatures {
     this.#approvals = approvals;
   }
 
-  /**
-   * Returns whether a payment counts as starting coins. Version 0.1.0 proposes them as an ordinary payment, so a payment also counts if its
-   * proposer runs that version and `#isInFirstWeek` holds. We recognise that version because it does not support comments on proposals.
-   */
-  async covers(call: AuthoritiesCall, proposer: Hex | undefined): Promise<boolean> {
+  /** Returns whether a payment counts as starting coins. A stored proposal can mark an ordinary payment as such. */
+  async covers(call: AuthoritiesCall): Promise<boolean> {
     if (paysStartingCoins(call)) return true;
-    const known = (await this.#approvals.list()).find((approval) => isDeepStrictEqual(approval.call, call));
-    if (known !== undefined) return known.isStartingCoins === true;
-    return (await this.#isInFirstWeek(call)) && lacksComments(this.#context, proposer);
+    return (await this.#approvals.list()).some((approval) => approval.isStartingCoins && isDeepStrictEqual(approval.call, call));
   }
 
   /** Returns why the authority cannot sign these starting coins, or null if it can. */
@@ -74,8 +68,7 @@ export class StartingSignatures {
   async #signedBeside(payment: AuthoritiesCall): Promise<(AuthoritiesCall | undefined)[]> {
     const { documents, followed, keys } = this.#context;
     const stored = await Promise.all(this.#accountsOf(payment).map((account) => documents.load(signedDocument(account))));
-    // This authority may have run version 0.2.0 before. That version signs each call that it approves, and records this only in the
-    // proposal. So also count its proposals, which lack the field `isStartingCoins`.
+    // A stored proposal without the field `isStartingCoins` is itself the only record of its signature, so count those too.
     const own = followed.network.authorities?.members.find(({ account }) => account === keys.account.address);
     const older = (await this.#proposalsBeside(payment)).filter(({ isStartingCoins }) => isStartingCoins === undefined);
     return [...stored, ...older.filter(({ signed }) => own && signed.includes(own.name)).map(({ call }) => call)];
@@ -89,14 +82,6 @@ export class StartingSignatures {
     const member = this.#context.applications.byPseudonym(target);
     const account = member?.enrolments[0]?.enrolment.pseudonym;
     return account && member?.startingCoins && startingCoinsCall(account, member.startingCoins.wei);
-  }
-
-  /** Returns whether the call was proposed before the first proposal of the member's starting coins expired. */
-  async #isInFirstWeek(call: AuthoritiesCall): Promise<boolean> {
-    const [first] = await this.#proposalsBeside(call);
-    if (first !== undefined) return (call.until - APPROVAL_SECONDS) * 1000 <= first.untilMs;
-    const grant = this.#context.applications.byPseudonym(call.target)?.startingCoins;
-    return grant !== undefined && grant.wei !== '0' && grant.stage !== 'proposed';
   }
 
   /** Returns the stored proposals of starting coins for the member whom `payment` pays. */

@@ -141,7 +141,7 @@ export async function checkNewKeys(
   const { ceremony } = proposed;
   if (ceremony === undefined) throw ceremonyInvalid(say`they do not come from a ceremony`);
   if (!hasExpectedPrograms(proposed, previous)) throw ceremonyInvalid(say`they are not for the same circuits as the current keys`);
-  // Storage nodes of 0.5.0 do not copy this witness program, so each authority keeps it and serves it.
+  // The storage nodes may not have this witness program yet, so each authority keeps it and serves it.
   if ('circuit' in proposed) await space.fetch(proposed.circuit.witnessCalculator, watch);
   const listed = keysWithTranscripts(proposed);
   const keys = listed.map(({ provingKey }) => provingKey);

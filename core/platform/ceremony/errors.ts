@@ -38,12 +38,8 @@ export function ceremonyPlanned(proposer: string): AppError {
   });
 }
 
-export function nodesTooOld(companies: string): AppError {
-  return new AppError('CEREMONY_NODES_TOO_OLD', {
-    what: say`These nodes run a version of Vouchsafe that is too old to contribute to a ceremony: ${companies}.`,
-    consequence: 'Nothing was changed.',
-    remedy: 'These companies must update to 0.3.0 or later, and restart their nodes. Then try again.',
-  });
+export function qualityKeyRefused(what: Sentence, remedy: Sentence): AppError {
+  return new AppError('QUALITY_KEY_REFUSED', { what, consequence: 'The network got no key for quality tests.', remedy });
 }
 
 export function ceremonyBusy(what: Sentence): AppError {

@@ -1,6 +1,6 @@
 /**
  * Checks the bytecode of the contracts that belong to a key for quality tests, before a member relies on them.
- * Accepting a new network file includes this check, but a home may have accepted its file with 0.5.0, which ignores these contracts.
+ * Accepting a new network file includes this check, but a home may hold a file that it accepted without the check.
  */
 import { AppError } from '../../base/app-error.ts';
 import type { ChainProvider } from '../chain/connection/ethers-provider.ts';

@@ -26,12 +26,10 @@ import {
   admissionCoinsSchema,
   admissionListSchema,
   admissionReceiptSchema,
-  admissionsUnsupported,
   type IssuedAdmission,
   issuedAdmissionSchema,
   type NewAdmission,
 } from '../rules/membership/admission-messages.ts';
-import { namesUnsupported } from '../rules/membership/confirmed-name.ts';
 import { type NameDecision, nameListSchema, nameStatusSchema, type RequestedName } from '../rules/membership/name-messages.ts';
 import {
   type RequestedRole,
@@ -39,13 +37,11 @@ import {
   type RoleStatus,
   roleListSchema,
   roleStatusSchema,
-  rolesUnsupported,
 } from '../rules/membership/role-requests.ts';
 import type { AuthorityCard, Network } from '../rules/network/network-file.ts';
 import { poll, retry } from '../system/polling.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
-import { explainIfAbsent, nullIfAbsent } from './missing-route.ts';
 
 const POLL_MS = 500;
 const RATE_WAIT_MS = 30_000;
@@ -91,26 +87,24 @@ export class AuthorityOperatorClient {
     return this.connection.requestJson({ method: 'GET', path, signer: this.signer, responseBytesMax: 32 << 20 }, schema);
   }
 
-  /** Returns the members' requests for an additional role. The list is empty if the authority is too old to support them. */
+  /** Returns the members' requests for an additional role. */
   async roles(): Promise<RequestedRole[]> {
-    return (await this.#list('/v3/roles', roleListSchema).catch(nullIfAbsent))?.requests ?? [];
+    return (await this.#list('/v3/roles', roleListSchema)).requests;
   }
 
-  /** Sends the operator's decision on a member's request for a role. @throws AppError `ROLE_*`, `ROLES_UNSUPPORTED`, `PKG_*` */
+  /** Sends the operator's decision on a member's request for a role. @throws AppError `ROLE_*`, `PKG_*` */
   async decideRole(decision: RoleDecision): Promise<RoleStatus> {
-    return this.#post('/v3/role-decisions', decision, roleStatusSchema).catch(explainIfAbsent(rolesUnsupported));
+    return this.#post('/v3/role-decisions', decision, roleStatusSchema);
   }
 
-  /** Returns the members' requests for a confirmed name. The list is empty if the authority is too old to support them. */
+  /** Returns the members' requests for a confirmed name. */
   async names(): Promise<RequestedName[]> {
-    return (await this.#list('/v3/names', nameListSchema).catch(nullIfAbsent))?.names ?? [];
+    return (await this.#list('/v3/names', nameListSchema)).names;
   }
 
-  /** Sends the operator's decision on a member's request for a confirmed name. @throws AppError `NAME_*`, `NAMES_UNSUPPORTED`, `PKG_*` */
+  /** Sends the operator's decision on a member's request for a confirmed name. @throws AppError `NAME_*`, `PKG_*` */
   async decideName(decision: NameDecision): Promise<RequestedName> {
-    const { state } = await this.#post('/v3/name-decisions', decision, nameStatusSchema.pick({ state: true })).catch(
-      explainIfAbsent(namesUnsupported),
-    );
+    const { state } = await this.#post('/v3/name-decisions', decision, nameStatusSchema.pick({ state: true }));
     return { applicationId: decision.applicationId, name: decision.name, state };
   }
 
@@ -120,7 +114,7 @@ export class AuthorityOperatorClient {
    * @throws AppError `ADMISSION*`
    */
   async admit(admission: NewAdmission) {
-    const send = () => this.#post('/v3/admissions', admission, admissionReceiptSchema).catch(explainIfAbsent(admissionsUnsupported));
+    const send = () => this.#post('/v3/admissions', admission, admissionReceiptSchema);
     return retry(send, (error) => isAppError(error, 'REQUEST_RATE_LIMITED'), {
       everyMs: POLL_MS,
       forMs: RATE_WAIT_MS,
@@ -128,19 +122,19 @@ export class AuthorityOperatorClient {
     });
   }
 
-  /** Returns the admissions, newest first. The list is empty if the authority's software is too old to support them. */
+  /** Returns the admissions, newest first. */
   async admissions(): Promise<IssuedAdmission[]> {
-    return (await this.#list('/v3/admissions', admissionListSchema).catch(nullIfAbsent))?.admissions ?? [];
+    return (await this.#list('/v3/admissions', admissionListSchema)).admissions;
   }
 
   async admitsWithCoins(): Promise<boolean> {
     const request = { method: 'GET', path: '/v3/admission-coins', signer: this.signer };
-    return (await this.connection.requestJson(request, admissionCoinsSchema).catch(explainIfAbsent(admissionsUnsupported))).paysCoins;
+    return (await this.connection.requestJson(request, admissionCoinsSchema)).paysCoins;
   }
 
   /** @throws AppError `ADMISSION*` */
   withdrawAdmission(admissionId: Hex): Promise<IssuedAdmission> {
-    return this.#post('/v3/admission-withdrawals', { admissionId }, issuedAdmissionSchema).catch(explainIfAbsent(admissionsUnsupported));
+    return this.#post('/v3/admission-withdrawals', { admissionId }, issuedAdmissionSchema);
   }
 
   chainReaders(): Promise<ChainReaders> {
@@ -167,8 +161,7 @@ export class AuthorityOperatorClient {
 
   /** Reports starting coins that the operator's own program pays, so the authority can inform the member. */
   async announceStartingCoins(applicationId: Hex, wei: bigint): Promise<void> {
-    // An older authority lacks the route. The coins are paid anyway.
-    await this.#post('/v3/granted-coins', { applicationId, wei: String(wei) }, startingCoinsSchema).catch(nullIfAbsent);
+    await this.#post('/v3/granted-coins', { applicationId, wei: String(wei) }, startingCoinsSchema);
   }
 
   /**

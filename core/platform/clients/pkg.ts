@@ -2,26 +2,23 @@
  * The HTTP client for a PKG (private key generator), the service that admits members and issues their decryption keys
  * (docs/spec/formats-http.md, "PKG over HTTP"). Each company that operates the network runs one, which is also called its authority.
  * The PKG also signs enrolments, which state that a pseudonym (a blockchain account) belongs to a known member.
- * The client verifies the enrolments and keys that it receives.
+ * The client verifies the enrolments that it receives.
  */
 
 import { TypedDataEncoder, Wallet } from 'ethers';
 import type { z } from 'zod';
-import { AppError, isAppError } from '../../base/app-error.ts';
-import { fromHex, type Hex, isHex, toHex } from '../../base/bytes.ts';
+import { AppError } from '../../base/app-error.ts';
+import { type Hex, toHex } from '../../base/bytes.ts';
 import { decodedOrNothing } from '../../base/codec.ts';
-import { withoutJoiners } from '../../base/names.ts';
 import type { Clock, Random } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
-import { checkIdentityKey } from '../../crypto/identity-encryption.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
-import { openBox } from '../../crypto/message-box.ts';
 import type { PairingEngine } from '../../crypto/pairing-engine.ts';
-import type { IdentityKey, PublicParameters } from '../../crypto/scheme-algebra.ts';
+import type { IdentityKey } from '../../crypto/scheme-algebra.ts';
 import { decodeIdentityKey } from '../../crypto/scheme-encodings.ts';
 import type { Destination } from '../http/connection/outgoing.ts';
 import { ServiceConnection } from '../http/connection/service-connection.ts';
-import { pseudonymSigner, type RequestSigner } from '../http/request-signature.ts';
+import type { RequestSigner } from '../http/request-signature.ts';
 import { grantedCoinsSchema } from '../rules/authorities/approvals.ts';
 import { signerOf } from '../rules/authorities/calls.ts';
 import { type KeyPartRequest, type KeyPartResponse, keyPartResponseSchema } from '../rules/authorities/key-part-messages.ts';
@@ -36,7 +33,6 @@ import {
 } from '../rules/market/messages.ts';
 import { type AdmissionOutcome, admissionCheckResultSchema, admissionOutcomeSchema } from '../rules/membership/admission-messages.ts';
 import type { AdmissionProof } from '../rules/membership/admission-proof.ts';
-import { namesUnsupported } from '../rules/membership/confirmed-name.ts';
 import {
   contractDomain,
   enrolmentTypes,
@@ -46,7 +42,7 @@ import {
   type SignedEnrolment,
 } from '../rules/membership/enrolment.ts';
 import { type NameRequest, type NameStatus, nameStatusSchema } from '../rules/membership/name-messages.ts';
-import { type RoleRequest, type RoleStatus, roleStatusSchema, rolesUnsupported } from '../rules/membership/role-requests.ts';
+import { type RoleRequest, type RoleStatus, roleStatusSchema } from '../rules/membership/role-requests.ts';
 import {
   type Applicant,
   type ApplicationList,
@@ -56,8 +52,6 @@ import {
   applicationStatusSchema,
   type DecisionRequest,
   enrolmentsResponseSchema,
-  identityKeyLabel,
-  identityKeyResponseSchema,
   ownRevocationResponseSchema,
   type PkgInfo,
   type PseudonymList,
@@ -67,8 +61,6 @@ import {
   type RevocationList,
   revocationListSchema,
 } from '../rules/messages/pkg-messages.ts';
-import { explainIfAbsent, nullIfAbsent } from './missing-route.ts';
-import { rulesOf } from './rules.ts';
 
 interface PkgClientOptions extends Destination {
   /** The trusted values from the network file. */
@@ -104,28 +96,17 @@ export class PkgClient {
     this.#connection.giveUpIfSilent(signal);
   }
 
-  /** Returns the rules that the authority's judge supports. The judge checks a sale if its buyer does not confirm it. */
-  rules(signal?: AbortSignal): Promise<readonly string[]> {
-    return rulesOf(this.#connection, signal);
+  /** Succeeds if the authority answers with our protocol number. {@link info} does not show that, because every version may read it. */
+  async ping(signal: AbortSignal): Promise<void> {
+    await this.#connection.request({ method: 'GET', path: '/v3/info', signal });
   }
 
   /** Submits an application for membership. It is safe to repeat this call. `applicant` signs with the key created for this application. */
   async apply(applicant: RequestSigner, application: Applicant, signal?: AbortSignal): Promise<ApplicationStatus> {
-    const send = (details: Applicant) =>
-      this.#post(applicant, '/v1/applications', { version: pkgMessagesVersion, ...details }, applicationStatusSchema, signal);
-    const plain = { ...application, name: withoutJoiners(application.name), contact: withoutJoiners(application.contact) };
-    if (plain.name === application.name && plain.contact === application.contact) return send(application);
-    return send(application).catch((error: unknown) => {
-      // Older versions of the PKG refuse texts with zero-width joiners, so we retry without those characters.
-      if (!isAppError(error, 'REQUEST_MALFORMED')) throw error;
-      return send(plain);
-    });
+    return this.#post(applicant, '/v1/applications', { version: pkgMessagesVersion, ...application }, applicationStatusSchema, signal);
   }
 
-  /**
-   * Applies for membership with an admission, the operator's approval in advance. If it is refused, no application is stored.
-   * Returns `unknown` if the authority is too old for admissions.
-   */
+  /** Applies for membership with an admission, the operator's approval in advance. If it is refused, no application is stored. */
   async applyWithAdmission(
     signer: RequestSigner,
     applicant: Applicant,
@@ -133,8 +114,7 @@ export class PkgClient {
     signal?: AbortSignal,
   ): Promise<AdmissionOutcome> {
     const value = { version: 3, applicant, ...proof };
-    const response = await this.#post(signer, '/v3/admission-uses', value, admissionOutcomeSchema, signal).catch(nullIfAbsent);
-    return response?.outcome ?? 'unknown';
+    return (await this.#post(signer, '/v3/admission-uses', value, admissionOutcomeSchema, signal)).outcome;
   }
 
   /** Asks whether somebody has joined with the admission that has this public key. */
@@ -222,21 +202,12 @@ export class PkgClient {
 
   /**
    * Returns this authority's signature of the revocation of one of the applicant's pseudonyms.
-   * @throws AppError `PKG_CANNOT_REVOKE`, `PKG_REVOCATION_INVALID`, `PKG_*`
+   * @throws AppError `PKG_REVOCATION_INVALID`, `PKG_*`
    */
   async revocation(applicant: RequestSigner, applicationId: Hex, keys: PseudonymKeys, signal?: AbortSignal): Promise<Hex> {
     const { chainId, entityRegistry, enrolmentAddress } = this.#network;
     const value = { version: pkgMessagesVersion, applicationId, pseudonym: await this.#proven(applicant, keys, entityRolesAll) };
-    const { signature } = await this.#post(applicant, '/v3/own-revocations', value, ownRevocationResponseSchema, signal).catch(
-      (error: unknown) => {
-        if (!isAppError(error, 'NOT_FOUND')) throw error;
-        throw new AppError('PKG_CANNOT_REVOKE', {
-          what: "The network's key service (PKG) runs an older version of Vouchsafe, which cannot revoke just one of a member's accounts (pseudonyms).",
-          consequence: 'The account gets no more coins from you, but it stays valid until its registration expires.',
-          remedy: "Ask the network's operator to update Vouchsafe, then repeat the step.",
-        });
-      },
-    );
+    const { signature } = await this.#post(applicant, '/v3/own-revocations', value, ownRevocationResponseSchema, signal);
     const digest = TypedDataEncoder.hash(contractDomain(chainId, entityRegistry), revocationTypes, { pseudonym: keys.account.address });
     if (signerOf(digest as Hex, signature) === enrolmentAddress) return signature;
     throw new AppError('PKG_REVOCATION_INVALID', {
@@ -249,11 +220,11 @@ export class PkgClient {
 
   /**
    * Asks the authority to confirm the member's name. If it returns a signature, checks that this authority has signed `digest`.
-   * @throws AppError `NAME_*`, `NAMES_UNSUPPORTED`, `PKG_*`
+   * @throws AppError `NAME_*`, `PKG_*`
    */
   async name(applicant: RequestSigner, nameRequest: NameRequest, digest: Hex, signal?: AbortSignal): Promise<NameStatus> {
     const value = { version: 3, ...nameRequest };
-    const status = await this.#post(applicant, '/v3/names', value, nameStatusSchema, signal).catch(explainIfAbsent(namesUnsupported));
+    const status = await this.#post(applicant, '/v3/names', value, nameStatusSchema, signal);
     // Drop a signature that we did not ask for. Otherwise a single authority could make the member's program treat the name as final.
     if (nameRequest.step !== 'sign' || status.signature === null) return { ...status, signature: null };
     if (signerOf(digest, status.signature) === this.#network.enrolmentAddress) return status;
@@ -265,10 +236,10 @@ export class PkgClient {
     });
   }
 
-  /** Asks for a further role, and returns the decision so far. @throws AppError `ROLES_UNSUPPORTED`, `PKG_*` */
+  /** Asks for a further role, and returns the decision so far. @throws AppError `PKG_*` */
   async role(applicant: RequestSigner, roleRequest: RoleRequest, signal?: AbortSignal): Promise<RoleStatus> {
     const value = { version: 3, ...roleRequest };
-    return this.#post(applicant, '/v3/roles', value, roleStatusSchema, signal).catch(explainIfAbsent(rolesUnsupported));
+    return this.#post(applicant, '/v3/roles', value, roleStatusSchema, signal);
   }
 
   /** Returns the starting coins that this authority's operator has granted to the applicant, in wei. */
@@ -301,27 +272,6 @@ export class PkgClient {
     if (!same || enrolment.secretCommitment !== '0') return false;
     const digest = TypedDataEncoder.hash(contractDomain(chainId, entityRegistry), enrolmentTypes, enrolment) as Hex;
     return signerOf(digest, signature) === enrolmentAddress;
-  }
-
-  /**
-   * Fetches the private key of an identity, and checks the key against the public parameters.
-   * The chain must show that the identity belongs to the pseudonym in `keys`.
-   * @throws AppError `PKG_KEY_INVALID`, `PKG_IDENTITY_*`, `REQUEST_*`, `SERVICE_*`
-   */
-  async identityKey(
-    keys: PseudonymKeys,
-    identity: string,
-    scheme: { readonly engine: PairingEngine; readonly parameters: PublicParameters },
-  ): Promise<IdentityKey> {
-    const value = { version: pkgMessagesVersion, identity };
-    const response = await this.#post(pseudonymSigner(keys), '/v1/identity-keys', value, identityKeyResponseSchema);
-    const plaintext =
-      response.identity === identity && isHex(response.box)
-        ? await openBox(keys.messageKey, identityKeyLabel(identity), fromHex(response.box))
-        : null;
-    const key = plaintext === null ? null : decodedKey(scheme.engine, plaintext);
-    if (key !== null && checkIdentityKey(scheme.engine, scheme.parameters, identity, key)) return key;
-    throw keyInvalid();
   }
 
   /** Asks for this authority's part of a key. The caller decrypts and checks the part. */

@@ -7,7 +7,7 @@
  */
 
 import type { z } from 'zod';
-import { AppError } from '../../base/app-error.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import type { Clock, Random } from '../../base/ports.ts';
 import { english, type Sentence, say } from '../../base/sentence.ts';
@@ -47,8 +47,6 @@ import {
 import { isLoopbackHost } from '../rules/network/address-warning.ts';
 import { newsPaths, ticketSchema } from '../rules/nodes/news.ts';
 import { poll } from '../system/polling.ts';
-import { nullIfAbsent } from './missing-route.ts';
-import { rulesOf } from './rules.ts';
 
 const COPY_POLL_MS = 1000;
 /** How long to wait for a copy on which the caller does not depend. */
@@ -168,7 +166,7 @@ export class ProxyClient implements SignedRequests {
     return isLoopbackHost(new URL(this.#options.url).hostname);
   }
 
-  /** Returns the hash and size of a proving key's compact form. @throws AppError `NOT_FOUND`, also if the proxy's software is too old */
+  /** Returns the hash and size of a proving key's compact form. @throws AppError `NOT_FOUND` */
   async compactKey(key: Pick<FileRequest, 'sha256' | 'bytes'>, signal?: AbortSignal): Promise<Pick<FileRequest, 'sha256' | 'bytes'>> {
     const request = { method: 'GET', path: `/v2/compact-keys/${key.sha256.slice(2)}`, signal };
     return this.#connection.requestJson(request, compactKeySchema(key.bytes));
@@ -237,7 +235,6 @@ export class ProxyClient implements SignedRequests {
 
   /**
    * Asks the proxy to delete a dataset. Returns null if the dataset is deleted, and otherwise the time until which the proxy must keep it.
-   * @throws AppError `NOT_FOUND` if the proxy's program cannot delete datasets
    */
   async deleteDataset(datasetId: Hex, order: DeletionOrder, signal?: AbortSignal): Promise<number | null> {
     const value = { version: tradeMessagesVersion, ...order };
@@ -251,11 +248,6 @@ export class ProxyClient implements SignedRequests {
     return (await this.requestJson(request, deletionMarkSchema)).mark;
   }
 
-  /** Deletes a ciphertext only. @throws AppError `PROXY_UPLOAD_UNKNOWN`, `PROXY_FILE_PROMISED` */
-  async deleteCiphertext(sha256: Hex, signal?: AbortSignal): Promise<void> {
-    await this.request({ method: 'DELETE', path: ciphertextPath(sha256), signal });
-  }
-
   async putPreview(offerId: bigint, hash: Hex, box: Uint8Array): Promise<void> {
     const value = { version: tradeMessagesVersion, hash, box: toHex(box) };
     await this.sendJson({ method: 'PUT', path: `/v2/previews/${offerId}`, value });
@@ -266,34 +258,31 @@ export class ProxyClient implements SignedRequests {
     return fromHex((await this.requestJson(request, previewBoxSchema)).box);
   }
 
-  rules(signal?: AbortSignal): Promise<readonly string[]> {
-    return rulesOf(this.#connection, signal);
-  }
-
-  /** Returns the proxy's limits, or null if its software is too old to announce them. */
-  async limits(signal?: AbortSignal): Promise<NodeLimits | null> {
-    const request = { method: 'GET', path: '/v2/limits', signal } as const;
-    return this.requestJson(request, nodeLimitsSchema).catch(nullIfAbsent);
+  async limits(signal?: AbortSignal): Promise<NodeLimits> {
+    return this.requestJson({ method: 'GET', path: '/v2/limits', signal }, nodeLimitsSchema);
   }
 
   /**
-   * Returns how far the proxy has got in copying data from the other proxies, or null if its software is too old to make copies.
-   * Needs no signer.
+   * Returns how far the proxy has got in copying data from the other proxies. Needs no signer.
+   * Returns null if the proxy makes no copies, because its network has only the market of version 1.
    */
   async copyStatus(signal?: AbortSignal): Promise<CopyStatus | null> {
-    return this.#connection.requestJson({ method: 'GET', path: '/v2/copies', signal }, copyStatusSchema).catch(nullIfAbsent);
+    return this.#connection.requestJson({ method: 'GET', path: '/v2/copies', signal }, copyStatusSchema).catch((error: unknown) => {
+      if (isAppError(error, 'NOT_FOUND')) return null;
+      throw error;
+    });
   }
 
   /**
-   * Waits while the proxy copies a file from another proxy. Returns at once if its software is too old to report that.
+   * Waits while the proxy copies a file from another proxy.
    * The time limit grows with the copied bytes, so a copy that stalls or a proxy that lies cannot hold the caller for ever.
    */
   async waitForCopy({ sha256, bytes, isNeeded, signal, onProgress }: AwaitedCopy): Promise<void> {
     const begunMs = performance.now();
     const request = { method: 'GET', path: `/v2/copies/${sha256.slice(2)}`, signal };
     const ask = async () => {
-      const progress = await this.requestJson(request, copyProgressSchema).catch(nullIfAbsent);
-      if (progress === null || progress.copiedBytes === null) return 'ended';
+      const progress = await this.requestJson(request, copyProgressSchema);
+      if (progress.copiedBytes === null) return 'ended';
       const copied = Math.min(progress.copiedBytes, bytes);
       onProgress?.(copied, bytes);
       const limitMs = isNeeded() ? downloadTimeoutMs(copied) : SPARE_COPY_MS;
@@ -329,8 +318,7 @@ export class ProxyClient implements SignedRequests {
   }
 
   async namePage(from: Hex, signal?: AbortSignal): Promise<NamePage> {
-    const request = { method: 'GET', path: `/v2/names/${from}`, signal };
-    return (await this.requestJson(request, namePageSchema).catch(nullIfAbsent)) ?? { version: 2, entries: [], next: null };
+    return this.requestJson({ method: 'GET', path: `/v2/names/${from}`, signal }, namePageSchema);
   }
 
   async newsTicket(signal: AbortSignal): Promise<string> {

@@ -1,7 +1,7 @@
 /**
  * Handles the operations on previews. A preview is a chart, and perhaps some rows, that an owner lets a buyer see before paying.
  * The offer holds its hash (the *claim*), so the delivered data can be compared with it.
- * These handlers show or plan a preview, and report whether the judges, who decide disputed sales, support that comparison.
+ * These handlers show or plan a preview, and report whether the judges, who decide disputed sales, can make that comparison.
  */
 
 import { AppError } from '../../base/app-error.ts';
@@ -13,35 +13,24 @@ import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import type { TradeOffer } from '../../platform/rules/market/market.ts';
 import { describedHash } from '../../platform/rules/market/messages.ts';
 import { claimIn, type PreviewClaim } from '../../platform/rules/market/preview-claim.ts';
-import { PREVIEW_RULE } from '../../platform/rules/market/rules.ts';
 import { requireOfferAsRead } from '../../trade/buyer/offers-read.ts';
+import { checkJudges, type JudgeCheck } from '../../trade/market/judge-check.ts';
 import { fetchPreview, ownPreview } from '../../trade/market/previews/previews.ts';
 import { describePreview, ownPreviewView } from '../../trade/market/previews/views.ts';
-import { judgesKnowing, nodesKnowing } from '../../trade/market/rule-support.ts';
 import type { PreviewView, previewOperations } from '../../trade/operations/previews.ts';
 import { planPreview } from '../../trade/owner/preview-plan.ts';
 import { offerChanged } from '../../trade/rules/purchase-workflow.ts';
 import { unknownOffer } from '../history/trades/offer-views.ts';
-import { judgeRules, nodeRules } from '../policies/announced-rules.ts';
 
-/** How long to cache which judges support previews, because the app shows many offers at once. */
+/** How long to cache which judges answer, because the app shows many offers at once. */
 const JUDGES_CACHE_MS = 10_000;
-const judgesCache = memoizedByKey<Awaited<ReturnType<typeof judgesKnowing>>>(1);
+const judgesCache = memoizedByKey<JudgeCheck>(1);
 
 export function previewHandlers(member: MemberContext): Handlers<keyof typeof previewOperations> {
   const { openHome } = member;
   return {
     'offer.preview': (query, { signal }) => offerPreview(member, query, signal),
     'offer.planPreview': (query, { signal }) => planPreview(openHome, query, { signal }),
-    'offer.updatesNeeded': async () => {
-      const market = openHome.network.contracts.tradeMarket;
-      if (market === undefined) return { storageNodes: [], judges: [] };
-      const [nodes, judges] = await Promise.all([
-        nodesKnowing(openHome, nodeRules),
-        judgesKnowing(openHome.pkg.listed(), judgeRules, market),
-      ]);
-      return { storageNodes: nodes.outdated, judges: judges.outdated };
-    },
   };
 }
 
@@ -64,9 +53,9 @@ async function offerPreview(
   const preview = await previewFor(openHome, offer, requireClaim(words), signal);
 
   const key = `${offer.market} ${Math.floor(openHome.clock.nowMs() / JUDGES_CACHE_MS)}`;
-  const askJudges = async () => judgesKnowing(await openHome.pkg.current(), [PREVIEW_RULE], offer.market);
-  const { isMajority, outdated, silent } = await judgesCache(openHome, key, askJudges);
-  return { preview, described: isOwn(member, offer.buyer) ? described : null, isChecked: isMajority, judges: { outdated, silent } };
+  const askJudges = async () => checkJudges(await openHome.pkg.current(), offer.market);
+  const { isMajority, silent } = await judgesCache(openHome, key, askJudges);
+  return { preview, described: isOwn(member, offer.buyer) ? described : null, isChecked: isMajority, judges: { silent } };
 }
 
 /** Returns the preview's level and hash from an offer's description. @throws AppError `PREVIEW_NONE`, `PREVIEW_UNKNOWN` */

@@ -53,7 +53,7 @@ export function maintainRoles(member: MemberContext): void {
   tasks.set(member, scheduler.add({ name: 'roles', run, topics: ['identity'], isInterruptible: true }).start());
 }
 
-/** Asks for a role, and enrols it if it is approved. Safe to repeat. @throws AppError `ROLES_UNSUPPORTED`, `DELEGATE_CANNOT` */
+/** Asks for a role, and enrols it if it is approved. Safe to repeat. @throws AppError `DELEGATE_CANNOT` */
 export function addRole(member: MemberContext, role: RoleName, again = false): Promise<RoleRequestView> {
   return advanceRoleRequest(member, role, again).finally(() => tasks.get(member)?.wake(POLL_MS));
 }

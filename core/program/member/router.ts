@@ -20,7 +20,7 @@ const deletions = Object.keys(deletionOperations) as (keyof typeof deletionOpera
 const matchingOperations = ['requirement.open', 'requirement.matches', 'requirement.wanted'] as const;
 const offeringOperations = ['offer.dryRun', 'offer.contents', 'offer.blockingErrors', 'offer.make', 'offer.continue'] as const;
 const qualityReports = ['dataset.quality', 'dataset.findings'] as const;
-const previews = ['offer.preview', 'offer.planPreview', 'offer.updatesNeeded'] as const;
+const previews = ['offer.preview', 'offer.planPreview'] as const;
 
 export function openRouter(member: MemberContext, watched: () => Promise<WatchedFiles>, onFault: OnFault) {
   const features: (() => Promise<Running>)[] = [];

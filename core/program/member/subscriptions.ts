@@ -4,7 +4,6 @@ import { limitsByPosition } from '../../features/alarms/rules/limits.ts';
 import { type AlarmStore, openAlarmStore } from '../../features/alarms/store.ts';
 import { ChannelKeys } from '../../features/channels/buying/keys.ts';
 import { Receiver } from '../../features/channels/buying/receiver.ts';
-import { supportsChannels } from '../../features/channels/slots.ts';
 import { loadSubscriptions, type Subscriptions } from '../../features/subscriptions/subscriptions.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
 
@@ -18,6 +17,5 @@ export async function openSubscriptions(member: MemberContext, sharedStore?: Ala
       const receiver = new Receiver(member, subscription, keys, () => limitsByPosition(alarms.limits));
       return { keys, receiver, alarms };
     },
-    supportsChannels: () => supportsChannels(member.openHome),
   });
 }

@@ -6,7 +6,7 @@
 import { dirname } from 'node:path';
 import { fromHex, type Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import { ceremonyExists, ceremonyNotOpen, fileSizeInvalid } from '../../platform/ceremony/errors.ts';
+import { ceremonyExists, ceremonyNotOpen, fileSizeInvalid, qualityKeyRefused } from '../../platform/ceremony/errors.ts';
 import { findCeremony, type OpenCeremony } from '../../platform/ceremony/hosts.ts';
 import { deployKeys, deployQualityOutcome, marketWithKeys, qualityOutcomeSchema, withQualityKeys } from '../../platform/ceremony/market.ts';
 import type { ChainProvider } from '../../platform/chain/connection/ethers-provider.ts';
@@ -14,11 +14,6 @@ import type { AuthorityOperatorClient } from '../../platform/clients/authority.t
 import { CeremonyClient } from '../../platform/clients/ceremony.ts';
 import type { HomeStore } from '../../platform/home/home-store.ts';
 import { withProvider } from '../../platform/network-file/home-provider.ts';
-import {
-  qualityKeyRefused,
-  requireAuthoritiesForCeremony,
-  requireAuthoritiesWithTests,
-} from '../../platform/network-file/quality-support.ts';
 import { type HeldNetwork, renewedNetwork } from '../../platform/network-file/renewal.ts';
 import { requireUpgraded } from '../../platform/network-file/upgraded.ts';
 import { sha256OfFile } from '../../platform/proving/artifact-files.ts';
@@ -70,8 +65,7 @@ export class CeremonyOperator {
   async begin({ file: path, isRehearsal = false, isQuality }: CeremonyPlan, watch: CeremonyWatch = {}): Promise<Hosted> {
     const { network } = await renewedNetwork(this.#home);
     requireUpgraded({ network });
-    if (isQuality) await requireReadyForQuality(network);
-    else if (!isRehearsal) await requireAuthoritiesForCeremony(network);
+    if (isQuality) requireReadyForQuality(network);
     const powers = path === undefined ? null : await measureCeremonyFile(path);
     if ((await this.#hosted(network)) === null && path !== undefined && powers !== null)
       await this.#host.upload((await this.#host.post('token', tokenSchema)).token, [{ ...powers, path }], watch);
@@ -141,13 +135,12 @@ export class CeremonyOperator {
   }
 }
 
-async function requireReadyForQuality(network: Network): Promise<void> {
+function requireReadyForQuality(network: Network): void {
   if (network.markets.at(-1)?.ceremony === undefined)
     throw qualityKeyRefused(
       say`The key for quality tests can have its own ceremony only after the network's other keys have had one.`,
       say`If the network has no key for quality tests, add it with \`vouchsafe network quality-key --add\`. Then begin an ordinary ceremony, which replaces all keys.`,
     );
-  await requireAuthoritiesWithTests(network);
 }
 
 /** Returns the hash and size of a ceremony's file. @throws AppError `FILE_NOT_READABLE`, `CEREMONY_FILE_INVALID` */

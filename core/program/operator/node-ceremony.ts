@@ -3,18 +3,16 @@
  * automatically. Once the companies have approved, their authority services carry it out (core/network/authority/ceremony).
  */
 import type { z } from 'zod';
-import { AppError, isAppError } from '../../base/app-error.ts';
+import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { hasJoined } from '../../network/authority/home.ts';
-import { ownNodeCard } from '../../network/company/node-folder.ts';
 import { ceremonyResponseSchema, givenUpSchema } from '../../network/rules/nodes/ceremony.ts';
 import { planInvalid } from '../../network/rules/nodes/plan.ts';
 import type { PlanProgress } from '../../network/rules/nodes/plan-progress.ts';
-import { fileInvalid, nodesTooOld } from '../../platform/ceremony/errors.ts';
+import { fileInvalid } from '../../platform/ceremony/errors.ts';
 import { during } from '../../platform/ceremony/workspace.ts';
 import type { AuthorityOperatorClient } from '../../platform/clients/authority.ts';
 import { CeremonyClient } from '../../platform/clients/ceremony.ts';
-import { requireAuthoritiesForCeremony } from '../../platform/network-file/quality-support.ts';
 import { companyNetwork } from '../../platform/network-file/renewal.ts';
 import type { ArtifactFile } from '../../platform/proving/artifact-files.ts';
 import { checkPowers } from '../../platform/proving/ceremony/ceremony.ts';
@@ -32,10 +30,9 @@ export async function proposeNodeCeremony(
   watch: CeremonyWatch,
 ): Promise<PlanProgress | null> {
   await requireNodes(home);
-  await requireAuthoritiesForCeremony((await companyNetwork(home)).network);
   const file = path === undefined ? null : await publicFileAt(path, watch);
   const request = { powers: file && ceremonyFile.parse(file), again };
-  const propose = (isUploaded: boolean) => post(home, authority, 'plan', ceremonyResponseSchema, { ...request, isUploaded });
+  const propose = (isUploaded: boolean) => post(authority, 'plan', ceremonyResponseSchema, { ...request, isUploaded });
   const { progress, token } = await propose(false);
   if (file === null || token === undefined) return progress;
   await new CeremonyClient(authority.connection).upload(token, [file], watch);
@@ -44,18 +41,12 @@ export async function proposeNodeCeremony(
 
 export async function giveUpNodeCeremony(home: string, authority: AuthorityOperatorClient): Promise<{ wasOpen: boolean }> {
   await requireNodes(home);
-  return post(home, authority, 'give-up', givenUpSchema, {});
+  return post(authority, 'give-up', givenUpSchema, {});
 }
 
-async function post<Value>(home: string, own: AuthorityOperatorClient, route: string, schema: z.ZodType<Value>, value: object) {
+function post<Value>(own: AuthorityOperatorClient, route: string, schema: z.ZodType<Value>, value: object) {
   const request = { method: 'POST', path: `/v3/ceremony/${route}`, value, signer: own.signer, isSlow: true };
-  try {
-    return await own.connection.requestJson(request, schema);
-  } catch (error) {
-    // A missing route means that our node still runs an older release, because it was not restarted after the update.
-    if (isAppError(error, 'NOT_FOUND')) throw nodesTooOld((await ownNodeCard(home)).authority.name);
-    throw error;
-  }
+  return own.connection.requestJson(request, schema);
 }
 
 async function requireNodes(home: string): Promise<void> {

@@ -81,6 +81,12 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     return connectAuthority(home, keys.decisionKey);
   }
 
+  /** Like {@link ownAuthority}, but throws without a network, because the authority then lacks the routes about members. */
+  async function joinedAuthority() {
+    await network();
+    return ownAuthority();
+  }
+
   async function inspection() {
     const { genesisIn, inspectNetwork } = await import('./inspection/inspection.ts');
     const known = await network();
@@ -184,13 +190,13 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
       }),
     'ownNetwork.admit': async (order) => (await import('./admissions.ts')).admit(await ownAuthority(), await networkFile(), order),
     'ownNetwork.invite': async (order) => (await import('./admissions.ts')).invite(await ownAuthority(), await networkFile(), order),
-    'ownNetwork.admissions': async () => (await ownAuthority()).admissions(),
-    'ownNetwork.admitsWithCoins': async () => (await ownAuthority()).admitsWithCoins(),
-    'ownNetwork.withdrawAdmission': async ({ admissionId }) => (await ownAuthority()).withdrawAdmission(admissionId as Hex),
+    'ownNetwork.admissions': async () => (await joinedAuthority()).admissions(),
+    'ownNetwork.admitsWithCoins': async () => (await joinedAuthority()).admitsWithCoins(),
+    'ownNetwork.withdrawAdmission': async ({ admissionId }) => (await joinedAuthority()).withdrawAdmission(admissionId as Hex),
     'ownNetwork.invitedMembers': (request) => operator.use(async (open) => (await import('./admissions.ts')).invitedMembers(open, request)),
-    'ownNetwork.pseudonymLimit': async ({ applicationId }) => pseudonymLimitAt(await ownAuthority(), applicationId),
+    'ownNetwork.pseudonymLimit': async ({ applicationId }) => pseudonymLimitAt(await joinedAuthority(), applicationId),
     'ownNetwork.setPseudonymLimit': async ({ applicationId, pseudonymsMax }) =>
-      pseudonymLimitAt(await ownAuthority(), applicationId, pseudonymsMax),
+      pseudonymLimitAt(await joinedAuthority(), applicationId, pseudonymsMax),
     'ownNetwork.chainReaders': async () => (await ownAuthority()).chainReaders(),
     'ownNetwork.closeChain': async () => {
       const { closeChain } = await import('./changes/closing.ts');

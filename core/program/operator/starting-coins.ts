@@ -26,10 +26,7 @@ const promiseSchema = z.strictObject({
   version: z.literal(1),
   wei: z.string().regex(/^\d+$/),
   transfer: transferSchema.nullable(),
-  /**
-   * Older releases proposed the payment to the authorities from this module, and stored the proposed call here.
-   * Such a call is still completed.
-   */
+  /** A stored promise may hold a call that was proposed to the authorities. Such a call is still completed. */
   call: callSchema.optional(),
   isSent: z.boolean(),
 });

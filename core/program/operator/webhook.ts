@@ -10,9 +10,9 @@ export function webhookAt({ connection, signer }: AuthorityOperatorClient, chang
   return connection.requestJson({ ...request, path: '/v3/webhook', signer }, webhookView).catch((error: unknown) => {
     if (!isAppError(error, 'NOT_FOUND')) throw error;
     throw new AppError('WEBHOOK_UNAVAILABLE', {
-      what: 'Your authority service has no network yet, or still runs an older release.',
+      what: 'Your authority service has no network yet.',
       consequence: 'Nothing was changed.',
-      remedy: 'Found or join a network first. After an update, restart the authority service.',
+      remedy: 'Found or join a network first.',
     });
   });
 }

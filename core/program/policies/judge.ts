@@ -3,10 +3,8 @@
 import { isSealedSale } from '../../features/listings/rules/seals/sale.ts';
 import { deliveryIn } from '../../platform/rules/market/delivery-claim.ts';
 import type { JudgePolicy } from '../../trade/judge/policy.ts';
-import { judgeRules } from './announced-rules.ts';
 
 export const judgePolicy: JudgePolicy = {
-  rules: judgeRules,
   passesUnchecked: isSealedSale,
   claimsIn: deliveryIn,
   thread: new URL('./judge-thread.ts', import.meta.url),

@@ -8,9 +8,8 @@ import type { MailboxLimits } from '../../features/fleets/storage-node/mailboxes
 import { listingExtension } from '../../features/listings/storage-node/extension.ts';
 import type { NodeExtension } from '../../trade/storage-node/extension.ts';
 import { type ProxyLimits, type StorageNodeConfig, startStorageNode } from '../../trade/storage-node/proxy.ts';
-import { nodeRules } from '../policies/announced-rules.ts';
 
-export interface ProxyConfig extends Omit<StorageNodeConfig, 'extensions' | 'rules'> {
+export interface ProxyConfig extends Omit<StorageNodeConfig, 'extensions'> {
   readonly limits?: Partial<ProxyLimits & MailboxLimits & SlotLimits>;
 }
 
@@ -24,5 +23,5 @@ export function nodeExtensions(limits: ProxyConfig['limits']): NodeExtension[] {
 
 /** @throws AppError if the port or the home is unusable */
 export function startProxy(config: ProxyConfig) {
-  return startStorageNode({ ...config, extensions: nodeExtensions(config.limits), rules: nodeRules });
+  return startStorageNode({ ...config, extensions: nodeExtensions(config.limits) });
 }

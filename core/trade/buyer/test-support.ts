@@ -5,46 +5,17 @@
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import type { PanelClient } from '../../platform/clients/panel.ts';
 import type { TradingHome } from '../../platform/member/home/ports.ts';
 import { checkQualityKeys } from '../../platform/member/home/trade-tools.ts';
-import { TESTS_2_RULE, TESTS_RULE } from '../../platform/rules/market/rules.ts';
 import { qualityKeysAt } from '../../platform/rules/network/quality-keys.ts';
 import type { Watch } from '../../platform/rules/workflows/watch.ts';
 import { hasTests, provedTests, type Requirement } from '../../proofs/conditions/requirement.ts';
-import { judgesKnowing } from '../market/rule-support.ts';
+import { requireJudges } from '../market/judge-check.ts';
 
-/**
- * Returns `TESTS_NEED_UPDATE` if too many judges are outdated, and `SERVICE_UNREACHABLE` if too few answer. Otherwise returns null.
- * `consequence` says which step does not happen.
- */
-export async function judgesProblem(
-  authorities: PanelClient,
-  { version }: Requirement,
-  market: Hex,
-  consequence: Sentence,
-): Promise<AppError | null> {
-  const rule = version === 2 ? TESTS_RULE : TESTS_2_RULE;
-  const { isMajority, needsUpdate, outdated, silent } = await judgesKnowing(authorities, [rule], market);
-  if (isMajority) return null;
-  if (needsUpdate && version > 2)
-    return new AppError('TESTS_NEED_UPDATE', {
-      what: say`The network needs an update for this request. These authorities cannot check its quality tests or columns: ${outdated.join(', ')}.`,
-      consequence,
-      remedy:
-        'Ask the operator to update the network. Until then, a request can have eight columns, and only tests of flat lines, jumps, ranges and the deviation.',
-    });
-  if (needsUpdate)
-    return new AppError('TESTS_NEED_UPDATE', {
-      what: say`The network needs an update for quality tests. These authorities cannot check them: ${outdated.join(', ')}.`,
-      consequence,
-      remedy: 'Ask the operator to update the network, or publish a request without quality tests.',
-    });
-  return new AppError('SERVICE_UNREACHABLE', {
-    what: say`Vouchsafe cannot tell whether the network checks quality tests, because these authorities do not answer: ${silent.join(', ')}.`,
-    consequence,
-    remedy: 'Try again later. If the problem continues, tell the operator of the network.',
-  });
+/** Checks the judges before a request with tests is stored. It does not read the chain. @throws AppError `SERVICE_UNREACHABLE` */
+export async function requireJudgesForTests(openHome: TradingHome, requirement: Requirement): Promise<void> {
+  const market = openHome.network.contracts.tradeMarket;
+  if (market !== undefined && hasTests(requirement)) await requireJudges(openHome.pkg.listed(), market, say`Nothing was published.`);
 }
 
 /**
@@ -59,8 +30,7 @@ export async function requireTestSupport(
   watch: Watch,
 ): Promise<void> {
   if (!hasTests(requirement)) return;
-  const problem = await judgesProblem(await openHome.pkg.current(), requirement, market, consequence);
-  if (problem !== null) throw problem;
+  await requireJudges(await openHome.pkg.current(), market, consequence);
   if (provedTests(requirement).length === 0) return;
   const keys = qualityKeysAt(openHome.network, requirement.testRecords as Hex);
   if (keys === undefined)

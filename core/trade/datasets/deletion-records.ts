@@ -34,7 +34,8 @@ const deletionSchema = z.strictObject({
    * Such a deletion is not listed, and its record is removed once it is finished.
    */
   ofFeed: z.literal(true).exactOptional(),
-  nodes: z.array(nodeDeletionView.extend({ signingKey: hexOfLength(32) })),
+  /** A stored record may have the states `outdated` and `file-deleted`. They are read as `away`, so those nodes are asked again. */
+  nodes: z.array(nodeDeletionView.extend({ signingKey: hexOfLength(32), state: nodeDeletionView.shape.state.catch('away') })),
 });
 export type Deletion = z.infer<typeof deletionSchema>;
 

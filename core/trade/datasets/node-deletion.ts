@@ -46,22 +46,7 @@ async function deleteAtNode(client: Client, datasetId: Hex, order: DeletionOrder
     return { state: until === null ? 'deleted' : 'kept', until, error: null };
   } catch (error) {
     if (!isAppError(error)) throw error;
-    if (error.code === 'NOT_FOUND') return { state: await deleteFileOnly(client, order, signal), until: null, error: null };
     return { state: error.code === 'SERVICE_UNREACHABLE' ? 'away' : 'refused', until: null, error: viewOfError(error) };
-  }
-}
-
-/**
- * The fallback for a node of an earlier release, which does not support deletion orders.
- * Such a node can still delete the encrypted file, once it has no outstanding promise to deliver it.
- */
-async function deleteFileOnly(client: Client, { ciphertextHash }: DeletionOrder, signal: AbortSignal): Promise<NodeResponse['state']> {
-  try {
-    await client.deleteCiphertext(ciphertextHash, signal);
-    return 'file-deleted';
-  } catch (error) {
-    if (!isAppError(error)) throw error;
-    return error.code === 'PROXY_UPLOAD_UNKNOWN' ? 'file-deleted' : 'outdated';
   }
 }
 

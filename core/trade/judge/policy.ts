@@ -6,8 +6,6 @@
 import type { TradeOffer, TradeReader } from '../../platform/rules/market/market.ts';
 
 export interface JudgePolicy {
-  /** The names of the rules that the judge announces (platform/rules/market/rules.ts). */
-  readonly rules: readonly string[];
   /** Whether the owner is paid without a check, because both sides have agreed that no judge can read the data. */
   passesUnchecked(trade: Pick<TradeReader, 'request' | 'requestDescription' | 'publishedOffer'>, offer: TradeOffer): Promise<boolean>;
   /** Returns the further claims in an offer's description, as JSON data. The judge passes them to the thread. */

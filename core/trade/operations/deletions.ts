@@ -14,11 +14,8 @@ export const nodeDeletionView = z.strictObject({
   url: line(2000),
   /** Whether the node serves only older markets. */
   retired: z.boolean(),
-  /**
-   * `kept`: a buyer may need the data until `until`. `away`: the node did not answer. `refused`: see `error`.
-   * `outdated`: the node's program cannot delete datasets. `file-deleted`: such a node has deleted the encrypted file, and keeps the rest.
-   */
-  state: z.enum(['deleted', 'kept', 'away', 'refused', 'outdated', 'file-deleted']),
+  /** `kept`: a buyer may need the data until `until`. `away`: the node did not answer. `refused`: see `error`. */
+  state: z.enum(['deleted', 'kept', 'away', 'refused']),
   until: seconds.nullable(),
   error: errorView.nullable(),
 });

@@ -9,7 +9,7 @@ import { KINDS } from '../../dataset/table/constants.ts';
 import { cutChoice } from '../../dataset/table/cut-choice.ts';
 import { previewLevel } from '../../dataset/table/preview-shape.ts';
 import { vault } from '../../platform/operations/operation.ts';
-import { datasetRef, id32, line, nothing, offerRef } from '../../platform/operations/shapes.ts';
+import { datasetRef, id32, line, offerRef } from '../../platform/operations/shapes.ts';
 
 /** A number with a decimal point, or a time in ISO 8601. Null if it is missing. */
 const figure = line(100).nullable();
@@ -68,7 +68,7 @@ export const previewOperations = {
       /** The hash of the offer's description. Null if the caller is the owner. */
       described: id32.nullable(),
       isChecked: z.boolean(),
-      judges: z.strictObject({ outdated: z.array(z.string()), silent: z.array(z.string()) }),
+      judges: z.strictObject({ silent: z.array(z.string()) }),
     }),
     ['offers'],
   ),
@@ -91,6 +91,4 @@ export const previewOperations = {
     }),
     ['offers'],
   ),
-  /** Lists the storage nodes and the judges that need an update, because they lack a feature that this program uses. */
-  'offer.updatesNeeded': vault.query(nothing, z.strictObject({ storageNodes: z.array(z.int()), judges: z.array(z.string()) }), ['offers']),
 } as const;

@@ -208,7 +208,7 @@ export const requestOperations = {
   'requirement.check': vault.query(
     z.strictObject({ words: typedRequirement, checkOnDelivery: termsView.shape.checkOnDelivery }),
     z.strictObject({
-      /** Why publishing would be refused. With quality tests, it also names the judges that need an update. */
+      /** Why publishing would be refused. */
       problem: localizedText.nullable(),
       /** How the quality tests would be checked, if there are any. `reason` says why the network cannot give the demanded proofs. */
       tests: z.strictObject({ check: z.enum(testChecks), reason: localizedText.nullable() }).exactOptional(),

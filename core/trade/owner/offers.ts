@@ -36,7 +36,7 @@ import { lineageOf } from '../datasets/lineage.ts';
 import { proveChains } from '../datasets/proof-chains.ts';
 import { readingsChains, requireReadyDataset } from '../datasets/tables.ts';
 import { uploadTerms } from '../datasets/terms-of-use.ts';
-import { isDraftUsable, requirePreviewNodes, uploadPreview } from '../market/previews/previews.ts';
+import { isDraftUsable, uploadPreview } from '../market/previews/previews.ts';
 import { type KnownRequest, type RequestWithDescription, requirePublishedRequest } from '../market/requests/published-requests.ts';
 import type { PartChoice, PassingPartView } from '../operations/parts.ts';
 import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
@@ -151,7 +151,6 @@ export async function requireOfferable(
   if (!breaksExclusive && policy.checksOverlaps)
     await whileOnline(() => requireNoExclusiveConflict(openHome, request, offered, acceptOverlap), undefined);
   if (isSent === false) await whileOnline(() => requireCoins(openHome, request, owner), undefined);
-  if (choices.preview !== undefined) await requirePreviewNodes(openHome, request.market);
   return slots.map(({ position }) => position as number);
 }
 

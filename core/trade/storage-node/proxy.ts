@@ -130,8 +130,6 @@ export interface StorageNodeConfig {
   readonly networkFile?: () => string;
   /** The features' parts of the node. A node must always start with the same extensions, because they add to its database's migrations. */
   readonly extensions: readonly NodeExtension[];
-  /** The rules that the node announces (platform/rules/market/rules.ts), including those of its extensions. */
-  readonly rules: readonly string[];
   readonly limits?: Partial<ProxyLimits>;
   /** Reads the quotas that the node's operator has set. They override `limits`, and may change while the proxy runs. */
   readonly quotas?: () => Promise<QuotaSettings>;
@@ -340,7 +338,6 @@ async function addProxy(
       ...basics,
       ...config.sales,
       limits,
-      rules: config.rules,
       heavyLimiter: new RateLimiter(limits.heavyRate, clock),
       hasFile: (record) => uploads.hasWhole(record),
       copyNow: async (record) => copies?.copyNow(record),

@@ -41,8 +41,6 @@ export interface SaleMarket {
 }
 
 interface SalesOptions extends SaleMarket, NodeBasics {
-  /** The rules that the node announces. */
-  readonly rules: readonly string[];
   readonly headers: ProxyHeaders;
   readonly shares: ProxyShares;
   /** Whether the proxy stores the dataset's complete encrypted file for the dataset's owner. The size must match the chain's record. */
@@ -108,7 +106,6 @@ export class ProxySales {
       version: tradeMessagesVersion,
       box: toHex(await this.#preview(request, request.params.offerId)),
     }));
-    app.get('/v2/rules', async () => ({ version: tradeMessagesVersion, rules: this.#options.rules }));
   }
 
   /** Deletes the shares and previews of offers that have ended. Asks the chain once for all offers. @throws AppError `CHAIN_UNREACHABLE` */

@@ -122,9 +122,7 @@ function BeginDialog({ hasNodes, onBegin, onClose }: BeginProps) {
                 </Copyable>
               </Row>
             ))}
-            <Hint>
-              {t('source.older')} {t('source.cost')}
-            </Hint>
+            <Hint>{t('source.cost')}</Hint>
           </Stack>
           <DropZone kind="powers" title={file?.name ?? t('source.drop')} detail={t('source.drop.text')} onFile={setFile} compact />
         </>

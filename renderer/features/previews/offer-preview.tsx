@@ -68,7 +68,6 @@ function Assurance({ fetched: { isChecked, judges } }: { readonly fetched: Fetch
   return (
     <Notice kind={isChecked ? 'success' : 'warning'} title={t(isChecked ? 'checked' : 'unchecked')}>
       <p>{t(isChecked ? 'checked.text' : 'unchecked.text')}</p>
-      {judges.outdated.length > 0 && <p>{t('update.judges', { names: judges.outdated.join(', ') })}</p>}
       {!isChecked && judges.silent.length > 0 && <p>{t('silent', { names: judges.silent.join(', ') })}</p>}
     </Notice>
   );

@@ -36,20 +36,16 @@ export function PreviewChoice({ datasetId, cut = {}, level, onChange }: ChoicePr
 function Planned(asked: { readonly datasetId: string; readonly cut: CutChoice; readonly level: PreviewLevel }) {
   const t = useTexts('previews');
   const planned = useCall('offer.planPreview', asked);
-  const nodes = useCall('offer.updatesNeeded', {}).data?.storageNodes ?? [];
   return (
-    <>
-      {nodes.length > 0 && <Notice kind="warning">{t('update.nodes', { numbers: nodes.join(', ') })}</Notice>}
-      <Query result={planned}>
-        {({ preview, together }) => (
-          <>
-            <Text strong>{t('buyerSees')}</Text>
-            <PreviewContent preview={preview} />
-            {together !== null && <Together together={together} />}
-          </>
-        )}
-      </Query>
-    </>
+    <Query result={planned}>
+      {({ preview, together }) => (
+        <>
+          <Text strong>{t('buyerSees')}</Text>
+          <PreviewContent preview={preview} />
+          {together !== null && <Together together={together} />}
+        </>
+      )}
+    </Query>
   );
 }
 

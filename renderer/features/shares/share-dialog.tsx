@@ -13,7 +13,7 @@ import { addressWarning } from '../../../core/platform/rules/network/address-war
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { english } from '../../../electron/language.ts';
 import { sampleNetworkName } from '../../../electron/views.ts';
-import { agreesToUnsealed, errorViewOf, useAction, useCall, useTask } from '../../api/client.ts';
+import { agreesToUnsealed, useAction, useCall, useTask } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useApp, useProfile } from '../../app/state.tsx';
@@ -27,7 +27,6 @@ import {
   KeyValueList,
   LinesNotice,
   Notice,
-  Row,
   Skeleton,
   Stack,
   TaskProgress,
@@ -229,11 +228,6 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
           </Stack>
         </Disclosure>
         <ErrorPanel error={error} compact />
-        {error !== null && errorViewOf(error).code === 'SHARE_NEEDS_UPDATE' && (
-          <Row>
-            <Button onPress={() => setUnsealed(true)}>{t('unsealed')}</Button>
-          </Row>
-        )}
         {limits === null && <Text tone="danger">{t('options.unclear')}</Text>}
         {conditions.field}
         {limits !== null && error === null && (plan ? <Plan plan={plan} /> : <Skeleton lines={4} />)}

@@ -186,14 +186,11 @@ test('lets an authority use its own node only if that node serves the chain of t
   expect(await ownNodeOf(cedar.home)).toBe(site.anvil.url);
 });
 
-test('adds no key for quality tests if an authority is silent, or if no storage node would serve the key', async () => {
+test('adds no key for quality tests if no storage node would serve the key', async () => {
   const add = () =>
     vouchsafe(['network', 'quality-key', '--add', '--home', cedar.home], {
       passphrase: (site.plan.lock as { passphrase: string }).passphrase,
     });
-  await site.stop(birch.pkg);
-  expect((await add()).errors).toMatch(/QUALITY_KEY_REFUSED.*do not answer.*: Birch\./s);
-  await site.start(birch.pkg);
   expect((await add()).errors).toMatch(/QUALITY_KEY_REFUSED.*No running storage node/s);
 });
 

@@ -9,7 +9,6 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { commitPath } from '../../../core/features/feeds/tables/delta-log.ts';
 import { checkTable, deliveriesHeld } from '../../../core/features/feeds/tables/growing-table.ts';
-import { judgesKnowDeliveries } from '../../../core/features/listings/purchases/delivery-check.ts';
 import { deliveryOf, FALSE_DELIVERY } from '../../../core/features/listings/rules/delivery.ts';
 import { periodRange } from '../../../core/features/periods/rules/periods.ts';
 import { writeDeliveries } from '../../../core/features/subscriptions/delivery-table.ts';
@@ -158,7 +157,6 @@ test('the judge refunds a sale that passes one hour off as another, even after a
   const wrong = await soldAs(FIRST + 1);
   expect(wrong).toMatchObject({ bought: { state: 'refused', reason: FALSE_DELIVERY }, verdict: { step: 4, reason: FALSE_DELIVERY } });
   expect(await advanceBuying(buyer, BigInt(wrong.offerId), { buy: true, confirm: true })).toMatchObject({ outcome: 'at-fault' });
-  expect(await judgesKnowDeliveries(buyer, (await buyer.trade.offer(BigInt(wrong.offerId)))?.market ?? '0x')).toBe(true);
 
   const path = join(root, 'bought.csv');
   const write = () => writeDeliveries(buyer, { ...targetAt(path), columns: [...columns] }, [{ offerId: honest.offerId, period: FIRST }]);

@@ -1,9 +1,6 @@
 /** Follows delegates from their creation to their end, with one authority and with three (docs/spec/delegates.md). */
 import { spawnSync } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
@@ -11,8 +8,6 @@ import { english } from '../../../core/base/sentence.ts';
 import { createDelegateHome, grantDelegate, keepOnly } from '../../../core/features/delegates/creation.ts';
 import { topUp } from '../../../core/features/delegates/maintenance.ts';
 import { payOutEarnings } from '../../../core/features/delegates/own-work.ts';
-import { PanelClient } from '../../../core/platform/clients/panel.ts';
-import { keySigner } from '../../../core/platform/http/request-signature.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { requireDelegate } from '../../../core/platform/member/membership/delegate-records.ts';
 import { createMemberHome } from '../../../core/program/home/home-opening.ts';
@@ -149,18 +144,10 @@ describe('with one authority', () => {
     await expect(ada.call('delegate.change', { number, workingBalance: '1' })).rejects.toMatchObject({ code: 'DELEGATE_ENDED' });
   });
 
-  test('the PKG revokes a pseudonym only for its own member, and an older PKG gives a clear error', async () => {
+  test('the PKG revokes a pseudonym only for its own member', async () => {
     const keys = net.owner.delegateKeys(0);
     const asked = net.buyer.pkg.revocation(net.buyer.membership.applicationId(), keys);
     await expect(asked).rejects.toMatchObject({ code: 'PKG_PSEUDONYM_NOT_YOURS' });
-    const { network, panel } = net.owner.pkg.listed();
-    const notFound = await (await fetch(`${network.pkg.url}/v3/no-such-route`)).text();
-    const older = createServer((_, response) => void response.writeHead(404, { 'content-type': 'application/json' }).end(notFound));
-    await once(older.listen(0, '127.0.0.1'), 'listening');
-    const url = `http://127.0.0.1:${(older.address() as AddressInfo).port}`;
-    const [client] = panel.members.map((member) => new PanelClient(network, panel).clientOf({ ...member, url }));
-    const refused = client?.revocation(keySigner(keys.requestKey), net.owner.membership.applicationId(), keys);
-    await expect(refused?.finally(() => older.close().closeAllConnections())).rejects.toMatchObject({ code: 'PKG_CANNOT_REVOKE' });
   });
 
   test('the commands create and end a delegate beside `run`, which serves the metrics that the alerts and docs mention', async () => {

@@ -6,7 +6,6 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { createDelegateHome, grantDelegate } from '../../../core/features/delegates/creation.ts';
 import { Payments } from '../../../core/features/delegates/payments.ts';
-import { ServiceConnection } from '../../../core/platform/http/connection/service-connection.ts';
 import { ownAddresses } from '../../../core/platform/member/membership/delegate-records.ts';
 import { createMemberHome } from '../../../core/program/home/home-opening.ts';
 import { maintainRoles } from '../../../core/program/identity/roles.ts';
@@ -51,16 +50,6 @@ afterEach(() => vi.restoreAllMocks());
 afterAll(async () => {
   await ada.close();
   await net.end();
-});
-
-test('authorities without the route give a clear error, and leave no request', async () => {
-  const { requestJson } = ServiceConnection.prototype;
-  vi.spyOn(ServiceConnection.prototype, 'requestJson').mockImplementation(function (this: ServiceConnection, request, schema) {
-    return requestJson.call(this, { ...request, path: request.path.replace('/v3/roles', '/v3/no-such-route') }, schema);
-  });
-  await expect(ask()).rejects.toMatchObject({ code: 'ROLES_UNSUPPORTED' });
-  expect(await ada.call('identity.get', {})).not.toHaveProperty('roleRequest');
-  expect(await operate(a, 'list')).toMatchObject([{ requestedRole: null }, { requestedRole: null }]);
 });
 
 test('one approval is not enough, and a refusal leaves the present role', async () => {

@@ -30,6 +30,7 @@ import { systemRandom } from '../../../core/platform/system/system-random.ts';
 import { datasetIdOf } from '../../../core/proofs/identifiers.ts';
 import { paperNetwork } from '../../kit/networks/network-file.ts';
 import { foundryProgram } from '../../kit/runner/platform.ts';
+import { identityKeyAt } from '../../kit/services/identity-key.ts';
 import { pkgNetwork } from '../../kit/services/pkg-network.ts';
 import { codeOf, freshKeySigner, freshPseudonym, MemoryDocuments, sharedEngine } from '../../kit/services/services-scene.ts';
 
@@ -126,7 +127,7 @@ describe('the PKG on a real chain', () => {
       const datasetId = datasetIdOf(pseudonym, salt);
       const identity = formatIdentity({ kind: 'dataset', chainId, contract: addresses.dataRecords, pseudonym, datasetId });
       const scheme = { engine, parameters: decodePublicParameters(engine, fromHex(parameters)) };
-      expect(await codeOf(client.identityKey(keys, identity, scheme))).toBe('PKG_IDENTITY_NOT_OWNED');
+      expect(await codeOf(identityKeyAt(client, keys, identity, scheme))).toBe('PKG_IDENTITY_NOT_OWNED');
       const record = {
         datasetId,
         owner: pseudonym,
@@ -145,7 +146,7 @@ describe('the PKG on a real chain', () => {
       });
       const { recordedAt: _, ...expected } = record;
       expect(await chain.dataRecord(datasetId)).toEqual(expected);
-      expect((await client.identityKey(keys, identity, scheme)).a1).toBeDefined();
+      expect((await identityKeyAt(client, keys, identity, scheme)).a1).toBeDefined();
 
       expect(await chain.dataRecord(toHex(systemRandom.bytes(32)))).toBeNull();
 
@@ -153,12 +154,12 @@ describe('the PKG on a real chain', () => {
       const [revocation] = await client.revocations(operator);
       await send({ contract: 'entityRegistry', method: 'revoke(address,bytes)', arguments: [pseudonym, revocation?.signature as Hex] });
       expect((await chain.entity(pseudonym))?.revoked).toBe(true);
-      expect(await codeOf(client.identityKey(keys, identity, scheme))).toBe('REQUEST_ENROLMENT_REVOKED');
+      expect(await codeOf(identityKeyAt(client, keys, identity, scheme))).toBe('REQUEST_ENROLMENT_REVOKED');
 
       const ended = once(anvil, 'exit');
       anvil.kill('SIGKILL');
       await ended;
-      expect(await codeOf(client.identityKey(keys, identity, scheme))).toBe('CHAIN_UNREACHABLE');
+      expect(await codeOf(identityKeyAt(client, keys, identity, scheme))).toBe('CHAIN_UNREACHABLE');
     } finally {
       await pkg.stop();
     }

@@ -79,7 +79,7 @@ afterAll(async () => {
 });
 
 const publicRoutes = [
-  ...['/v1/info', '/v2/info', '/v3/info', '/v2/rules', '/v2/network', '/v3/network', '/v1/keys/:sha256'].map((path) => `GET ${path}`),
+  ...['/v1/info', '/v2/info', '/v3/info', '/v2/network', '/v3/network', '/v1/keys/:sha256'].map((path) => `GET ${path}`),
   'HEAD /v1/keys/:sha256',
   'GET /v2/compact-keys/:sha256',
   'POST /v3/admission-checks',

@@ -27,7 +27,6 @@ import { isKnownCode } from '../../../core/platform/chain/contracts/code-check.t
 import { ChainIndex } from '../../../core/platform/chain/index/chain-index.ts';
 import { indexedMarkets } from '../../../core/platform/chain/index/indexed-trade.ts';
 import { sendAndWait } from '../../../core/platform/chain/transactions/ethers-transaction-sender.ts';
-import { PkgClient } from '../../../core/platform/clients/pkg.ts';
 import { ProxyClient } from '../../../core/platform/clients/proxy.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { tradeTools } from '../../../core/platform/member/home/trade-tools.ts';
@@ -57,7 +56,6 @@ import type { Requirement } from '../../../core/proofs/conditions/requirement.ts
 import type { QualityTest } from '../../../core/proofs/quality/tests.ts';
 import { saveBought } from '../../../core/trade/buyer/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
-import { checkRequest } from '../../../core/trade/buyer/requests/request-check.ts';
 import { requireDataset } from '../../../core/trade/datasets/datasets.ts';
 import { makePart, planPart } from '../../../core/trade/datasets/parts.ts';
 import { importTable, proveReadings } from '../../../core/trade/datasets/tables.ts';
@@ -922,7 +920,7 @@ describe('quality tests', () => {
     expect(await codeOf(advanceBuying(buyer, otherColumn, all))).toBe('OFFER_TESTS_NOT_PROVED');
   });
 
-  test('are neither published nor paid for while the judge is outdated or silent', async () => {
+  test('are neither published nor paid for while the judge is silent', async () => {
     const words = withTests(neverFlat);
     const offerId = await offered(await askedOnDelivery(neverFlat), sensors);
     const terms = { price: String(PRICE), deadline: Number(await buyer.trade.timeSeconds()) + DAY, exclusiveUntil: 0, everyReading: false };
@@ -932,13 +930,8 @@ describe('quality tests', () => {
     expect(await codeOf(draft(false))).toBe('SERVICE_UNREACHABLE');
     const { requestId } = await draft(true);
     expect(await codeOf(publishRequest(buyer, requestId))).toBe('SERVICE_UNREACHABLE');
+    await expect(advanceBuying(buyer, offerId, all)).rejects.toThrow(/Too few of the judges.*Nothing was paid/s);
     await net.start(net.services.pkg);
-
-    vi.spyOn(PkgClient.prototype, 'rules').mockResolvedValue(['preview:1']);
-    expect(english((await checkRequest(buyer, { words })).problem ?? '')).toContain('needs an update for quality tests');
-    for (const step of [() => draft(true), () => publishRequest(buyer, requestId), () => advanceBuying(buyer, offerId, all)])
-      expect(await codeOf(step())).toBe('TESTS_NEED_UPDATE');
-    vi.restoreAllMocks();
     expect((await publishRequest(buyer, requestId)).state).toBe('published');
   });
 });

@@ -241,8 +241,8 @@ export class Subscriber {
     computer.plan = null;
     const standing = this.#standing(computer);
     const offer = openOffers(standing).find(({ offerId }) => offerId === plan.offer.offerId);
-    const judgesKnow = this.#scene.judges.filter(Boolean).length >= 2;
-    if (offer !== undefined && refusal({ offer, described, judgesKnow }, standing, this.#rules) === null)
+    const judgesAnswer = this.#scene.judges.filter(Boolean).length >= 2;
+    if (offer !== undefined && refusal({ offer, described, judgesAnswer }, standing, this.#rules) === null)
       this.#send(computer, () => this.#buy(plan.offer, described));
   }
 

@@ -17,7 +17,6 @@ import type { SubscriptionRecord } from '../../subscriptions/record.ts';
 import { hasKeyTradeFailed, isKeyRetryDue, keyTradesOf, newestBoughtKey, newestRequest } from '../../subscriptions/rules/key-rules.ts';
 import { fitsChannel } from '../channel-feeds.ts';
 import type { Channel } from '../rules/channel.ts';
-import { supportsChannels } from '../slots.ts';
 
 interface KeyedSubscription {
   readonly record: SubscriptionRecord;
@@ -32,7 +31,6 @@ export class ChannelKeys {
   readonly #unusable = { has: (offerId: string) => this.#channels.get(offerId) === null };
   readonly #reading = createQueue();
   #snapshot: SubscriptionSnapshot | undefined;
-  #areNodesReady = false;
   /** Whether this program's last request has asked for a key. */
   #lastAsked: boolean | undefined;
 
@@ -58,12 +56,8 @@ export class ChannelKeys {
 
   /** Whether the next request asks for a key. */
   get isWanted(): boolean {
-    return this.#isAllowed && this.#areNodesReady;
-  }
-
-  /** Whether only an update of the storage nodes keeps the machine from using a channel. */
-  get awaitsNodes(): boolean {
-    return this.#isAllowed && !this.#areNodesReady;
+    const { fleet, listing } = this.#subscription.record;
+    return fleet?.customer !== undefined && !fleet.recordsPeriods && fitsChannel(listing);
   }
 
   /** Whether the offer is one of this subscription's key trades. */
@@ -74,8 +68,6 @@ export class ChannelKeys {
   /** Takes over the subscription's latest snapshot, and returns whether a new request is needed for the channel's sake. */
   update(snapshot: SubscriptionSnapshot): boolean {
     this.#snapshot = snapshot;
-    // Storage nodes that fail to answer must not switch a channel back to public sales.
-    this.#areNodesReady ||= [...snapshot.books.requests.values()].some(({ channel }) => channel !== undefined);
     const isAsking = newestRequest(snapshot)?.channel !== undefined;
     // A program switches only once, because two copies of a home with different settings would otherwise publish without end.
     return isAsking === this.isWanted ? isKeyRetryDue(snapshot, this.#unusable) : this.#lastAsked !== this.isWanted;
@@ -83,11 +75,6 @@ export class ChannelKeys {
 
   notePublished(asksForKey: boolean): void {
     this.#lastAsked = asksForKey;
-  }
-
-  /** Asks the storage nodes whether they carry channels. @throws AppError `SERVICE_UNREACHABLE` */
-  async checkNodes(): Promise<void> {
-    if (await supportsChannels(this.#member.openHome)) this.#areNodesReady = true;
   }
 
   /** Reads the newest request's key once it is paid, so a failed key trade is noticed even while no message arrives. */
@@ -122,11 +109,6 @@ export class ChannelKeys {
 
   get #paid(): FeedOffer[] {
     return this.#snapshot === undefined ? [] : keyTradesOf(this.#snapshot).filter(({ state }) => state === 'paid');
-  }
-
-  get #isAllowed(): boolean {
-    const { fleet, listing } = this.#subscription.record;
-    return fleet?.customer !== undefined && !fleet.recordsPeriods && fitsChannel(listing);
   }
 
   async #read({ offerId, requestId }: FeedOffer, { subscribed, books }: SubscriptionSnapshot, caller: Caller): Promise<Channel | null> {

@@ -7,8 +7,6 @@ import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import { derived } from '../../listings/rules/listing.ts';
 import { numberHex } from '../../listings/rules/sent-periods.ts';
 
-/** Storage nodes that carry the messages of channels list this rule. */
-export const CHANNEL_RULE = 'channel:1';
 export const SLOT_NAME_BYTES = 16;
 
 /** One key of one machine's channel, as both sides know it after the key trade. */

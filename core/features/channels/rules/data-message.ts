@@ -27,7 +27,7 @@ const headerSchema = z
     correction: revisionNumber,
     /** The oldest period that the customer still keeps. Acknowledgements need not reach further back. */
     keptFrom: periodNumber,
-    /** Whether the customer sends status messages. Version 0.5.0 writes neither this field nor the next. */
+    /** Whether the customer sends status messages. A stored or waiting message may lack this field and the next. */
     sendsStatus: z.boolean().optional(),
     /** What else the maker must get, as period and revision: the previous period with rows, and the newest unconfirmed revisions. */
     previous: z

@@ -11,14 +11,8 @@ import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import type { NodeLimits } from '../../../platform/rules/market/messages.ts';
 import { responseTimeout } from '../../../platform/system/timeout.ts';
 import { sealedLength } from '../../listings/rules/seals/payload.ts';
-import { feedError } from './choice.ts';
 import { maxPeriods, type StoredFeed } from './records.ts';
 
-/**
- * A storage node on an older release does not announce its limits, and is called outdated here. It holds 10,000 datasets per pseudonym.
- * Feeds may use 9,000, which leaves room for other datasets and for unfinished deletions.
- */
-const OUTDATED_PERIODS_MAX = 9000;
 /** The estimated size of one table cell after compression, for noisy readings. */
 const CELL_BYTES = 4;
 const TIMEOUT_MS = 5000;
@@ -43,7 +37,7 @@ export function sizeOf({ cadence, keepDays, columns, sealedData }: Sized, rows: 
 }
 
 export interface Nodes {
-  readonly limits: readonly (NodeLimits | 'outdated' | 'unknown')[];
+  readonly limits: readonly (NodeLimits | 'unknown')[];
   /** How many storage nodes may refuse a dataset without preventing its sale. */
   readonly spare: number;
 }
@@ -57,7 +51,7 @@ export async function fetchLimits({ world, network, keysOf }: OpenHome, pseudony
   const timeout = responseTimeout(TIMEOUT_MS);
   const results = await askAll(clients, (node, late) => node.limits(AbortSignal.any([late, timeout])));
   return {
-    limits: results.map((result) => (result.status === 'fulfilled' ? (result.value ?? 'outdated') : 'unknown')),
+    limits: results.map((result) => (result.status === 'fulfilled' ? result.value : 'unknown')),
     spare: Math.max(0, clients.length - storageQuorum(network.threshold)),
   };
 }
@@ -65,18 +59,13 @@ export async function fetchLimits({ world, network, keysOf }: OpenHome, pseudony
 const periodsOf = (feed: FeedSize) => (feed.hasEnded ? feed.closed : maxPeriods(feed));
 const megabytes = (bytes: number) => Math.round(bytes / 1e6);
 
-/**
- * Returns warnings if the nodes may lack room. Too many bytes cause only a warning, because they are an estimate.
- * Too many periods for outdated nodes cause an error.
- * @throws AppError `FEED_TOO_MANY_PERIODS`
- */
+/** Returns warnings if the nodes may lack room. Too many bytes cause only a warning, because they are an estimate. */
 export function checkRoom(nodes: Nodes, feed: FeedSize, others: readonly FeedSize[]): LocalizedText[] {
-  requireRoomAtOutdated(nodes, feed, others);
   return [...listingWarnings(nodes), ...byteWarnings(nodes, feed, others)];
 }
 
 function listingWarnings({ limits, spare }: Nodes): LocalizedText[] {
-  const full = limits.flatMap((each, index) => (typeof each !== 'string' && each.freeListings === 0 ? index + 1 : []));
+  const full = limits.flatMap((each, index) => (each !== 'unknown' && each.freeListings === 0 ? index + 1 : []));
   if (full.length <= spare) return [];
   return [
     say`These storage nodes have no room for another listing of this account (pseudonym): ${full.join(', ')}. Buyers may not find the feed. Use another account, or tell the operator of the network.`,
@@ -85,7 +74,7 @@ function listingWarnings({ limits, spare }: Nodes): LocalizedText[] {
 
 function byteWarnings(nodes: Nodes, feed: FeedSize, others: readonly FeedSize[]): LocalizedText[] {
   const shortages = nodes.limits.flatMap((limits) => {
-    if (typeof limits === 'string') return [];
+    if (limits === 'unknown') return [];
     const growthOf = (each: FeedSize) => Math.max(0, periodsOf(each) - each.closed) * (each.bytes + limits.datasetOverheadBytes);
     const needed = others.reduce((sum, other) => sum + growthOf(other), growthOf(feed));
     return needed > limits.freeBytes ? { needed, free: limits.freeBytes } : [];
@@ -95,19 +84,4 @@ function byteWarnings(nodes: Nodes, feed: FeedSize, others: readonly FeedSize[])
   return [
     say`Your feeds may need about ${megabytes(decisive.needed)} MB more at each storage node, and ${megabytes(decisive.free)} MB are free. Deliveries stop when the nodes are full. Keep the periods for fewer days, or ask the operator for more room.`,
   ];
-}
-
-function requireRoomAtOutdated({ limits, spare }: Nodes, feed: FeedSize, others: readonly FeedSize[]): void {
-  const outdated = limits.flatMap((each, index) => (each === 'outdated' ? index + 1 : []));
-  const taken = others.reduce((sum, other) => sum + periodsOf(other), 0);
-  const total = taken + periodsOf(feed);
-  if (outdated.length <= spare || total <= OUTDATED_PERIODS_MAX) return;
-  const days = Math.floor((OUTDATED_PERIODS_MAX - taken) / maxPeriods({ ...feed, keepDays: 1 }));
-  throw feedError(
-    'FEED_TOO_MANY_PERIODS',
-    say`Your feeds would keep ${total} periods together. These storage nodes run an older version, which has room for ${OUTDATED_PERIODS_MAX}: ${outdated.join(', ')}.`,
-    days > 0
-      ? say`Ask the operator to update them. Until then, choose longer periods, or set the days to keep them to at most ${days}.`
-      : say`Ask the operator to update them. Until then, keep the periods of your other feeds for fewer days.`,
-  );
 }

@@ -25,7 +25,7 @@ import { exportedView, exportFields, periodFinding, subscriptionView } from '../
 
 export const MACHINES_MAX = 1000;
 
-export const fleetOnChain = say`Every member can see on the chain how many feeds you receive, and from which member addresses. Periods that are recorded there also show when a machine runs. An invited machine's periods are not recorded, unless you ask for that, or the customer or the network needs an update. Your names for the machines stay private.`;
+export const fleetOnChain = say`Every member can see on the chain how many feeds you receive, and from which member addresses. Periods that are recorded there also show when a machine runs. An invited machine's periods are not recorded, unless you ask for that. Your names for the machines stay private.`;
 export const replacedPeriodsNote = say`Late or corrected readings of an invited machine replace their whole period in the table. Programs must read it as a Delta table, not as a folder of files. A job that copies only new rows misses the changes, so update it as the manual's page "Buckets and nightly jobs" shows. Unless you have set another time, the table's log keeps only the last 30 days.`;
 export const recordedPeriodsNote = say`Each period of an invited machine is recorded on the chain, with its own proof. Every member can then see when the machine runs, and you get neither corrected periods nor live values. A machine whose periods were not recorded sends nothing until its customer agrees.`;
 

@@ -23,7 +23,7 @@ import { CUSTOMER_MACHINES_MAX } from './limits.ts';
 const PURPOSE = 'fleet-status';
 const SIGNATURE_BYTES = 65;
 const SPACE = 0x20;
-/** The longest JSON of each part, without optional fields. Version 0.5.0 refuses a larger message. */
+/** The longest JSON of each part, without optional fields. */
 const PART_BYTES = { header: 96, machine: 72, column: 128 };
 
 export const statusSchema = z.object({

@@ -16,32 +16,24 @@ import { VERSIONS_ASKED_MAX } from '../rules/version-numbers.ts';
 
 type VersionNumbers = Map<Hex, number[]>;
 
-export function readVersionNumbers(openHome: TradingHome, listingIds: readonly Hex[]): Promise<VersionNumbers | null> {
+export function readVersionNumbers(openHome: TradingHome, listingIds: readonly Hex[]): Promise<VersionNumbers> {
   return versionNumbersAt(catalogueSources(openHome, 0), listingIds);
 }
 
-/**
- * Returns, for each listing, the version that each node reports.
- * Returns null if so many nodes lack this HTTP route that a new version could be missed.
- * @throws AppError `CATALOGUE_UNREACHABLE`
- */
-export async function versionNumbersAt(sources: CatalogueSources, listingIds: readonly Hex[]): Promise<VersionNumbers | null> {
+/** Returns, for each listing, the version that each node reports. @throws AppError `CATALOGUE_UNREACHABLE` */
+export async function versionNumbersAt(sources: CatalogueSources, listingIds: readonly Hex[]): Promise<VersionNumbers> {
   const timeout = responseTimeout(PROXY_READ_TIMEOUT_MS, receivedBytes);
   const inTime = (node: CatalogueProxy) =>
     numbersAt(node, listingIds, timeout).catch((error: unknown) => (timeout.aborted ? null : Promise.reject(error)));
   const answers = await readFromQuorum({ ...sources, retired: [] }, inTime);
   const complete = [...answers.values()].filter((numbers) => numbers.length === listingIds.length);
-  if (complete.length <= sources.proxies.length - sources.quorum) return null;
   return new Map(listingIds.map((listingId, index) => [listingId, complete.map((numbers) => numbers[index] as number)]));
 }
 
-/** Asks one node, in batches. Returns an empty list if the node is too old to support this request. */
+/** Asks one node, in batches. */
 async function numbersAt(node: CatalogueProxy, listingIds: readonly Hex[], signal: AbortSignal): Promise<number[]> {
   const numbers: number[] = [];
-  for (let done = 0; done < listingIds.length; done += VERSIONS_ASKED_MAX) {
-    const some = await getListingVersions(node, listingIds.slice(done, done + VERSIONS_ASKED_MAX), signal);
-    if (some === null) return [];
-    numbers.push(...some);
-  }
+  for (let done = 0; done < listingIds.length; done += VERSIONS_ASKED_MAX)
+    numbers.push(...(await getListingVersions(node, listingIds.slice(done, done + VERSIONS_ASKED_MAX), signal)));
   return numbers;
 }

@@ -1,16 +1,13 @@
 /**
  * Checks that a delivery (one bought period of a feed) covers the promised time range and has the promised columns. The buyer's program
- * runs this check on the decrypted data. The file also finds out whether the judges, who decide a sale that the buyer does not confirm,
- * support the same check (docs/spec/subscriptions.md#deliveries).
+ * runs this check on the decrypted data (docs/spec/subscriptions.md#deliveries).
  */
 
-import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
-import type { LocalHome, TradingHome } from '../../../platform/member/home/ports.ts';
+import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { deliveryIn } from '../../../platform/rules/market/delivery-claim.ts';
 import type { TransferOptions } from '../../../platform/rules/messages/service-ports.ts';
-import { judgesKnowing } from '../../../trade/market/rule-support.ts';
-import { DELIVERY_RULE, deliveryOf } from '../rules/delivery.ts';
+import { deliveryOf } from '../rules/delivery.ts';
 import type { FeedOffer } from '../rules/feed-books.ts';
 import type { Listing } from '../rules/listing.ts';
 
@@ -36,9 +33,4 @@ export async function refusalOfSealed(
   const columns = listing.columns.slice(0, Math.max(2, (await tables.received(offerId)).columns.length));
   const listed = deliveryOf(listing.listingId, delivery.period, { fromMs: delivery.from, toMs: delivery.to }, columns);
   return (await tables.matchesDelivery(offerId, listed, options)) ? null : say`The delivery has other columns than the feed.`;
-}
-
-/** Whether a majority of this market's judges supports the check of deliveries. A judge who does not answer does not count. */
-export async function judgesKnowDeliveries(openHome: TradingHome, market: Hex): Promise<boolean> {
-  return (await judgesKnowing(await openHome.pkg.current(), [DELIVERY_RULE], market)).isMajority;
 }

@@ -67,7 +67,8 @@ export interface Purchase {
   readonly offer: FeedOffer;
   /** The hash of the offer's description, as the purchase transaction states it. */
   readonly described: Hex;
-  readonly judgesKnow: boolean;
+  /** Whether a majority of the judges answers with our protocol number. */
+  readonly judgesAnswer: boolean;
 }
 
 /**
@@ -176,7 +177,8 @@ export const purchaseRules = {
   B6: (_, snapshot) => unless(periodsLeft(snapshot) > 0, say`The budget is used up.`),
   B7: (_, snapshot) => unless(blockingPurchases(snapshot).length === 0, say`An earlier delivery has not passed its check.`),
   B8: ({ offer, described }) => unless(offer.described === described, offerReplaced),
-  B11: ({ judgesKnow }) => unless(judgesKnow, say`Too few judges answer and can check deliveries. Ask the operator to update the network.`),
+  B11: ({ judgesAnswer }) =>
+    unless(judgesAnswer, say`Too few judges answer, or they run another version of Vouchsafe. If this lasts, tell the operator.`),
 } as const satisfies PurchaseRules;
 
 /** Returns why an offer must not be bought, or null. */
@@ -193,7 +195,7 @@ export function refusal(purchase: Purchase, snapshot: SubscriptionSnapshot, rule
  * It assumes that the judges are available, which is checked later.
  */
 export function refusalOf(offer: FeedOffer, snapshot: SubscriptionSnapshot, rules: PurchaseRules = purchaseRules): Sentence | null {
-  return refusal({ offer, described: offer.described, judgesKnow: true }, snapshot, rules);
+  return refusal({ offer, described: offer.described, judgesAnswer: true }, snapshot, rules);
 }
 
 /** Returns why a paid offer is not a delivery of the version `promised` of the subscribed listing, or null. */

@@ -11,8 +11,6 @@ import { type Column, EMPTY, type Table } from '../../../dataset/table/table.ts'
 import { DELIVERY_VERSION, type Delivery } from '../../../platform/rules/market/delivery-claim.ts';
 import type { PeriodRange } from '../../periods/rules/periods.ts';
 
-/** The name of the rule by which a judge checks a sale against a `delivery` claim of version 1. */
-export const DELIVERY_RULE = 'delivery:1';
 /**
  * The reason that is given if the table does not match the claim (step 4 of the judge's check). Stored purchases contain this exact text.
  */

@@ -10,7 +10,6 @@ import { type Sentence, say } from '../../../base/sentence.ts';
 import { visibleText } from '../../../base/visible-text.ts';
 import { SEGMENT_CELLS } from '../../../dataset/table/constants.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
-import { catalogueSources } from '../../../platform/member/home/storage-nodes.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import { type Caller, watchFor } from '../../../platform/member/work/progress.ts';
 import type { RequestOf, ResponseOf } from '../../../platform/operations/table.ts';
@@ -29,7 +28,6 @@ import { requireVersion2Dataset, termsView } from '../../../trade/datasets/terms
 import { describeDataset, proposedEntryContent } from '../../../trade/market/catalogue/entries.ts';
 import { ownPreview } from '../../../trade/market/previews/previews.ts';
 import { requirementProblem } from '../../../trade/market/requests/requirement-check.ts';
-import { nodesKnowing } from '../../../trade/market/rule-support.ts';
 import { originalOf } from '../../../trade/owner/contents.ts';
 import { readKnownColumns } from '../../../trade/owner/requested-part.ts';
 import { requirePlainDataset } from '../../../trade/rules/datasets/dataset-record.ts';
@@ -37,7 +35,6 @@ import { newestListing, type StoredListing } from '../listing-records.ts';
 import { checkedOrder } from '../orders/prepare-order.ts';
 import { isAdjustedHealthy, type ListedPromise, splitTests, testedConditions } from '../rules/listed-tests.ts';
 import { fitsInOrders } from '../rules/order.ts';
-import { LISTING_RULE } from '../rules/service-rules.ts';
 import { meetsConditions, suggestedConditions } from '../rules/suggestion.ts';
 import { invalidListing, type ListingDraft, listingsOf, saltOf } from './own-listings.ts';
 import type { RequireAgreementFor } from './ports.ts';
@@ -157,7 +154,7 @@ export async function checkedConditions(openHome: MemberContext['openHome'], req
 
 /**
  * Checks the owner's settings, records the dataset if needed, and returns the draft of its listing.
- * @throws AppError `LISTING_NOT_MET`, `LISTING_NEEDS_UPDATE`, `TESTS_NEED_UPDATE`
+ * @throws AppError `LISTING_NOT_MET`, `SERVICE_UNREACHABLE`
  */
 export async function draftOfDataset(
   member: MemberContext,
@@ -173,12 +170,6 @@ export async function draftOfDataset(
   await checkedOrder(openHome, { ...promise, everyReading });
 
   const { pseudonymIndex, name, sealed } = await requireDataset(openHome, sourceId);
-  const { knowing, silent, outdated } = await nodesKnowing(openHome, [LISTING_RULE]);
-  if (knowing.length + silent.length < catalogueSources(openHome, pseudonymIndex).quorum) {
-    const what = say`These storage nodes need an update before they can keep listings: ${outdated.join(', ')}.`;
-    throw notPublished('LISTING_NEEDS_UPDATE', what, say`Ask the operator of the network to update the storage nodes.`);
-  }
-
   const datasetId = partnersOnly ? sourceId : await soldDataset(openHome, request, caller);
   if (datasetId !== sourceId) changed('datasets');
   const sold = await requireDataset(openHome, datasetId);

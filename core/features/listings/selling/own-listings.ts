@@ -440,13 +440,10 @@ export async function sendListing(openHome: TradingHome, listingId: Hex): Promis
 }
 
 function notSentError(failure: AppError): AppError {
-  const isOld = failure.code === 'NOT_FOUND';
   return new AppError('STORAGE_NODES_TOO_FEW', {
-    what: isOld
-      ? say`The storage nodes need an update before they can keep listings.`
-      : say`Too few storage nodes accepted the change. ${sentenceOf(failure.sentences.what)}`,
+    what: say`Too few storage nodes accepted the change. ${sentenceOf(failure.sentences.what)}`,
     consequence: sentLater,
-    remedy: isOld ? say`Ask the operator of the network to update the storage nodes.` : failure.sentences.remedy,
+    remedy: failure.sentences.remedy,
   });
 }
 

@@ -10,11 +10,13 @@
 import { type AppError, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
 import { adoptNews } from '../../../platform/member/home/node-news.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import { depositOf } from '../../../platform/rules/market/market.ts';
 import { SLOW_RETRY_MS } from '../../../platform/scheduler/retry-policy.ts';
 import { requireVersion2Dataset } from '../../../trade/datasets/terms-of-use.ts';
+import { requireJudges } from '../../../trade/market/judge-check.ts';
 import { requirePublishedRequest } from '../../../trade/market/requests/published-requests.ts';
 import { draftSale, notMetError, sales } from '../../../trade/owner/offers.ts';
 import { isDraft, withdrawSale } from '../../../trade/owner/withdrawal.ts';
@@ -22,7 +24,6 @@ import { type SaleWork, saleDocument } from '../../../trade/rules/sale-record.ts
 import { newestListing, type StoredListing } from '../listing-records.ts';
 import { fundShare } from '../partners/coins.ts';
 import { nameDelegate } from '../partners/partner-names.ts';
-import { requireSealingJudges } from '../partners/sealing-judges.ts';
 import { orderIn } from '../rules/order.ts';
 import {
   countedOffers,
@@ -265,10 +266,10 @@ export class Responder {
     return items.filter(({ delivery }) => delivery !== null && isDue(delivery.period)).slice(0, count);
   }
 
-  /** Checks that the market's judges support sealed sales. An outdated judge would rule such a sale against the owner. */
+  /** Checks the market's judges once. A judge that does not know our rule for sealed sales would decide against the owner. */
   async #requireJudges(market: Hex): Promise<void> {
     if (this.#sealingMarkets.has(market)) return;
-    await requireSealingJudges(this.#member.openHome, market, 'now');
+    await requireJudges(await this.#member.openHome.pkg.current(), market, say`Nothing was offered.`);
     this.#sealingMarkets.add(market);
   }
 

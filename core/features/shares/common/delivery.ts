@@ -132,7 +132,7 @@ export async function partnerDelivery(facts: PartnerFacts, shortages: Shortages)
   if (obstacle !== null) return failed(obstacle.what, obstacle.remedy);
   if (refusal !== null) return failed(refusal);
 
-  // Say only that nothing has arrived. An owner with version 0.3.0 does not announce confirmations, so it may have confirmed anyway.
+  // Say only that nothing has arrived. The owner may have confirmed, and its announcement may still be on the way.
   if (!facts.isConfirmed) return delivery('waiting', 'confirmation', say`No confirmation from the owner has arrived.`);
   if (health !== null && offlineCauses.includes(health.cause)) return delivery('waiting', 'offline', health.why, health.remedy);
   if (health !== null && health.cause !== 'waiting')

@@ -35,7 +35,6 @@ export async function writeInvitation(openHome: LocalHome, { stored, share }: Ow
   const body = [
     say`We would like to share "${title}" with you. Please open the attached file with the app Vouchsafe.`,
     say`You get the app's installer from the operator of the network "${openHome.network.name}". Reply to this mail, and we will pass it on.`,
-    ...(listing.sealedData ? [say`The share is sealed, so you need Vouchsafe 0.4.0 or later.`] : []),
     say`If you are new to this network, call us before you join, so we can check that Vouchsafe shows you the right code for the network.`,
     say`Vouchsafe then shows a code for this share. Tell it to us by phone. We send data only to the partner whom we confirm.`,
   ];

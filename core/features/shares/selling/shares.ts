@@ -8,17 +8,14 @@ import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { createQueue, mapConcurrently } from '../../../base/task-queue.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
-import { tradeTools } from '../../../platform/member/home/trade-tools.ts';
 import { renewFirst } from '../../../platform/member/membership/identity/renewal.ts';
 import type { Feature } from '../../../platform/member/work/feature.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import type { Caller } from '../../../platform/member/work/progress.ts';
 import { requireUpgraded } from '../../../platform/network-file/upgraded.ts';
 import type { RequestOf } from '../../../platform/operations/table.ts';
-import { whileOnline } from '../../../platform/rules/chain/while-online.ts';
 import type { OpenFeeds } from '../../feeds/selling/feeds.ts';
 import { newestListing, storedListings } from '../../listings/listing-records.ts';
-import { requireSealingJudges } from '../../listings/partners/sealing-judges.ts';
 import { hasShareEnded } from '../../listings/rules/share-rules.ts';
 import type { Selling } from '../../listings/selling/listings.ts';
 import { currentListing, isSent, sendListing, storeConfirmation } from '../../listings/selling/own-listings.ts';
@@ -62,14 +59,9 @@ export function openShares(member: MemberContext, selling: Selling, features: La
   const plan = async (choice: FeedShareChoice, signal: AbortSignal): Promise<SharePlan> => {
     requireUpgraded(openHome);
     requireConsistent(choice);
-    const planned = await (choice.datasetId === undefined
+    return choice.datasetId === undefined
       ? planFeedShare(member, await features.feeds(), await features.sources(), choice)
-      : planDatasetShare(member, selling, choice, signal));
-    // A sealed (end-to-end encrypted) share needs support from the judges, the services that decide unconfirmed sales.
-    // The check is skipped while offline, because each offer repeats it.
-    const market = tradeTools(openHome).deployment.market.address;
-    if (planned.view.sealed) await whileOnline(() => requireSealingJudges(openHome, market, 'eventually'), undefined);
-    return planned;
+      : planDatasetShare(member, selling, choice, signal);
   };
 
   const save = async (shareId: string, file: InvitationFile) => {

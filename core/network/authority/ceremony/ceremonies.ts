@@ -129,7 +129,7 @@ export class Ceremonies {
 
   /**
    * Closes a phase at the operator's request, once every node has contributed. The nodes are invited only now, so that they do not block
-   * the members' turns. A node that runs an older release cannot contribute and signs the keys anyway, so this method does not wait for it.
+   * the members' turns.
    */
   close(phase: 1 | 2): Progress {
     this.#requireNoPlan();
@@ -137,7 +137,7 @@ export class Ceremonies {
     if (open?.phase !== phase || open.contributors.at(-1)?.phase !== phase || this.host.isClosing) return this.host.close(phase);
     if (this.#finishingPhase !== phase) this.#inviteNodes(phase);
     const nodes = this.#parts.reports.nodes(null);
-    const awaited = awaitedNodes(open, nodes).filter(({ isTooOld }) => !isTooOld);
+    const awaited = awaitedNodes(open, nodes);
     const working = awaited.find(({ failure }) => failure === undefined);
     if (working !== undefined)
       return { step: say`Waiting for the node of ${working.name}`, fraction: working.report?.progress?.fraction ?? 0 };

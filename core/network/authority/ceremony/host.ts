@@ -203,10 +203,7 @@ export class CeremonyHost {
     });
   }
 
-  /**
-   * Accepts a member's uploaded files if they consist of the ceremony's latest files plus exactly one valid contribution.
-   * A contributor with 0.5.0 uploads no key for quality tests, so that key then stays as it is.
-   */
+  /** Accepts a member's uploaded files if they consist of the ceremony's latest files plus exactly one valid contribution. */
   accept(member: Hex, files: CeremonyFile[]): Progress {
     const state = this.#requireState();
     const id = digestOf([member, files]);
@@ -215,7 +212,7 @@ export class CeremonyHost {
     return this.step.poll(id, async (watch) => {
       try {
         const latest = state.phase === 1 ? [state.powers] : state.keys;
-        const qualityPart = files.length > latest.length ? partsOf(state)[1] : undefined;
+        const [, qualityPart] = partsOf(state);
         if (!growByOneContribution([...latest, ...(qualityPart?.keys ?? [])], files)) throw staleUpload();
         await this.takeUploads(member, files);
         const next = await this.#extend(state, files.slice(0, latest.length), watch);

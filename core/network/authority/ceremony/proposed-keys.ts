@@ -24,7 +24,7 @@ const invalidCodes: readonly ErrorCode[] = ['CEREMONY_INVALID', 'CEREMONY_KEY_IN
  */
 const lacksOwnCode = {
   kind: 'refuse',
-  reason: say`its proving keys lack a contribution of this node, which needs a new ceremony whose host runs 0.3.0 or later`,
+  reason: say`its proving keys lack a contribution of this node, which needs a new ceremony`,
   words: say`Use proving keys to which your node has not contributed.`,
 } as const;
 

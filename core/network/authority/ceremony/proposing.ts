@@ -6,10 +6,10 @@
 import { AppError } from '../../../base/app-error.ts';
 import { toHex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
-import { ceremonyExists, ceremonyPlanned, nodesTooOld } from '../../../platform/ceremony/errors.ts';
+import { ceremonyExists, ceremonyPlanned } from '../../../platform/ceremony/errors.ts';
 import { deadlineAfter } from '../../../platform/rules/authorities/approvals.ts';
 import { poll } from '../../../platform/system/polling.ts';
-import { type CeremonyRequest, type CeremonyResponse, namesOf } from '../../rules/nodes/ceremony.ts';
+import type { CeremonyRequest, CeremonyResponse } from '../../rules/nodes/ceremony.ts';
 import { effectsOf, withAccount } from '../../rules/nodes/plan-effects.ts';
 import { proposerOf } from '../../rules/nodes/plan-text.ts';
 import type { AuthorityContext } from '../context.ts';
@@ -68,13 +68,11 @@ function hasHeldCeremony({ followed }: AuthorityContext, store: PlanStore): bool
   return held !== undefined && companies.every(({ account }) => withAccount(held.effects.authorities, account) !== undefined);
 }
 
-/** Throws if the ceremony could not begin, because a node is too old, is unreachable, or already hosts a ceremony. */
+/** Throws if the ceremony could not begin, because a node is unreachable or already hosts a ceremony. */
 async function requireReady(reports: NodeReports): Promise<void> {
   let host: string | undefined;
   await poll(async () => {
     const nodes = await reports.ask(null);
-    const old = nodes.filter(({ isTooOld }) => isTooOld);
-    if (old.length > 0) throw nodesTooOld(namesOf(old));
     const failure = nodes.find(({ report }) => report === undefined)?.failure;
     if (failure !== undefined)
       throw new AppError('CEREMONY_NODES_MISSING', {

@@ -9,7 +9,6 @@
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type LocalizedText, say, sentenceOf } from '../../../base/sentence.ts';
-import { nodesTooOld } from '../../../platform/ceremony/errors.ts';
 import { authorityConnection } from '../../../platform/clients/authority.ts';
 import { keySigner } from '../../../platform/http/request-signature.ts';
 import type { AuthorityCard } from '../../../platform/rules/network/network-file.ts';
@@ -63,7 +62,6 @@ export class NodeReports {
       return { name, account, report, failure: report.error === null ? undefined : named(report.error) };
     } catch (error) {
       if (!isAppError(error)) throw error;
-      if (error.code === 'NOT_FOUND') return { name, account, isTooOld: true, failure: nodesTooOld(name).sentences.what };
       return { name, account, failure: named(error.sentences.what) };
     }
   }

@@ -49,7 +49,6 @@ export function addJudge(
     network: { chainId: BigInt(chain.chainId), ...contracts },
     folder: join(context.home, 'judge'),
   });
-  app.get('/v2/rules', async () => ({ version: tradeMessagesVersion, rules: policy.rules }));
   addRoutes(app, judge, context);
   return judge;
 }

@@ -138,7 +138,7 @@ export class PkgEnrolments {
     return applications.exclusively(async () => {
       const existing = applications.byApplicant(applicantKey);
       if (existing !== undefined) {
-        // An older version of this PKG may have stored the name and contact without Unicode joiner characters, so accept that spelling too.
+        // A stored application may have its name and contact without Unicode joiner characters, so accept that spelling too.
         const isSame = (kept: string, sent: string) => kept === sent || kept === withoutJoiners(sent);
         if (isSame(existing.name, name) && isSame(existing.contact, contact)) return statusOf(existing);
         throw new AppError('PKG_APPLICATION_EXISTS', {

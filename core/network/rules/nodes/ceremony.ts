@@ -60,7 +60,7 @@ export const reportSchema = z.object({
   hosted: hostedSchema.nullable(),
   /** The companies whose signature the host is waiting for. */
   unsigned: z.array(z.string().max(networkNameMax)).max(authoritiesMax),
-  /** The node's running computation. Releases up to 0.3.0 do not report it. */
+  /** The node's computation, if one is running. */
   progress: progressSchema.optional(),
   error: localizedTextShape(z.string().max(2000), 5).nullable(),
 });
@@ -73,7 +73,6 @@ export interface NodeState {
   /** The node's last report. It is kept while the node is unreachable. */
   readonly report?: Report | undefined;
   readonly failure?: Sentence | undefined;
-  readonly isTooOld?: boolean;
 }
 
 type Contributions = Pick<Ceremony, 'contributors'>;

@@ -28,7 +28,7 @@ import type { TradePkg } from '../../rules/market/ports.ts';
 import { nameDigest } from '../../rules/membership/confirmed-name.ts';
 import { enrolmentBatchMax, type SignedEnrolment } from '../../rules/membership/enrolment.ts';
 import type { NameRequest, NameStatus } from '../../rules/membership/name-messages.ts';
-import { jointRoleStatus, type RoleRequest, type RoleStatus, rolesUnsupported } from '../../rules/membership/role-requests.ts';
+import { jointRoleStatus, type RoleRequest, type RoleStatus } from '../../rules/membership/role-requests.ts';
 import { type Applicant, type ApplicationStatus, applicantSchema } from '../../rules/messages/pkg-messages.ts';
 import type { Network } from '../../rules/network/network-file.ts';
 import { ifWritable } from '../../system/atomic-file.ts';
@@ -82,24 +82,14 @@ export class MemberAuthorities implements TradePkg {
   }
 
   identityKey(keys: PseudonymKeys, identity: string): Promise<IdentityKey> {
-    return this.#withCurrent((authorities) => {
-      const [pkg] = authorities.panel.members;
-      // A key is normally combined from parts that the authorities return. A network without an `Authorities` contract has a single PKG,
-      // which may run the first release. That release has no HTTP route for key parts, so ask for the whole key.
-      if (authorities.panel.state === null && pkg !== undefined)
-        return authorities.clientOf(pkg).identityKey(keys, identity, this.#options);
-      return this.#collector.collect(authorities, { keys, identity, offerId: null });
-    });
+    return this.#withCurrent((authorities) => this.#collector.collect(authorities, { keys, identity, offerId: null }));
   }
 
   datasetKey(keys: PseudonymKeys, identity: string, offerId: bigint): Promise<IdentityKey> {
     return this.#withCurrent((authorities) => this.#collector.collect(authorities, { keys, identity, offerId: offerId.toString() }));
   }
 
-  /**
-   * Returns the starting coins that most authorities grant.
-   * An authority that is offline, or runs a release without this feature, counts as granting none.
-   */
+  /** Returns the starting coins that most authorities grant. An authority that is offline counts as granting none. */
   async startingCoins(): Promise<{ wei: string; isAgreed: boolean } | null> {
     const authorities = this.listed();
     const { values } = await authorities.ask((client, _, signal) => client.grantedCoins(this.#options.applicant, signal));
@@ -131,8 +121,7 @@ export class MemberAuthorities implements TradePkg {
     const [person] = largestGroup(known, ({ name, contact }) => JSON.stringify([name, contact]));
     if (person !== undefined) return { ...person, roles: known.reduce((bits, { roles }) => bits | roles, 0) };
     const failure = noMajority(authorities.panel, responses);
-    // `NOT_FOUND` comes from a PKG of the first release, which lacks this HTTP route.
-    if (failure.code === 'PKG_APPLICATION_UNKNOWN' || failure.code === 'NOT_FOUND') return undefined;
+    if (failure.code === 'PKG_APPLICATION_UNKNOWN') return undefined;
     throw failure;
   }
 
@@ -173,8 +162,6 @@ export class MemberAuthorities implements TradePkg {
     const joint = jointRoleStatus(panel, [...responses.values.values()]);
     const undecided = panel.members.filter((member) => (responses.values.get(member)?.state ?? 'pending') === 'pending');
     if (joint.state !== 'pending') return { ...joint, undecided: [] };
-    if (undecided.length > 0 && undecided.every((member) => responses.failures.get(member)?.code === 'ROLES_UNSUPPORTED'))
-      throw rolesUnsupported();
     return { ...joint, undecided: undecided.map(({ name }) => name) };
   }
 

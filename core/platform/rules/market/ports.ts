@@ -39,8 +39,6 @@ export interface SaleProxy
   /** Stores the encrypted preview of an offer whose grant the proxy has. */
   putPreview(offerId: bigint, hash: Hex, box: Uint8Array): Promise<void>;
   preview(offerId: bigint, signal?: AbortSignal): Promise<Uint8Array>;
-  /** Returns the optional features that the proxy supports (rules.ts). */
-  rules(signal?: AbortSignal): Promise<readonly string[]>;
 }
 
 /** Returns a client for each of the market's proxies, in order. The clients sign their requests with `keys`. */
@@ -63,7 +61,7 @@ export type JsonRequest = ProxyRequest & { readonly value?: unknown };
 
 /**
  * Sends signed requests to any route of a proxy. Each feature builds its own calls on this.
- * If the proxy refuses a request, the method throws the proxy's error. That is `NOT_FOUND` if the proxy lacks the route.
+ * If the proxy refuses a request, the method throws the proxy's error.
  */
 export interface SignedRequests {
   request(request: BinaryRequest): Promise<{ readonly status: number; readonly body: Uint8Array }>;
@@ -79,6 +77,5 @@ export interface CatalogueProxy extends SignedRequests {
   putTerms(text: string): Promise<void>;
   terms(hash: Hex, signal?: AbortSignal): Promise<string>;
   putName(entry: NameEntry): Promise<void>;
-  /** Returns a page of confirmed names. The page is empty if the proxy does not support names. */
   namePage(from: Hex, signal?: AbortSignal): Promise<NamePage>;
 }

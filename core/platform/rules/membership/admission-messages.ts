@@ -88,14 +88,6 @@ export function admissionRefused(reason: AdmissionRefusal): AppError {
   );
 }
 
-export function admissionsUnsupported(): AppError {
-  return new AppError('ADMISSIONS_UNSUPPORTED', {
-    what: 'Your authority service runs an older version of Vouchsafe, which cannot issue invitations to join.',
-    consequence: 'Nothing was changed.',
-    remedy: 'Restart the network or node with this version, then repeat the step.',
-  });
-}
-
 export function needsHandOver(): AppError {
   return new AppError('ADMISSION_NEEDS_HAND_OVER', {
     what: 'An invitation can include starting coins only after you have handed the treasury (the supply of coins) over to your authority service. Until then, each payment needs your own key, so the service cannot send coins automatically.',

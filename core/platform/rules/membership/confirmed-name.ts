@@ -67,7 +67,6 @@ export function namesUnsupported(): AppError {
   return new AppError('NAMES_UNSUPPORTED', {
     what: 'This network cannot confirm names yet.',
     consequence: 'Nothing was published.',
-    remedy:
-      'Ask the operators to update Vouchsafe on their authority services and storage nodes. If the network is of version 1, they must also split its single key service (PKG) into authority services.',
+    remedy: 'Ask the operator to split the single key service (PKG) of the network into authority services.',
   });
 }

@@ -26,7 +26,7 @@ export type NameRequest = Omit<z.infer<typeof nameRequestSchema>, 'version'>;
 export const nameStatusSchema = z.object({ version, state, reason: reasonSchema, signature: hexOfLength(65).nullable() });
 export type NameStatus = Omit<z.infer<typeof nameStatusSchema>, 'version'>;
 
-/** `GET /v3/names`. The names of each application are in the order of their last change. An older authority omits `pseudonyms`. */
+/** `GET /v3/names`. The names of each application are in the order of their last change. */
 export const nameListSchema = z.object({
   version,
   names: z.array(subject.extend({ state, pseudonyms: z.array(hexOfLength(20)).optional() })),

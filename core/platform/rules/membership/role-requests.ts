@@ -3,7 +3,6 @@
  * request separately. This file defines the HTTP bodies, and combines the decisions (docs/spec/membership.md#adding-a-role).
  */
 import { z } from 'zod';
-import { AppError } from '../../../base/app-error.ts';
 import type { Panel } from '../authorities/panel.ts';
 import { reasonSchema } from '../messages/pkg-messages.ts';
 import { hexOfLength, roleRequestStates } from './enrolment.ts';
@@ -40,12 +39,4 @@ export function jointRoleStatus(
   if (approved.length >= threshold) return { state: 'approved', reason: '' };
   if (refused.length <= size - threshold) return { state: 'pending', reason: '' };
   return { state: 'refused', reason: refused.find(({ reason }) => reason !== '')?.reason ?? '' };
-}
-
-export function rolesUnsupported(): AppError {
-  return new AppError('ROLES_UNSUPPORTED', {
-    what: 'An authority service of this network runs an older version of Vouchsafe, which cannot add a role.',
-    consequence: 'The membership stays as it is.',
-    remedy: "Ask the network's operator to update Vouchsafe, then repeat the step.",
-  });
 }

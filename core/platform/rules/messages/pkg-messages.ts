@@ -6,11 +6,9 @@
 
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
-import { type Hex, utf8 } from '../../../base/bytes.ts';
+import type { Hex } from '../../../base/bytes.ts';
 import { isVisibleName } from '../../../base/names.ts';
 import { say } from '../../../base/sentence.ts';
-import { identityLengthMax } from '../../../crypto/identity.ts';
-import { type BoxLabel, boxOverheadBytes } from '../../../crypto/message-box.ts';
 import {
   applicationStates,
   enrolmentBatchMax,
@@ -23,7 +21,6 @@ import {
 
 export const pkgMessagesVersion = 1;
 const version = z.literal(pkgMessagesVersion);
-const identityKeyBytesMax = 256;
 
 /** Returns a schema for one line of user input. The schema refuses invisible characters that no writing system needs. */
 const personText = (lengthMax: number) => z.string().min(1).max(lengthMax).refine(isVisibleName, 'must be one line of visible characters');
@@ -132,20 +129,6 @@ export const revocationListSchema = z.strictObject({
 });
 export type RevocationList = z.infer<typeof revocationListSchema>;
 
-/** `POST /v1/identity-keys`. `identity` contains a pseudonym. That pseudonym signs this request with its key for HTTP requests. */
-export const identityKeyRequestSchema = z.strictObject({ version, identity: z.string().max(identityLengthMax) });
-/** `box` holds the encrypted identity key. See {@link identityKeyLabel}. */
-export const identityKeyResponseSchema = z.strictObject({
-  version,
-  identity: z.string().max(identityLengthMax),
-  box: hexUpTo(identityKeyBytesMax + boxOverheadBytes),
-});
-
-/** Returns the label for the encrypted message (box) that contains the key of `identity`. The label binds the box to this use. */
-export function identityKeyLabel(identity: string): BoxLabel {
-  return { purpose: 'identity-key', context: utf8(identity) };
-}
-
 /** Returns the error for an operator who names an application that does not exist. */
 export function applicationUnknown(applicationId: Hex): AppError {
   return new AppError('PKG_APPLICATION_UNKNOWN', {
@@ -157,12 +140,12 @@ export function applicationUnknown(applicationId: Hex): AppError {
 
 /**
  * A network's PKG can be split among several companies, each of which runs a part called an authority.
- * Returns the error for an outdated client that still asks only a single PKG.
+ * Returns the error for a client whose network file is from before the split. The client then looks for a newer file.
  */
 export function updateNeeded(): AppError {
   return new AppError('PKG_UPDATE_NEEDED', {
-    what: 'Your version of Vouchsafe is too old for this network. Several companies now run the key service together, and your version asks only one of them.',
+    what: 'Your network file is out of date. Several companies now run the key service together, and your file lists only one of them.',
     consequence: 'The request was refused. Your data and your money are unchanged.',
-    remedy: 'Update Vouchsafe, start it again, and repeat the step.',
+    remedy: 'Repeat the step. If it fails again, ask the operator for the current network file.',
   });
 }

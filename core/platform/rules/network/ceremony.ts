@@ -86,7 +86,7 @@ export const hostedSchema = z.object({
   contributors: contributorsSchema,
   /**
    * The key for quality tests, if phase 2 makes it beside the market's keys.
-   * It has its own contributors and codes, because a contributor with 0.5.0 ignores this field.
+   * It has its own contributors and codes, as it does in the network file.
    */
   quality: qualityPartSchema.optional(),
 });
@@ -144,7 +144,7 @@ export function qualityKeysId({ quality = [] }: Pick<NetworkKeys, 'quality'>): H
   return digestOf({ quality: quality.length });
 }
 
-/** Returns the `replaces` that a current ceremony has. A program of 0.5.0 expects {@link keysId}, and so overlooks one with `isQuality`. */
+/** Returns the `replaces` that a current ceremony has. */
 export function replacedKeysId({ isQuality }: Pick<Hosted, 'isQuality'>, network: NetworkKeys): Hex {
   return isQuality ? qualityKeysId(network) : keysId(network);
 }

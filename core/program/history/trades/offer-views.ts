@@ -178,7 +178,7 @@ async function lackOfTests({ openHome }: MemberContext, view: OfferView, known: 
   return tests?.state === 'not-promised' || tests?.state === 'not-proved' ? tests.state : undefined;
 }
 
-/** A customer with version 0.4.0 answers a request for a key with periods, so the offer decides too. */
+/** The chain can also hold offers of periods for a request that asks for a key, so the offer decides too. */
 async function isKeyTrade({ openHome }: MemberContext, offerId: string, requestWords: string): Promise<boolean> {
   if (orderIn(requestWords)?.channel === undefined) return false;
   const offer = await whileOnline(() => openHome.index.read((tables) => tables.offer(BigInt(offerId))), undefined);

@@ -6,11 +6,11 @@ import { say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { openOperatorKeys } from '../../../network/company/operator-keys.ts';
 import { publishCircuit } from '../../../network/founding/deployment.ts';
+import { qualityKeyRefused } from '../../../platform/ceremony/errors.ts';
 import { deployQualityKeys } from '../../../platform/chain/contracts/contract-deployment.ts';
 import type { CallContext } from '../../../platform/hosting/link.ts';
 import { withProvider } from '../../../platform/network-file/home-provider.ts';
 import { proxyClients } from '../../../platform/network-file/proxy-clients.ts';
-import { qualityKeyRefused, requireAuthoritiesWithTests } from '../../../platform/network-file/quality-support.ts';
 import { requireUpgraded } from '../../../platform/network-file/upgraded.ts';
 import { makeMissingCircuits } from '../../../platform/proving/circuit-artifacts.ts';
 import type { Network, NetworkCircuit } from '../../../platform/rules/network/network-file.ts';
@@ -32,7 +32,6 @@ export function addQualityKey(home: string, lock: DocumentLock, { signal, onProg
         say`Begin it with \`vouchsafe ceremony begin --quality\`, or in the app under \`Keys for proofs\`.`,
       );
     if (state !== 'missing') return null;
-    await requireAuthoritiesWithTests(network);
 
     await makeMissingCircuits([QUALITY_CIRCUIT], (_, fraction) => onProgress({ step: 'network-proving-keys', fraction }), signal);
     const circuit = await publishCircuit(QUALITY_CIRCUIT, join(home, 'artifacts'));

@@ -94,7 +94,7 @@ export interface NetworkPlan {
   readonly sharedPeers?: { readonly host: string; readonly port: number; readonly otherPorts: readonly number[] };
   /** Set if other companies are co-founders of the network. */
   readonly founding?: Founding;
-  /** Adds a key for proofs of quality tests. Ignored if there are co-founders, because one with 0.5.0 would refuse the network file. */
+  /** Adds a key for proofs of quality tests. Ignored if there are co-founders, because the founding that they approve has no such key. */
   readonly withQualityKey?: boolean;
   /** Called with a description of each part that is created. */
   readonly onStep?: (step: Sentence) => void;

@@ -33,10 +33,10 @@ import {
   requirementOf,
   type StoredTerms,
 } from '../../rules/request-workflow.ts';
-import { requireTestSupport } from '../test-support.ts';
-import { judgesRefusal, prepareRequest } from './request-check.ts';
+import { requireJudgesForTests, requireTestSupport } from '../test-support.ts';
+import { prepareRequest } from './request-check.ts';
 
-/** Saves a draft of a request, without publishing it. @throws AppError `REQUIREMENT_*`, `TERMS_INVALID`, `IDENTITY_NOT_LIVE`, `TESTS_NEED_UPDATE` */
+/** Saves a draft of a request, without publishing it. @throws AppError `REQUIREMENT_*`, `TERMS_INVALID`, `IDENTITY_NOT_LIVE`, `SERVICE_UNREACHABLE` */
 export async function saveRequestDraft(
   openHome: OpenHome,
   typed: Requirement,
@@ -45,10 +45,10 @@ export async function saveRequestDraft(
   { worksOffline = false } = {},
 ): Promise<RequestWork> {
   if (typed.named && openHome.network.authorities === undefined) throw namesUnsupported();
-  const askJudges = (asked: Requirement) => judgesRefusal(openHome, asked, worksOffline);
-  const { requirement, problem } = await prepareRequest(openHome, typed, terms.everyReading, askJudges);
+  const { requirement, problem } = await prepareRequest(openHome, typed, terms.everyReading);
   const work = draftRequest(tradeTools(openHome), openHome.keysOf(pseudonymIndex), requirement, terms);
   if (problem !== null) throw problem;
+  if (!worksOffline) await requireJudgesForTests(openHome, requirement);
   // This check can be skipped offline, because the market checks the membership again when the request is sent.
   const requireLive = () => openHome.membership.requireLive(pseudonymIndex, 'consumer');
   await (worksOffline ? whileOnline(requireLive, undefined) : requireLive());

@@ -21,11 +21,9 @@ import { tradeTools } from '../../../platform/member/home/trade-tools.ts';
 import { documentFamily, hexIdsIn } from '../../../platform/rules/documents/documents.ts';
 import type { TradeOffer, TradeRequest } from '../../../platform/rules/market/market.ts';
 import { bindingClaimIn, openPreview, type PreviewClaim, previewLabel } from '../../../platform/rules/market/preview-claim.ts';
-import { PREVIEW_RULE } from '../../../platform/rules/market/rules.ts';
 import { failureToReport, resultsOf, transientErrors } from '../../../platform/rules/messages/service-ports.ts';
 import { requireDataset } from '../../datasets/datasets.ts';
 import type { SaleWork } from '../../rules/sale-record.ts';
-import { nodesKnowing } from '../rule-support.ts';
 
 const previewSentDocument = documentFamily('preview-sent-', z.strictObject({ version: z.literal(1), levels: z.array(previewLevel) }));
 
@@ -111,20 +109,6 @@ export function otherPreviewError(sale: SaleWork): AppError {
   });
 }
 
-/** Refuses a preview that no storage node can keep, before the work on the offer begins. @throws AppError `PREVIEW_NEEDS_UPDATE` */
-export async function requirePreviewNodes(openHome: TradingHome, market: Hex): Promise<void> {
-  const { knowing, outdated, silent } = await nodesKnowing(openHome, [PREVIEW_RULE], market);
-  if (knowing.length + silent.length === 0) throw nodesOutdated(outdated);
-}
-
-function nodesOutdated(numbers: readonly number[]): AppError {
-  return new AppError('PREVIEW_NEEDS_UPDATE', {
-    what: say`These storage nodes need an update before they can keep previews: ${numbers.join(', ')}.`,
-    consequence: 'Nothing was offered and no deposit was locked.',
-    remedy: 'Make the offer without a preview, or ask the operator of the network to update the storage nodes.',
-  });
-}
-
 /**
  * Encrypts an offer's preview for the buyer, and uploads it to the storage nodes.
  * One node is enough, because the buyer can verify the preview by its hash.
@@ -150,8 +134,7 @@ export async function uploadPreview(
   const isMajority = (stored: number) => 2 * stored > nodes.length;
   for await (const response of resultsOf(nodes, (node) => node.putPreview(offerId, claim.hash, box), isMajority))
     if ('failure' in response) failures.push(response.failure);
-  if (failures.length < nodes.length) return;
-  throw failureToReport(failures.filter(({ code }) => code !== 'NOT_FOUND')) ?? nodesOutdated(nodes.map((_, position) => position + 1));
+  if (failures.length === nodes.length) throw failureToReport(failures);
 }
 
 /** Fetches the preview of an offer for one of the user's requests. @throws AppError `PREVIEW_FALSE`, `PREVIEW_MISSING`, a node's error */

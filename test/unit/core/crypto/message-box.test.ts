@@ -102,7 +102,7 @@ describe('message boxes', () => {
 
   test('a box does not open if the purpose, the context, the associated data or the key is wrong', async () => {
     const box = await sealBox(systemRandom, recipient.publicKey, label, utf8('secret'), utf8('aad'));
-    expect(await openBox(recipient, { ...label, purpose: 'identity-key' }, box, utf8('aad'))).toBeNull();
+    expect(await openBox(recipient, { ...label, purpose: 'key-part' }, box, utf8('aad'))).toBeNull();
     expect(await openBox(recipient, { ...label, context: utf8('another grant') }, box, utf8('aad'))).toBeNull();
     expect(await openBox(recipient, label, box)).toBeNull();
     expect(await openBox(messageKeyFrom(new Uint8Array(32).fill(5)), label, box, utf8('aad'))).toBeNull();

@@ -12,13 +12,7 @@ import type { PseudonymKeys } from '../../../../crypto/key-derivation.ts';
 import type { ConfirmedNameView } from '../../../operations/confirmed-names.ts';
 import { whileOnline } from '../../../rules/chain/while-online.ts';
 import { singleDocument } from '../../../rules/documents/documents.ts';
-import {
-  type NameEntry,
-  type NameNetwork,
-  nameEntrySchema,
-  namesUnsupported,
-  validEntry,
-} from '../../../rules/membership/confirmed-name.ts';
+import { type NameEntry, type NameNetwork, nameEntrySchema, validEntry } from '../../../rules/membership/confirmed-name.ts';
 import { hexOfLength } from '../../../rules/membership/enrolment.ts';
 import { NAMES_MAX } from '../../../rules/membership/name-pages.ts';
 import { ifWritable } from '../../../system/atomic-file.ts';
@@ -144,11 +138,11 @@ async function readRound(openHome: TradingHome, stored: Directory, refresh: bool
   return { directory, isComplete, isAdvancing };
 }
 
-/** Sends an entry to the storage nodes, signed with the `keys` of its pseudonym. @throws AppError `NAMES_UNSUPPORTED`, or a node's error */
+/** Sends an entry to the storage nodes, signed with the `keys` of its pseudonym. @throws a node's error */
 export async function publishName(openHome: TradingHome, keys: PseudonymKeys, entry: NameEntry): Promise<void> {
   const sources = { ...catalogueSources(openHome, 0), proxies: openHome.proxies(keys) };
   const failure = await sendToProxies(sources, (node) => node.putName(entry));
-  if (failure !== undefined) throw failure.code === 'NOT_FOUND' ? namesUnsupported() : failure;
+  if (failure !== undefined) throw failure;
   await mutex(openHome, async () => {
     const stored = await load(openHome);
     const entries = [...stored.entries];

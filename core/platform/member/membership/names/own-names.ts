@@ -32,7 +32,6 @@ import {
   signersOf,
 } from './own-name-records.ts';
 import { namingView } from './own-name-views.ts';
-import { requireNameNodes } from './read-names.ts';
 
 const POLL_MS = 15_000;
 /**
@@ -109,7 +108,6 @@ async function requestNames(openHome: OpenHome, request: RequestOf<'naming.reque
   // `planNames` runs twice. The first call rejects wrong input before any service is asked.
   // The second also sees the names that another computer has published.
   await planNames(openHome, request);
-  await requireNameNodes(openHome);
   await restoreNames(openHome);
   const records = [];
   for (const record of await planNames(openHome, request)) records.push(await advanceName(openHome, record, 'request'));

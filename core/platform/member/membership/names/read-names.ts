@@ -8,10 +8,9 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { notifyTransfer, timeLeft } from '../../../http/connection/transfer-notices.ts';
 import type { CatalogueProxy } from '../../../rules/market/ports.ts';
-import { NAME_RULE } from '../../../rules/market/rules.ts';
-import { hasConsent, type NameEntry, namesUnsupported } from '../../../rules/membership/confirmed-name.ts';
+import { hasConsent, type NameEntry } from '../../../rules/membership/confirmed-name.ts';
 import { NAMES_MAX, PAGE_NAMES } from '../../../rules/membership/name-pages.ts';
-import { failureToReport, resultsOf } from '../../../rules/messages/service-ports.ts';
+import { resultsOf } from '../../../rules/messages/service-ports.ts';
 import { responseTimeout } from '../../../system/timeout.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { catalogueSources, PROXY_READ_TIMEOUT_MS } from '../../home/storage-nodes.ts';
@@ -124,19 +123,6 @@ export async function publishedEntries(openHome: TradingHome, addresses: readonl
   const { isComplete } = await whileAdvancing(() => readNodes(openHome, PROXY_READ_TIMEOUT_MS, cursors, onEntry));
   if (!isComplete) throw namesUnreachable();
   return found;
-}
-
-/** Checks that enough nodes can store names. @throws AppError `NAMES_UNSUPPORTED`, or the error of a node that does not answer */
-export async function requireNameNodes(openHome: TradingHome): Promise<void> {
-  const { quorum } = catalogueSources(openHome, 0);
-  const failures: AppError[] = [];
-  let updated = 0;
-  for await (const response of resultsOf(openHome.proxies(openHome.keysOf(0)), (node, _, signal) => node.rules(signal))) {
-    if ('failure' in response) failures.push(response.failure);
-    else if (response.value.includes(NAME_RULE)) updated++;
-    if (updated >= quorum) return;
-  }
-  throw updated + failures.length < quorum ? namesUnsupported() : failureToReport(failures);
 }
 
 export function namesUnreachable(): AppError {

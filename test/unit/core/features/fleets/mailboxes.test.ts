@@ -92,15 +92,3 @@ test('says why a letter cannot be sent', async () => {
   await sendLetter(opener.home, 0, mailbox, box, { rules: { access: 'closed', named: [] } });
   expect(await codeOf(sendLetter(guest.home, 0, mailbox, box))).toBe('MAILBOX_CLOSED');
 });
-
-test('says that nodes without mailboxes need an update', async () => {
-  const { world, nodes, opener, mailbox } = await threeNodes();
-  // Like a storage node of 0.3.0, the PKG answers `NOT_FOUND` on these routes.
-  const { url } = await world.startPkg();
-  nodes[0].listed.url = url;
-  await expect(sendLetter(opener.home, 0, mailbox, box)).rejects.toThrow('The storage nodes need an update');
-  expect((await readLetters(opener.home, 0, mailbox)).letters).toHaveLength(1);
-  for (const { listed } of nodes) listed.url = url;
-  await expect(readLetters(opener.home, 0, mailbox)).rejects.toThrow('The storage nodes need an update');
-  await expect(changedMailboxes(opener.home, 0, new Map())).rejects.toThrow('The storage nodes need an update');
-});

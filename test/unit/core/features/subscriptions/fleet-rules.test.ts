@@ -160,27 +160,26 @@ test('suggests the budget that most paying machines have', () => {
   expect([budgets(null), budgets('5', null, '9', '5'), budgets('5', '9')]).toEqual([null, 5n, 9n]);
 });
 
-test('gets the versions of 1,000 listings with two requests per node, and gives up if too many nodes are outdated', async () => {
+test('gets the versions of 1,000 listings with two requests per node, even if one node is offline', async () => {
   const listingIds = Array.from({ length: 1000 }, (_, index): Hex => `0x${index}`);
   const requestJson = vi.fn(async ({ value }: { value: { listingIds: Hex[] } }) => ({ newest: value.listingIds.map(() => 3) }));
-  const older = { requestJson: () => Promise.reject(new AppError('NOT_FOUND', { what: 'No route.', consequence: '', remedy: '' })) };
+  const offline = { requestJson: () => Promise.reject(new AppError('SERVICE_UNREACHABLE', { what: 'No.', consequence: '', remedy: '' })) };
   const ask = (...proxies: object[]) => versionNumbersAt({ proxies, quorum: 2 } as unknown as CatalogueSources, listingIds);
-  expect((await ask({ requestJson }, { requestJson }, older))?.get('0x999')).toEqual([3, 3]);
+  expect((await ask({ requestJson }, { requestJson }, offline)).get('0x999')).toEqual([3, 3]);
   expect(requestJson).toHaveBeenCalledTimes(4);
-  expect(await ask({ requestJson }, older, older)).toBeNull();
+  await expect(ask({ requestJson }, offline, offline)).rejects.toMatchObject({ code: 'CATALOGUE_UNREACHABLE' });
 });
 
 test('refetches a listing only if a node reports a newer version, and only once if that report is false', async () => {
   const machines = [1, 2].map((index) => {
     const versions = { newest: { version: 1 }, refresh: vi.fn(async () => null) };
-    return { listingId: `0x${index}` as Hex, record: { fleet: {} }, keys: { awaitsNodes: false }, versions, task: { wake: vi.fn() } };
+    return { listingId: `0x${index}` as Hex, record: { fleet: {} }, versions, task: { wake: vi.fn() } };
   });
   const add = vi.fn((_: TaskOptions) => undefined);
   const throttles = { listings: (_: AbortSignal, step: () => unknown) => step() };
   const watch = new VersionWatch(
     { scheduler: { add }, throttles, changed: vi.fn() } as unknown as MemberContext,
     machines as unknown as Subscription[],
-    async () => true,
   );
   const listener = vi.fn();
   watch.listeners.push(listener);

@@ -1,11 +1,7 @@
 /** Tests enrolment and key issuing at the PKG, with real HTTP and real cryptography. */
 
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { json } from 'node:stream/consumers';
 import { verifyTypedData } from 'ethers';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { AppError } from '../../../../../core/base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../../../../core/base/bytes.ts';
 import { formatIdentity } from '../../../../../core/crypto/identity.ts';
@@ -15,6 +11,7 @@ import { publicParametersHash } from '../../../../../core/crypto/scheme-hashes.t
 import { entityRoles } from '../../../../../core/platform/rules/chain/chain-reader.ts';
 import { contractDomain } from '../../../../../core/platform/rules/membership/enrolment.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
+import { identityKeyAt } from '../../../../kit/services/identity-key.ts';
 import { firstPkg } from '../../../../kit/services/pkg-network.ts';
 import {
   codeOf,
@@ -82,7 +79,7 @@ describe('the PKG', () => {
     recordDataset(datasetId, keys.account.address);
     const identity = datasetIdentity(datasetId, keys.account.address);
     const parameters = decodePublicParameters(world.engine, fromHex(info.publicParameters));
-    const key = await client.identityKey(keys, identity, { engine: world.engine, parameters });
+    const key = await identityKeyAt(client, keys, identity, { engine: world.engine, parameters });
     expect(key.a1).toBeDefined();
   });
 
@@ -101,7 +98,7 @@ describe('the PKG', () => {
     world.enrolOnChain(keys, entityRoles.owner);
     const other = freshPseudonym().account.address;
     const scheme = { engine: world.engine, parameters: decodePublicParameters(world.engine, fromHex(info.publicParameters)) };
-    const ask = (identity: string) => codeOf(client.identityKey(keys, identity, scheme));
+    const ask = (identity: string) => codeOf(identityKeyAt(client, keys, identity, scheme));
     const datasetId = toHex(systemRandom.bytes(32));
     const own = keys.account.address;
 
@@ -123,7 +120,7 @@ describe('the PKG', () => {
     const datasetId = toHex(systemRandom.bytes(32));
     recordDataset(datasetId, keys.account.address);
     const scheme = { engine: world.engine, parameters: decodePublicParameters(world.engine, fromHex(info.publicParameters)) };
-    const ask = () => codeOf(client.identityKey(keys, datasetIdentity(datasetId, keys.account.address), scheme));
+    const ask = () => codeOf(identityKeyAt(client, keys, datasetIdentity(datasetId, keys.account.address), scheme));
     expect(await ask()).toBe('REQUEST_KEY_UNKNOWN');
     world.enrolOnChain(keys, entityRoles.owner, { expiry: 1n });
     expect(await ask()).toBe('no error');
@@ -153,7 +150,7 @@ describe('the PKG', () => {
     expect(await codeOf(client.enrol(applicant, applicationId, [{ keys: freshPseudonym(), roles: 1 }]))).toBe('PKG_NOT_APPROVED');
     const scheme = { engine: world.engine, parameters: decodePublicParameters(world.engine, fromHex(info.publicParameters)) };
     const identity = datasetIdentity(datasetId, keys.account.address);
-    expect(await codeOf(client.identityKey(keys, identity, scheme))).toBe('PKG_PSEUDONYM_REVOKED');
+    expect(await codeOf(identityKeyAt(client, keys, identity, scheme))).toBe('PKG_PSEUDONYM_REVOKED');
   });
 
   it("shows an application and the applicant's name only to that applicant and to the operator", async () => {
@@ -219,26 +216,13 @@ describe('the PKG', () => {
     expect(await client.enrol(applicant, applicationId, [{ keys: freshPseudonym(), roles: 3 }])).toHaveLength(1);
   });
 
-  it('keeps zero-width joining characters in a name, but removes them for an older PKG', async () => {
-    const { client, info } = await begin();
+  it('keeps zero-width joining characters in a name, and recognises an application that was stored without them', async () => {
+    const { client } = await begin();
     const person = { name: 'علی\u200cرضا', contact: 'ali@example.org', roles: 1 };
-    const status = await client.apply(freshKeySigner(), person);
+    await client.apply(freshKeySigner(), person);
     expect(await client.applications(world.operator)).toMatchObject([{ name: person.name }]);
 
-    const names: string[] = [];
-    const older = createServer(async (request, response) => {
-      const { name } = (await json(request)) as typeof person;
-      names.push(name);
-      const error = { code: 'REQUEST_MALFORMED', what: 'Invalid name.', consequence: 'Refused.', remedy: 'Correct it.' };
-      const isRefused = /\p{Cf}/u.test(name);
-      response.writeHead(isRefused ? 400 : 200, { 'content-type': 'application/json' }).end(JSON.stringify(isRefused ? { error } : status));
-    });
-    onTestFinished(() => void older.close());
-    await once(older.listen(0, '127.0.0.1'), 'listening');
     const applicant = freshKeySigner();
-    await world.pkgClient(`http://127.0.0.1:${(older.address() as AddressInfo).port}`, info.enrolmentAddress).apply(applicant, person);
-    expect(names).toEqual([person.name, 'علی رضا']);
-    // After its upgrade, that PKG recognises the application.
     expect(await client.apply(applicant, { ...person, name: 'علی رضا' })).toEqual(await client.apply(applicant, person));
   });
 
@@ -290,7 +274,7 @@ describe('the PKG', () => {
     const identity = datasetIdentity(datasetId, keys.account.address);
     const { engine } = world;
     const { publicParameters } = setUp(engine, systemRandom);
-    expect(await codeOf(client.identityKey(keys, identity, { engine, parameters: publicParameters }))).toBe('PKG_KEY_INVALID');
+    expect(await codeOf(identityKeyAt(client, keys, identity, { engine, parameters: publicParameters }))).toBe('PKG_KEY_INVALID');
     expect(info.parametersHash).not.toBe(toHex(publicParametersHash(engine, publicParameters)));
   });
 
@@ -318,6 +302,6 @@ describe('the PKG', () => {
     world.chain.failure = offline();
     const scheme = { engine: world.engine, parameters: decodePublicParameters(world.engine, fromHex(info.publicParameters)) };
     const identity = datasetIdentity(toHex(systemRandom.bytes(32)), keys.account.address);
-    expect(await codeOf(client.identityKey(keys, identity, scheme))).toBe('CHAIN_UNREACHABLE');
+    expect(await codeOf(identityKeyAt(client, keys, identity, scheme))).toBe('CHAIN_UNREACHABLE');
   });
 });

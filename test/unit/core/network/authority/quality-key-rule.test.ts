@@ -24,7 +24,7 @@ test('asks the operator about a first development key, and says who could forge 
 });
 
 test.each<[string, Content, Partial<Content>, string]>([
-  ['drops the list', withKey, { quality: undefined }, 'must update Vouchsafe'],
+  ['drops the list', withKey, { quality: undefined }, 'lacks the key for quality tests'],
   ['replaces a key', withKey, { quality: [second] }, 'may only add one key'],
   ['puts a key before the present one', withKey, { quality: [second, first] }, 'may only add one key'],
   ['adds two keys', tradeNetwork, { quality: [first, second] }, 'may only add one key'],

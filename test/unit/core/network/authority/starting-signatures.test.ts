@@ -1,6 +1,5 @@
 /** Birch's authority decides when to sign starting coins. Three of the four companies are a majority, and their responses are scripted. */
 import { expect, it, vi } from 'vitest';
-import { AppError } from '../../../../../core/base/app-error.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import { Approvals } from '../../../../../core/network/authority/approvals.ts';
@@ -25,9 +24,7 @@ vi.mock('../../../../../core/platform/clients/authority.ts', async (original) =>
 
 const alder = paperCompany('Alder');
 const birch = paperCompany('Birch');
-/** This company runs 0.1.0. */
-const elder = paperCompany('Elder');
-const companies = [alder, birch, paperCompany('Cedar'), elder];
+const companies = [alder, birch, paperCompany('Cedar'), paperCompany('Elder')];
 const followed = readNetworkFile(foundedState(companies).file);
 const start = 2_000_000_000;
 const first = repeated('a1', 20);
@@ -56,9 +53,8 @@ function authority(documents = new MemoryDocuments(), day = 0) {
   const approving = new Set<string>();
   /** The amounts whose signature has left the authority. */
   const signed = new Set<string>();
-  respond.mockImplementation(async (name: string, { value }: { value: { call?: AuthoritiesCall; signatures: Hex[] } }) => {
-    if (value.call === undefined && name === 'Elder') throw new AppError('NOT_FOUND', { what: 'No.', consequence: 'No.', remedy: 'No.' });
-    if (value.call !== undefined && value.signatures.length > 0) signed.add(value.call.value);
+  respond.mockImplementation(async (name: string, { value }: { value: { call: AuthoritiesCall; signatures: Hex[] } }) => {
+    if (value.signatures.length > 0) signed.add(value.call.value);
     return { signature: null, isApproved: approving.has(name) };
   });
   const approve = async (call: AuthoritiesCall, proposer = alder) => {
@@ -67,7 +63,7 @@ function authority(documents = new MemoryDocuments(), day = 0) {
     return signatures.collect(call);
   };
   const ordinary = (wei: bigint) => ({ ...paymentEffect(first, wei), until: deadlineAfter(now) });
-  return { documents, approvals, approving, signed, paid, approve, ordinary };
+  return { documents, approvals, signatures, approving, signed, paid, approve, ordinary };
 }
 
 it('signs no amount until a majority has approved it, and says whom it waits for', async () => {
@@ -117,24 +113,22 @@ it('warns that an unknown account can belong to a member who has been paid', asy
   expect(english((await approvals.list())[0]!.words)).toContain('cannot tell whether the member has already received some');
 });
 
-it('treats an early payment from a company that runs 0.1.0 as the starting coins', async () => {
-  const { approve, approving, ordinary, signed } = authority();
-  await approve(ordinary(12n), elder);
-  expect([...signed]).toEqual([]);
+it('signs no other starting coins after an ordinary payment that is stored as starting coins', async () => {
+  const { approve, approvals, approving, ordinary, signatures, signed } = authority();
+  const call = ordinary(12n);
+  const terms = { id: signatures.idOf(call), words: 'Pay.', proposer: 'Alder', needed: 3, untilMs: call.until * 1000 };
+  await approvals.ask({ ...terms, call, signed: [], isStartingCoins: true });
   approving.add('Cedar');
-  await approve(ordinary(12n), elder);
+  await approve(call);
+  expect([...signed]).toEqual(['12']);
   await expect(approve(starting(11n))).rejects.toThrow('already signed other starting coins');
 });
 
-it('signs further payments of an updated company at once, and those of 0.1.0 after a week', async () => {
-  const { approve, approving, approvals, ordinary, documents, signed } = authority();
+it('signs further payments at once, and says that they come in addition', async () => {
+  const { approve, approving, approvals, ordinary, signed } = authority();
   approving.add('Cedar');
   await approve(starting(11n));
-  await expect(approve(ordinary(5n), elder)).rejects.toThrow('already signed other starting coins');
   await approve(ordinary(5n));
   expect([...signed]).toEqual(['11', '5']);
   expect(english((await approvals.list())[1]!.words)).toContain('in addition to its starting coins');
-  const later = authority(documents, 8);
-  await later.approve(later.ordinary(6n), elder);
-  expect([...later.signed]).toEqual(['6']);
 });

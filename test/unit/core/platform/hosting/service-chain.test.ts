@@ -124,14 +124,11 @@ describe('a storage node', () => {
 });
 
 describe('an authority', () => {
-  test.each(['key', 'key part'])('issues a %s only if a recent block confirms the signer', async (kind) => {
+  test('issues a key part only if a recent block confirms the signer', async () => {
     const client = world.pkgClient((await world.startPkg()).url, '0x');
     const { owner } = dataset;
     const identity = dataset.context.ownerIdentity;
-    const ask = (keys = owner) =>
-      kind === 'key'
-        ? client.identityKey(keys, identity, { engine: world.engine, parameters: world.publicParameters })
-        : client.keyPart(pseudonymSigner(keys), { version: 3, identity, offerId: null });
+    const ask = (keys = owner) => client.keyPart(pseudonymSigner(keys), { version: 3, identity, offerId: null });
     await ask();
     const otherKey = { ...owner, requestKey: freshPseudonym().requestKey };
     world.chain.onBlock = halted;

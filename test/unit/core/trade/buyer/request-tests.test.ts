@@ -1,12 +1,11 @@
 /** How quality tests get into a published request, and how every program reads them back. */
 import { expect, test } from 'vitest';
-import { AppError } from '../../../../../core/base/app-error.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import type { TradingHome } from '../../../../../core/platform/member/home/ports.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
 import { parsePublished, parseRequirement, type Requirement } from '../../../../../core/proofs/conditions/requirement.ts';
-import { checkRequest, prepareRequest, withTestRecords } from '../../../../../core/trade/buyer/requests/request-check.ts';
+import { checkRequest, withTestRecords } from '../../../../../core/trade/buyer/requests/request-check.ts';
 import { draftRequest, requirementOf } from '../../../../../core/trade/rules/request-workflow.ts';
 
 const record: Hex = `0x${'11'.repeat(20)}`;
@@ -72,23 +71,12 @@ test('says before publishing how the tests are checked, and why they cannot be p
   expect([tests?.check, english(tests?.reason ?? '')]).toEqual(['on-delivery', expect.stringContaining('cannot verify proofs')]);
 });
 
-test('mixes proved and other tests only if the network has a key, and its judges know version 3', async () => {
+test('mixes proved and other tests only if the network has a key', async () => {
   const mixed: Requirement = { ...plain, version: 3, slots: [{ ...slot, tests: [{ ...flat, proved: true }, flat] }] };
   const unproved = { ...plain, slots: [{ ...slot, tests: [flat, flat] }] };
   const home = homeWith([{ address: record }]);
   expect(await checkRequest(home, { words: mixed })).toEqual({ problem: null, tests: { check: 'mixed', reason: null }, version: 3 });
   expect(withTestRecords(homeWith([]), mixed, true)).toEqual(unproved);
-
-  const outdated = new AppError('TESTS_NEED_UPDATE', { what: '', consequence: '', remedy: '' });
-  const askOldJudges = async ({ version }: Requirement) => (version === 3 ? outdated : null);
-  const prepared = await prepareRequest(home, mixed, true, askOldJudges);
-  expect([prepared.requirement, prepared.problem, english(prepared.reason ?? '')]).toEqual([
-    unproved,
-    null,
-    expect.stringContaining('update'),
-  ]);
-  const healthy: Requirement = { ...mixed, slots: [{ ...slot, tests: [{ test: 'healthy' }] }] };
-  expect((await prepareRequest(home, healthy, true, askOldJudges)).problem).toBe(outdated);
 });
 
 test.each<[string, Partial<Requirement>]>([

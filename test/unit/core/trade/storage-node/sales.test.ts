@@ -30,6 +30,7 @@ import type { ProxyConfig } from '../../../../../core/program/storage-node/start
 import { tradeOfferId } from '../../../../../core/proofs/conditions/identifiers.ts';
 import { ProxyShares } from '../../../../../core/trade/storage-node/shares.ts';
 import { manualWorld } from '../../../../kit/runner/manual-world.ts';
+import { identityKeyAt } from '../../../../kit/services/identity-key.ts';
 import { pkgNetwork } from '../../../../kit/services/pkg-network.ts';
 import {
   type AskedRequest,
@@ -117,7 +118,6 @@ describe('a proxy', () => {
       );
 
     test('takes it only from the owner of a stored grant, and only within its limits', async () => {
-      expect(await client.rules()).toContain('preview:1');
       expect(await codeOf(client.putPreview(offerIdOf(), hash, box))).toBe('PROXY_GRANT_UNKNOWN');
       await uploadFiles();
       await sign();
@@ -396,8 +396,8 @@ describe('the PKG', () => {
       expect([state, ago, await opened(dataset, offerId)]).toEqual([state, ago, opening]);
       expect(await opened(dataset, offerId, dataset.owner)).toBe('PKG_OFFER_NOT_YOURS');
       const identity = receiverIn(market, asked.buyer.account.address, offerId);
-      expect([state, await codeOf(client.identityKey(asked.buyer, identity, scheme))]).toEqual([state, key]);
-      expect(await codeOf(client.identityKey(dataset.owner, identity, scheme))).toBe('PKG_IDENTITY_NOT_YOURS');
+      expect([state, await codeOf(identityKeyAt(client, asked.buyer, identity, scheme))]).toEqual([state, key]);
+      expect(await codeOf(identityKeyAt(client, dataset.owner, identity, scheme))).toBe('PKG_IDENTITY_NOT_YOURS');
     }
   });
 

@@ -22,17 +22,14 @@ const node = (freeBytes = 64 * 2 ** 30) =>
 const check = (limits: Nodes['limits'], others: number, other = hourly) =>
   checkRoom({ limits, spare: 1 }, hourly, Array(others).fill(other)).map(english);
 
-test('accepts 50 hourly feeds, even if one storage node is outdated or all are offline', () => {
-  expect(check([node(), 'outdated', node(), node()], 49)).toEqual([]);
+test('accepts 50 hourly feeds, even if storage nodes are offline', () => {
+  expect(check([node(), 'unknown', node(), node()], 49)).toEqual([]);
   expect(check(Array(4).fill('unknown'), 49)).toEqual([]);
 });
 
-test('if outdated storage nodes cannot hold all periods, the error lists those nodes and how many days would fit', () => {
-  const limits = [node(), 'outdated', node(), 'outdated'] as const;
-  expect(check(limits, 3)).toEqual([]);
+test('counts only the kept periods of an ended feed', () => {
+  const limits = Array(4).fill(node(3e8));
   expect(check(limits, 9, { ...hourly, hasEnded: true, closed: 10 })).toEqual([]);
-  const text = expect.objectContaining({ what: expect.stringContaining(': 2, 4.'), remedy: expect.stringContaining('at most 15') });
-  expect(() => check(limits, 4)).toThrow(expect.objectContaining({ code: 'FEED_TOO_MANY_PERIODS', text }));
 });
 
 test('warns if too many nodes have no room for another listing', () => {

@@ -153,15 +153,13 @@ describe('in a network whose key for quality tests comes from an earlier ceremon
   });
 });
 
-test("the step of a ceremony shows each node's computation, but not that of a silent or older node", () => {
+test("the step of a ceremony shows each node's computation, but not that of a silent or idle node", () => {
   const report = { codes: [], givenUp: [], hosted: null, unsigned: [], error: null };
   const progress = { step: say`Beginning phase 1`, fraction: 0.479 };
   const host: NodeState = { name: 'Alder', account: '0xa', report: { ...report, progress } };
   const silent: NodeState = { ...host, name: 'Birch', failure: say`The chain does not answer.` };
-  const older: NodeState = { name: 'Cedar', account: '0xc', report };
-  expect(english(ceremonyStep(host, [host, silent, older]))).toBe(
-    'The ceremony waits for its host, Alder. Alder: Beginning phase 1, 45 %.',
-  );
+  const idle: NodeState = { name: 'Cedar', account: '0xc', report };
+  expect(english(ceremonyStep(host, [host, silent, idle]))).toBe('The ceremony waits for its host, Alder. Alder: Beginning phase 1, 45 %.');
 });
 
 test.each([

@@ -247,7 +247,7 @@ describe('an enrolment', () => {
     expect(await knowingAfterReport(client, 80)).toBe('ABCDE');
   });
 
-  test('an enrolment from an outdated program is refused, and the updated program sends the application to the new authorities', async () => {
+  test('an enrolment with the network file from before the split is refused, and the new file leads to the new authorities', async () => {
     const applicant = freshKeySigner();
     const { applicationId } = await clientOf(a).apply(applicant, person);
     await approve(applicationId, [a]);

@@ -34,17 +34,14 @@ function newHome() {
   };
 }
 
-test.each(['away', 'outdated', 'file-deleted', 'refused'] as const)(
-  'no deletion waits for a retired node that is "%s" for 30 days',
-  async (state) => {
-    const waits = newHome();
-    expect(await waits(0, nodeOf(state))).toBe(true);
-    expect(await waits(29, nodeOf(state))).toBe(true);
-    expect(await waits(30, nodeOf(state), { began: 29 })).toBe(false);
-    expect(await waits(1000, nodeOf(state))).toBe(false);
-    expect(await waits(1000, nodeOf(state, true, 2))).toBe(true);
-  },
-);
+test.each(['away', 'refused'] as const)('no deletion waits for a retired node that is "%s" for 30 days', async (state) => {
+  const waits = newHome();
+  expect(await waits(0, nodeOf(state))).toBe(true);
+  expect(await waits(29, nodeOf(state))).toBe(true);
+  expect(await waits(30, nodeOf(state), { began: 29 })).toBe(false);
+  expect(await waits(1000, nodeOf(state))).toBe(false);
+  expect(await waits(1000, nodeOf(state, true, 2))).toBe(true);
+});
 
 test.each(['deleted', 'kept'] as const)('a node that answers "%s" gets another 30 days', async (state) => {
   const waits = newHome();

@@ -1,0 +1,65 @@
+/**
+ * Finds out whether a majority of a market's judges, who decide disputed sales, answer with our protocol number.
+ * Only the judges enforce promises such as previews and quality tests. A judge with another number may decide by other rules, so a member
+ * checks the judges before it risks money (docs/spec/trade.md#checking-the-judges).
+ */
+
+import { AppError, isAppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { listed, type Sentence, say } from '../../base/sentence.ts';
+import type { PanelClient } from '../../platform/clients/panel.ts';
+import { soleJudgeOf } from '../../platform/rules/authorities/judges.ts';
+import { responseTimeout } from '../../platform/system/timeout.ts';
+
+/** Shorter than the time after which a connection warns of a slow service. */
+const RESPONSE_TIMEOUT_MS = 4000;
+
+export interface JudgeCheck {
+  /** Whether enough judges have answered to decide a sale. */
+  readonly isMajority: boolean;
+  /** The companies whose judges gave no usable answer. */
+  readonly silent: string[];
+  /** The error of one of these judges. A judge that is only slow has none. */
+  readonly failure: AppError | undefined;
+}
+
+/** Asks all judges. Once a majority has answered, it stops waiting for unresponsive ones. */
+export async function checkJudges(authorities: PanelClient, market: Hex): Promise<JudgeCheck> {
+  const { network, panel } = authorities;
+  const sole = soleJudgeOf(network, market);
+  const needed = sole === null ? panel.threshold : 1;
+  const judges = panel.members
+    .filter(({ account }) => account === (sole ?? account))
+    .map((judge) => ({ name: judge.name, client: authorities.clientOf(judge) }));
+
+  const signal = responseTimeout(RESPONSE_TIMEOUT_MS);
+  const ended = new AbortController();
+  const answered = new Set<(typeof judges)[number]>();
+  let failure: AppError | undefined;
+  const asking = judges.map(async (judge) => {
+    try {
+      await judge.client.ping(signal);
+      answered.add(judge);
+      if (answered.size === needed) for (const { client } of judges) client.giveUpIfSilent(ended.signal);
+    } catch (error) {
+      if (isAppError(error)) failure ??= error;
+      else if (error !== signal.reason) throw error;
+    }
+  });
+  await Promise.all(asking).finally(() => ended.abort());
+
+  const silent = judges.filter((judge) => !answered.has(judge)).map(({ name }) => name);
+  return { isMajority: answered.size >= needed, silent, failure };
+}
+
+/** Throws unless a majority answers. `consequence` says which step does not happen. @throws AppError `SERVICE_UNREACHABLE` */
+export async function requireJudges(authorities: PanelClient, market: Hex, consequence: Sentence): Promise<void> {
+  const { isMajority, silent, failure } = await checkJudges(authorities, market);
+  if (isMajority) return;
+  const what = say`Too few of the judges, who decide disputed sales, are available. No usable answer came from: ${silent.join(', ')}.`;
+  throw new AppError('SERVICE_UNREACHABLE', {
+    what: failure === undefined ? what : listed([what, failure.sentences.what], ' '),
+    consequence,
+    remedy: failure?.sentences.remedy ?? say`Try again later. If the problem continues, tell the operator of the network.`,
+  });
+}
