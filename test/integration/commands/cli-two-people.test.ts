@@ -109,7 +109,7 @@ describe('two people with two homes', () => {
     expect(seen).toContain('value');
     expect(seen).toMatch(new RegExp(`^${requirement}  5 coins, until `));
     await carl.does('request check --column value --max-flat 60', /^This request has quality tests, but no minimum of rows\./m);
-    await ada.isRefused('requirement publish --column value --between 0 110 --price 5', 'IDENTITY_NOT_LIVE');
+    await ada.isRefused('request publish --column value --between 0 110 --price 5', 'IDENTITY_NOT_LIVE');
 
     const imported = await ada.does(`dataset import ${at('data.csv')} --for ${requirement} --pseudonym 0`);
     const dataset = /^dataset (0x[0-9a-f]{64})$/m.exec(imported)?.[1] as string;
@@ -134,7 +134,7 @@ describe('two people with two homes', () => {
     await carl.isRefused(`purchase fetch ${offer}`, 'CHAIN_UNREACHABLE');
     services = await startServices();
 
-    expect(await carl.does(`requirement offers ${requirement}`)).toContain(`${offer}  open, 300 rows stated by ${addresses[0]}`);
+    expect(await carl.does(`request offers ${requirement}`)).toContain(`${offer}  open, 300 rows stated by ${addresses[0]}`);
     expect(await carl.does(`purchase fetch ${offer}`)).toContain(`vouchsafe purchase accept ${offer} --home ${at('carl')}`);
     expect(await carl.does('identity show')).toMatch(new RegExp(`${addresses[1]} {2}(20|19\\.9\\d*) coins`));
     await carl.isRefused(`purchase save ${offer} ${at('received.csv')}`, 'PURCHASE_NOT_RECEIVED');

@@ -50,7 +50,7 @@ test('after 16 months, trading renews both members, and an old dataset is sold',
     const member = memberAt(join(folder, name), { passphrase });
     const { applicationId } = await member.cli('join', '--network', join(home, 'network.json'), '--name', name);
     await makeOpeningCheap(member.home, passphrase);
-    await jsonCli({ passphrase })('pkg', 'approve', applicationId, '--network-home', home);
+    await jsonCli({ passphrase })('member', 'approve', applicationId, '--network-home', home);
     const { pseudonyms } = await member.cli('identity', 'enrol', '--count', '2');
     await jsonCli({ passphrase })('network', 'fund', pseudonyms[0].address, '20', '--home', home);
     return member;

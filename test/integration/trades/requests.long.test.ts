@@ -167,7 +167,7 @@ test('shows requests offline, from the index', async () => {
 });
 
 test('`request browse` reports a forged description in place of its request', async () => {
-  expect(await cli('owner', 'requirement open', 1)).toMatchObject([
+  expect(await cli('owner', 'request browse', 1)).toMatchObject([
     { requestId: ids.warm, price: '1' },
     { requestId: ids.mild },
     { requestId: ids.forged, error: { code: 'REQUIREMENT_CONTRADICTS_CHAIN' } },
