@@ -80,16 +80,16 @@ export class Notices {
   }
 
   /** Sends notices for the changes since the last poll. The first poll sends none, because its events may be months old. */
-  poll(member: MemberContext): Promise<void> {
+  async poll(member: MemberContext): Promise<void> {
     const { index } = member.openHome;
     const changes = this.#changes?.splice(0);
     if (changes === undefined) {
       this.#changes = [];
       index.onChange((more) => this.#changes?.push(more));
+      return;
     }
     // The index has just caught up, so these reads need no call to the chain.
-    const read = () => (changes === undefined ? removeCopies(member.openHome, member.closing) : this.#inspect(member, changes));
-    return index.reading(read, { orOld: true, freshMs: Number.POSITIVE_INFINITY });
+    await index.reading(() => this.#inspect(member, changes), { orOld: true, freshMs: Number.POSITIVE_INFINITY });
   }
 
   async #inspect(member: MemberContext, changes: readonly ChainChanges[]): Promise<void> {
