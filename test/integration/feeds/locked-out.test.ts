@@ -26,7 +26,7 @@ test('a gateway that is locked out says who must update, keeps its readings, and
   const machineState = { state: 'late', remedy: expect.stringContaining('Update Vouchsafe on this computer') };
   await expect.poll(machine, patiently).toMatchObject({ machineState });
   await expect.poll(() => machine().then(({ delivered, unconfirmed }) => delivered + unconfirmed), patiently).toBe(3);
-  expect(await outputOf('status')).toMatch(/connection: +impaired.*runs a newer version of Vouchsafe.*Update Vouchsafe on this computer/s);
+  expect(await outputOf('status')).toMatch(/connection +impaired.*runs a newer version of Vouchsafe.*Update Vouchsafe on this computer/s);
   expect(await fleet.rows()).toEqual([[0, 20]]);
 
   await gateway.stop();
