@@ -88,9 +88,7 @@ describe('inLanguage', () => {
   });
 
   test('formats times in the style of the chosen language', () => {
-    const sentence = say`It is too early for this step. The other side still has time until ${new Date(Date.UTC(2030, 4, 17, 12))}.`;
-    expect(inLanguage(sentence, 'de')).toMatch(
-      /^Für diesen Schritt ist es zu früh\. Die andere Seite hat noch Zeit bis 17\.05\.2030, \d\d:00:00\.$/,
-    );
+    const sentence = say`The trade does not time out until ${new Date(Date.UTC(2030, 4, 17, 12))}.`;
+    expect(inLanguage(sentence, 'de')).toMatch(/^Die Frist dieses Geschäfts endet erst am 17\.05\.2030, \d\d:00:00\.$/);
   });
 });

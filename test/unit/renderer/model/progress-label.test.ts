@@ -11,7 +11,7 @@ describe.each(['en', 'de'])('in the language %s', (language) => {
     ['datasets', 'import.inspecting', 'read'],
     ['datasets', 'import.running', 'import'],
     ['my-offers', 'continuing', 'offer'],
-    ['my-requests', 'doing.accept', 'fetched'],
+    ['my-requests', 'doing.buy', 'fetched'],
     ['protection', 'checking', 'check'],
   ])('the title %s:%s is not followed by its own step', (area, key, step) => {
     expect(progressLabel(text(area, key), text('steps', step))).toBe(text(area, key));
