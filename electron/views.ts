@@ -58,7 +58,7 @@ export const profileView = z.strictObject({
   id: localId,
   /** The name that the user gave to the profile. The name stays on this machine. */
   name: line(80),
-  /** Empty if the profile is standalone. With a new field instead, version 0.5.0 would set the whole list of profiles aside. */
+  /** Empty if the profile is standalone. */
   networkName: line(80),
   networkId: localId.nullable(),
   roles: z.array(roleName),

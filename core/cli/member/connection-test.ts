@@ -35,7 +35,7 @@ export async function testBeforeJoining(networkFile: string, { mustPass }: { rea
 
 /**
  * Tests the connection to a home's network.
- * The test runs in this process, because a running `vouchsafe run`, which normally does a command's work, may be an older version.
+ * The test runs in this process, even if a running `vouchsafe run` does the rest of the command's work.
  * In that case, pass the home's `documents`. Otherwise the home must be open in this process, so that its rules for addresses apply.
  */
 export async function testHome(home: string, documents: Documents | undefined): Promise<ConnectionTestView> {

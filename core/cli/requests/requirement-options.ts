@@ -191,7 +191,7 @@ async function parseConditions(
   const further = parseFurtherConditions(options);
   const rows = wholeNumber(options.minRows, '--min-rows');
   const days = wholeNumber(options.minDays, '--min-days');
-  // A dropped condition would let the buyer pay for data that it does not want. Released scripts may combine --mean with --file.
+  // A dropped condition would let the buyer pay for data that it does not want. Only --mean may be combined with --file.
   const hasCondition = healthy || whileAbove || options.maxEmpty !== undefined || further.some(({ kind }) => kind !== 'mean');
   if (maxGap !== undefined || rows > 1 || days > 0 || hasCondition)
     throw argumentInvalid('with --file, all conditions and quality tests must be in the file');

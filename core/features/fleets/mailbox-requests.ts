@@ -1,6 +1,5 @@
 /**
  * Sends letters to one storage node, and fetches them (docs/spec/invited-fleets.md#mailboxes). The caller checks their signatures.
- * Each function throws `NOT_FOUND` if the node does not support mailboxes.
  */
 import type { Hex } from '../../base/bytes.ts';
 import { tradeMessagesVersion } from '../../platform/rules/market/messages.ts';

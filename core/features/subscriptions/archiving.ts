@@ -17,10 +17,7 @@ import { unarchivedPurchases } from '../../trade/buyer/purchases.ts';
 import { type BoughtWork, boughtDocument } from '../../trade/rules/purchase-workflow.ts';
 import type { Subscription } from './subscription.ts';
 
-/**
- * How many deliveries are archived at once.
- * Early releases cannot open a home that has an archive, so none is created for fewer deliveries than this.
- */
+/** How many deliveries are archived at once. By default, archiving waits until this many are finished. */
 const BATCH = 200;
 /**
  * Progress is shown for at least this many deliveries, because archiving them takes seconds.
@@ -42,7 +39,7 @@ export async function archiveFinished(
   const works = await unarchivedPurchases(openHome);
   // A crash or a restored backup can leave a delivery in both the archive and the documents.
   if (archive.reopen(works.map(({ offerId }) => offerId))) for (const subscription of all) await subscription.reloadBooks();
-  // A finished purchase does not need its encrypted download, but earlier releases did not delete it.
+  // A finished purchase does not need its encrypted download, but the file may still be in the home.
   // Deleting these files first makes room on a full disk.
   await dropCiphertexts(openHome, works.filter(isFinished), signal);
 

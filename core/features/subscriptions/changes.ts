@@ -77,7 +77,7 @@ function changedLimits(snapshot: Snapshot, listing: Listing, request: Omit<Chang
   const { cadence, first } = snapshot.subscribed;
   const old = limitsOf(snapshot);
   const oldBudget = old.budget === null ? null : String(old.budget);
-  // A feed that has become free retains its budget, because an older program may still buy at the old price.
+  // A feed that has become free retains its budget, because a request at the old price may still be open.
   const budget = request.budget === undefined ? oldBudget : (budgetOf(listing, request.budget) ?? oldBudget);
   const last = request.untilMs === undefined ? old.last : lastPeriodOf(cadence, first, request.untilMs);
   const isChanged = budget !== oldBudget || last !== old.last;

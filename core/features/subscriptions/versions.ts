@@ -66,7 +66,7 @@ export class Versions {
   }
 
   /**
-   * Version 0.6.0 stores an accepted version without its quality tests. Returns that version with its tests, once the judges can check them.
+   * A stored accepted version may lack its quality tests. Returns that version with its tests, once the judges can check them.
    * Returns null if it lacks none, or if a service does not answer. Call it after a successful {@link refresh}.
    */
   async findLostTests(accepted: Listing): Promise<Listing | null> {

@@ -49,7 +49,7 @@ const entryView = z.strictObject({
   atSeconds: seconds,
   kind: z.enum(['bought', 'sold', 'deposit-lost', 'deposit-received']),
   offerId: offerIdText,
-  /** The title of the request, or its columns if it has none. The text is empty for a trade of the old protocol version 1. */
+  /** The title of the request, or its columns if it has none. The text is empty for a trade on the first market. */
   subject: line(200),
   /** The listing that the request names. */
   listingId: id32.nullable(),

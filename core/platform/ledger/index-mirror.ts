@@ -6,7 +6,7 @@
 import { concatBytes } from '../../base/bytes.ts';
 import { indexRanges, type StoreView, type StoreWrite } from '../../ledger/ledger-store.ts';
 
-/** With this prefix, the mirror's keys sort after all ledger keys. Older versions of Vouchsafe do not read that range. */
+/** With this prefix, the mirror's keys sort after all ledger keys. */
 const mirrorPrefix = Uint8Array.of(255, 2);
 const noBytes = new Uint8Array(0);
 const indexPrefixes = new Set(indexRanges.map(({ from }) => from[0]));

@@ -337,7 +337,7 @@ export async function firstServed(
 
 /**
  * Fetches a service's network file.
- * Returns null if the service is offline, supports only version 1 of the API, or sends a file without a valid signature.
+ * Returns null if the service is offline, does not serve the file, or sends a file without a valid signature.
  */
 export async function networkAt(
   service: Destination,

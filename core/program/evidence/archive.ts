@@ -15,7 +15,7 @@ import { DOCUMENT_NAME, TABLE_NAME } from './rules/files.ts';
 import { unreadableEvidence } from './rules/refusals.ts';
 import { isUnambiguousZip } from './zip-layout.ts';
 
-/** The most entries that an archive may have: two files for each proof, and ten other files. Version 0.5.0 has the same limit. */
+/** The most entries that an archive may have: two files for each proof, and ten other files. */
 const ENTRIES_MAX = 2 * PROOFS_MAX + 10;
 const NAME_BYTES_MAX = 200;
 /** A larger archive would need the extra fields of ZIP64, which the reader refuses. */

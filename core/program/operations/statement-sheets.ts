@@ -221,8 +221,8 @@ function sumTable<Name extends SumName>(
 }
 
 /**
- * Returns one row for each member. Earlier releases already wrote the columns up to the note to CSV files, and their order must not change.
- * So the amounts in real money come after the note.
+ * Returns one row for each member. Scripts read these columns from CSV files, so their order must not change.
+ * The amounts in real money come after the note.
  */
 function memberTable({ lines, currency }: SettlementView, translate: Translate, labels: typeof sums, inCoins: readonly SumName[]): Table {
   const inMoney = currency === null ? [] : (['owed', 'paid', 'open'] as const);

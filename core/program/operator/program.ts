@@ -173,7 +173,7 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     },
     'ownNetwork.awaitPlan': async ({ id }, context) => (await plans()).waitForPlan(await ownAuthority(), id as Hex, context),
 
-    // For a command, skip the members' account addresses. Commands do not print them, and a version 1 key service cannot list them.
+    // For a command, skip the members' account addresses, because commands do not print them.
     'ownNetwork.applications': (_, { isCommand }) =>
       operator.use(async (open) => {
         const applications = await (isCommand ? open.applications() : open.members());

@@ -62,7 +62,7 @@ const deviation = z
   .strictObject({ test: z.literal('deviation'), atLeast: size.exactOptional(), atMost: size.exactOptional() })
   .refine(({ atLeast, atMost }) => countPresent(atLeast, atMost) > 0, 'needs atLeast or atMost');
 
-/** The tests of a request of version 2. Released programs read exactly these, so this schema never changes. */
+/** The tests of a request of version 2. Published requests depend on this schema, so it never changes. */
 export const version2TestShape = z.discriminatedUnion('test', [flat, jumps, range, deviation]);
 
 const options = {

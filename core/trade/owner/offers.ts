@@ -284,7 +284,7 @@ export async function requireDraftPossible(openHome: TradingHome, ownerPolicy: O
   await whileOnline(() => openHome.index.reading(check), undefined);
 }
 
-/** Whether an unsent offer must be described again. A draft of version 0.5.0 does not promise the tests, so nobody would buy it. */
+/** Whether an unsent offer must be described again. A stored draft may lack the promise of the tests, and nobody would buy it. */
 async function lacksPromise({ outbox }: TradingHome, work: SaleWork, { request, requirement }: RequestWithDescription): Promise<boolean> {
   if (work.state !== 'proved' && work.state !== 'granted') return false;
   if (promisedTests(work.words) === testsHash(requirement, request.words)) return false;

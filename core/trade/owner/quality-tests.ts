@@ -74,7 +74,7 @@ export function requireKnownTests(openHome: LocalHome, requirement: Requirement)
 
 /**
  * Checks the promise of a stored offer as a judge would, on the dataset that is sold.
- * Version 0.5.0 ignores tests, so one of its drafts may never have passed them.
+ * A stored draft may never have been checked against the tests.
  * @throws AppError `OFFER_NOT_MET`, `OFFER_TESTS_UNKNOWN`
  */
 export async function requirePromiseHolds(

@@ -52,7 +52,7 @@ export function describedOffer(mapping: ColumnMapping, { rounding, ...stated }: 
     return describedOffer(mapping, { ...stated, rounding, outliers });
   }
   if (shortest === null && stated.price !== undefined) {
-    // Drop the price as a last resort. Data that version 0.2.0 put up for sale may leave no room for it, and must still be sellable.
+    // Drop the price as a last resort. Data that is already on sale may leave no room for it, and must still be sellable.
     const { price: _, exclusiveUntil: __, ...rest } = stated;
     return describedOffer(mapping, { ...rest, rounding });
   }

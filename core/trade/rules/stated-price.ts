@@ -20,7 +20,7 @@ export function statedPrice({ price, exclusiveUntil }: Pick<RequestTerms, 'price
 
 /**
  * Whether the price and the exclusive period in an offer's description equal the request's.
- * An offer that states no price, as in version 0.2.0 or earlier, always passes.
+ * An offer that states no price always passes.
  */
 export function matchesStatedPrice(offerDescription: string, terms: RequestTerms): boolean {
   const stated: Record<string, unknown> = Object(tryParseJson(offerDescription));

@@ -54,7 +54,7 @@ export interface OpenExtension {
 
 /** What a running storage node provides to its extensions. */
 export interface NodeContext extends NodeBasics {
-  /** Undefined if the network still uses only version 1 of the trade protocol. */
+  /** Undefined until the network is upgraded. */
   readonly sales: SaleMarket | undefined;
   readonly limits: CatalogueLimits & PreviewLimits;
   /** Authenticates the member who sends a message, before the request's body is read. */

@@ -39,7 +39,7 @@ export interface NodeBasics {
   readonly log: ServiceLog;
   /** Returns the signer, who must be an enrolled owner. */
   readonly authenticateOwner: Authenticate;
-  /** Accepts expired pseudonyms (members' accounts), and since version 2 revoked ones, because a trade must still be able to finish. */
+  /** Accepts expired pseudonyms (members' accounts), and in an upgraded network revoked ones, so a trade can still finish. */
   readonly authenticateParty: Authenticate;
   /** Authenticates a request for a fragment, and waits for a recent block. */
   readonly authenticateReceiver: Authenticate;

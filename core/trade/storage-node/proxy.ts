@@ -110,7 +110,7 @@ export interface StorageNodeConfig {
   readonly chain: ChainReader;
   readonly freshness?: Freshness | undefined;
   readonly network: NodeBasics['network'];
-  /** Reads the market contracts. Absent if the network still uses only version 1 of the trade protocol. */
+  /** Reads the market contracts. Absent until the network is upgraded. */
   readonly sales?: SaleMarket;
   /**
    * If both this and `sales` are set, the proxy stores confirmed names, copies data from the other proxies, and checks its files for
@@ -263,7 +263,7 @@ async function addProxy(
   });
   const authenticated = (terms: EntityTerms) => (request: FastifyRequest) => authentication.entity(request, chain, terms);
   const liveOwner: EntityTerms = { roles: entityRoles.owner, expiredAllowed: false };
-  // A version 2 network accepts revoked pseudonyms here, because a revoked buyer must still receive the data that they have bought.
+  // An upgraded network accepts revoked pseudonyms here, because a revoked buyer must still receive the data that they have bought.
   const party: EntityTerms = { roles: 0, expiredAllowed: true, revokedAllowed: config.sales !== undefined };
   const isClosed = () => config.copying?.followed.network.closed === true;
   const withAccess = (terms: EntityTerms) => async (request: FastifyRequest) => {

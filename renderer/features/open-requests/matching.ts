@@ -17,7 +17,6 @@ export function closedBecause(
   if (mine) return 'mine';
   if (isPast(terms.deadline, nowSeconds)) return 'over';
   if (state !== 'open') return 'closed';
-  // `marketClosed` is missing only in requests of version 1, and those do not accept offers either.
   return words === null || marketClosed !== false ? 'no-words' : null;
 }
 

@@ -1,6 +1,6 @@
 /**
  * The mean of a row hides a short peak, so a fleet's template can also ask for a measurement's *extremes*: its maximum and minimum in each
- * row. They are ordinary optional columns, such as "Oil max" for "Oil", because version 0.4.0 refuses a template with any new field.
+ * row. They are ordinary optional columns, such as "Oil max" for "Oil", because the signed template has no field for them.
  * This file recognises them (docs/spec/fleets.md#extremes).
  */
 import type { Template, TemplateColumn } from './template.ts';

@@ -50,7 +50,7 @@ export async function addFeedDataset(openHome: LocalHome, work: DatasetWork, tab
 
 /** Returns the key under which a verdict is cached. Versions of the listing with the same conditions get the same key. */
 export function verdictKey({ conditions, sampling, moreSlots, tests }: PeriodPromise): string {
-  // Without tests, the key equals that of version 0.6.0, so its stored verdicts stay valid.
+  // Stored verdicts are found by this key, so its form must not change.
   return createHash('sha256')
     .update(JSON.stringify([conditions.slots, sampling, ...(tests ? [moreSlots, tests] : [])]))
     .digest('hex')

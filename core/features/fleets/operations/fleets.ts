@@ -80,7 +80,7 @@ export const fleetMachineView = z.strictObject({
   /** The percentage of the due periods of the last 30 days that were delivered. Null if none was due. */
   deliveredPercent: z.number().nullable(),
   /**
-   * The same value as `deliveredPercent`, under the name that earlier releases used.
+   * The same value as `deliveredPercent`. It stays because scripts read it.
    * Everywhere else, "coverage" counts readings and not periods.
    */
   coverage: z.number().nullable(),

@@ -102,7 +102,7 @@ export class Orders implements Feature<'order.'> {
     const stored = this.#ofListing(listing.listingId);
     // A failed order can have left a signed request or payment. Send it first, because the order's state is read from the chain.
     if (stored.length > 0) await member.openHome.outbox.finish(signal);
-    // Version 0.6.0 stores and orders a version without its tests, so such an order is replaced.
+    // A stored order may lack the tests of its version. Such an order is replaced.
     const isSameVersion = ({ record }: Order) =>
       record.listing.version === listing.version && isDeepStrictEqual(record.listing.tests, listing.tests);
     for (const order of stored) {

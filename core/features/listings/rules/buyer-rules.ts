@@ -95,7 +95,7 @@ export function acceptedElsewhere({ subscribed, books }: SubscriptionSnapshot): 
   return requestOfNewestVersion(books.requestsOf(subscribed.subscriptionId).filter(({ version }) => version > subscribed.version));
 }
 
-/** Whether the request orders the accepted version with its quality tests. Vouchsafe 0.6.0 orders a version without them. */
+/** Whether the request orders the accepted version with its quality tests. A request on the chain may lack them. */
 function ordersAccepted(request: FeedRequest | undefined, { version, promised }: Subscribed): boolean {
   return request?.version === version && (promised.tests === undefined || request.hasTests === true);
 }

@@ -10,9 +10,7 @@ import { type InvitationExtras, invitationExtrasSchema } from '../../../platform
 import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 
 export const INVITATION_EXTENSION = 'vouchsafe-share';
-/**
- * A sealed (end-to-end encrypted) share has its own format name, so that older programs, which cannot decrypt it, refuse the invitation.
- */
+/** A sealed (end-to-end encrypted) share has its own format name. */
 const formatOf = ({ sealed }: InvitedShare) => (sealed ? 'vouchsafe-share-2' : 'vouchsafe-share-1');
 export const INVITATION_LENGTH_MAX = 900_000;
 
@@ -41,7 +39,7 @@ export const invitedShareSchema = z.object({
 });
 export type InvitedShare = z.infer<typeof invitedShareSchema>;
 
-/** `network` is the text of the network file. Release 0.3.0 ignores the extras. */
+/** `network` is the text of the network file. */
 const invitationSchema = invitationExtrasSchema.extend({
   format: z.string(),
   share: invitedShareSchema,

@@ -1,6 +1,6 @@
 /**
  * The quality tests that a listing promises (docs/spec/quality.md#tests-in-listings). The owner chooses them, and a buyer's program copies
- * them into its order. They stand beside the listing's conditions, because version 0.6.0 hides a listing whose conditions have tests.
+ * them into its order. In the signed listing, they stand beside the conditions, and not inside them.
  */
 import { z } from 'zod';
 import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';

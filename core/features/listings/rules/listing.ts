@@ -58,10 +58,7 @@ export const listingSchema = z
     /** In wei, for the dataset or for one period. 0 means free. A request names `chainPrice(price)`. */
     price: z.string().regex(/^(0|[1-9][0-9]{0,35})$/),
     admits: z.enum(['all', 'approved', 'link']),
-    /**
-     * Set if an unlisted listing also requires the owner to approve each buyer.
-     * It is a separate field because older releases would reject a new value of `admits`.
-     */
+    /** Set if an unlisted listing also requires the owner to approve each buyer. */
     needsApproval: z.literal(true).exactOptional(),
     /**
      * Set if the listing is only for partners whom the owner has invited and confirmed.
@@ -218,17 +215,13 @@ export function derived(key: Uint8Array, purpose: string, ...subjects: readonly 
 
 /**
  * Returns the secret in the link of an unlisted listing. It is derived from the owner's key, so an owner who restores its keys gets the
- * same link. Older releases do not know listings for partners, and would admit everybody who has the link. Such a listing therefore uses a
- * different derivation, so those releases cannot restore it.
+ * same link. A listing for partners has its own derivation. Existing links depend on both derivations, so neither may change.
  */
 export function secretOf({ privateKey }: ChainAccount, listingId: Hex, partnersOnly = false): Hex {
   return toHex(derived(privateKey, partnersOnly ? 'partner-secret' : 'secret', listingId));
 }
 
-/**
- * The purpose label of an encrypted box.
- * A listing with sealed data has its own label, so an older program cannot open the listing and then ignore that its data is sealed.
- */
+/** The purpose label of an encrypted box. A listing with sealed data has its own label. */
 type Sealed = 'listing' | 'sealed-listing' | 'listing-preview';
 const purposeOf = ({ sealedData }: Listing) => (sealedData ? 'sealed-listing' : 'listing');
 
@@ -303,7 +296,7 @@ async function listingInBox(name: ListingName, box: string): Promise<Listing | n
   return null;
 }
 
-/** Completes a version that Vouchsafe 0.6.0 has stored without its tests. All other fields stay as they were stored. */
+/** Completes a version that was stored without its tests. All other fields stay as they were stored. */
 export function withPublishedTests(stored: Listing, { moreSlots, tests, hasUnknownTests }: Listing): Listing {
   if (hasUnknownTests) return { ...stored, hasUnknownTests };
   if (stored.tests !== undefined || tests === undefined) return stored;

@@ -1,6 +1,6 @@
 /**
  * A buyer orders a listing (a dataset or feed with a price) by publishing an ordinary request with the extra field `for`. This file builds
- * and parses that field, which is called the order (docs/spec/catalogue.md). Releases from before listings existed ignore it.
+ * and parses that field, which is called the order (docs/spec/catalogue.md).
  */
 
 import { z } from 'zod';

@@ -143,7 +143,7 @@ export async function checkedConditions(openHome: MemberContext['openHome'], req
   const sourceId = request.datasetId as Hex;
   const columns = await knownColumns(openHome, sourceId, options);
   const promise = listablePromise(request.conditions ?? suggestedConditions(columns));
-  // An older buyer orders the plain conditions, so the dataset must meet both forms.
+  // An order may have only the plain conditions, without the tests, so the dataset must meet both forms.
   const positions = await requireMet(openHome, sourceId, promise.conditions, columns, options);
   // Refuse conditions with which no buyer could publish a request.
   const problem = await requirementProblem(openHome, promise.conditions);

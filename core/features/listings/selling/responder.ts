@@ -89,7 +89,7 @@ export class Responder {
   readonly #requestRound: () => void;
   /** The recent failures, by request and period. */
   readonly #failed = new Map<string, { readonly atMs: number; readonly error: unknown }>();
-  /** The markets whose judges, who decide unconfirmed sales, are known to support sealed (end-to-end encrypted) sales. */
+  /** The markets whose judges, who decide unconfirmed sales, have passed the check before a sealed (end-to-end encrypted) offer. */
   readonly #sealingMarkets = new Set<Hex>();
 
   constructor(member: MemberContext, book: Book, channels: ListingChannels, requestRound: () => void) {

@@ -109,7 +109,7 @@ export interface PriceTotal {
 /**
  * The kinds of rows in the key-value table `item`. Some keys also have a scope: the market for `use`, and "to" or "from" for `prices`.
  * `isRequestValid` caches whether a request's published JSON description (`words`) matches its hash. Never use the name `wordsMatch`,
- * under which version 0.6.0 stores `false` for the requests that it cannot read.
+ * because a stored index may have it with a wrong `false` for valid requests.
  * The names that begin with "first" belong to the version 1 market.
  */
 interface Items {

@@ -380,7 +380,7 @@ export class OpenHome {
 
   /**
    * Moves a subscriber's finished deliveries into the home's archive.
-   * The home is marked first, so that older programs, which would miss them, refuse to open it.
+   * The home is marked first, so a missing archive is later reported as an error.
    * @throws AppError `DISK_*`
    */
   async archive(deliveries: readonly FinishedDelivery[]): Promise<void> {

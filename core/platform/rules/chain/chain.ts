@@ -7,7 +7,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import type { ContractFunctions } from './contract-types.ts';
 
-/** The contracts that have a default address. Version 1 trades use `sharingMarket`, and version 2 trades use `tradeMarket`. */
+/** The contracts that have a default address. Trades use `tradeMarket`. `sharingMarket` is the first market, which is wound up. */
 type AddressedContract = 'authorities' | 'entityRegistry' | 'dataRecords' | 'groth16Verifier' | 'sharingMarket' | 'tradeMarket';
 
 /** The names of the deployed contracts. A call to `qualityRecords` always names its address, as the request does. */

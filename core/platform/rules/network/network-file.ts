@@ -138,7 +138,7 @@ export type NetworkProxy = Omit<z.infer<typeof marketProxy>, 'account'>;
 export const authorityCard = z.object({
   /**
    * The name of the company that runs the authority.
-   * Zero-width joiners are not allowed, because older programs would refuse the whole network file.
+   * The format of the signed network file allows no zero-width joiners here.
    */
   name: z
     .string()
@@ -238,9 +238,8 @@ const secondVersion = z.object({
   authorities: authorities.optional(),
   earlier: earlier.optional(),
   rates: ratesSchema.optional(),
-  // This field is outside `markets`, because an authority of 0.5.0 would refuse every market that follows one with an unknown field.
   quality: z.array(qualityKeysSchema).min(1).max(QUALITY_KEYS_MAX).optional(),
-  // This field and the next three are outside `chain`, because older programs refuse unknown fields there.
+  // This field and the next three describe the chain, but signed files have them outside `chain`.
   nodes: nodes.optional(),
   checkpoint: checkpointSchema.optional(),
   agreement: z.int().min(1).max(CHAIN_NODES_MAX).optional(),

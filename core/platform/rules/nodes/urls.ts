@@ -7,7 +7,7 @@ export const nodePaths = {
   card: '/node',
   authority: '/authority',
   chain: '/chain',
-  /** The first storage node is at the root, because older releases cannot upload to a URL that has a path. */
+  /** The first storage node is at the root, because signed network files list it there. */
   storage: (position: number) => (position === 0 ? '' : `/storage-${position + 1}`),
 };
 

@@ -60,8 +60,8 @@ export function requestOfPurchase(openHome: ReadingHome, requestId: Hex): Promis
 }
 
 /**
- * Finds a request, trying these sources in order: the up-to-date index, the index as last stored, the local copies of requests that earlier
- * releases kept, and, while offline, the buyer's own records.
+ * Finds a request, trying these sources in order: the up-to-date index, the index as last stored, and the buyer's own records.
+ * The last two are used only while offline.
  */
 async function publishedRequest(openHome: ReadingHome, requestId: Hex): Promise<PublishedRequest> {
   const { trade } = openHome;

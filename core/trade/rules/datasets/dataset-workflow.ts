@@ -52,7 +52,6 @@ export interface DatasetPolicies {
   ofDataset(work: DatasetWork): Promise<DatasetPolicy>;
 }
 
-/** What this workflow shares with the workflows of version 1. */
 export interface WorkflowPorts {
   readonly documents: Documents;
   readonly network: Network;

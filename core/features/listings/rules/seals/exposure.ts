@@ -46,7 +46,7 @@ const STRETCH_MARK = 'source ';
 
 /**
  * Encodes how a dataset was made from a source, for its footprint's field `reading`.
- * We use that field because parts and copies of the dataset inherit it, and version 0.3.0 accepts it.
+ * We use that field because parts and copies of the dataset inherit it.
  */
 export const readingOfStretch = (stretch: z.infer<typeof stretchSchema>): string => STRETCH_MARK + JSON.stringify(stretch);
 

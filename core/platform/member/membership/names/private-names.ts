@@ -18,7 +18,7 @@ const namesSchema = z.strictObject({
 });
 /**
  * The document for each origin of names.
- * Earlier releases take every name in `people` as typed by the user, so the other origins are stored separately.
+ * Every name in `people` counts as typed by the user, so the other origins are stored separately.
  */
 const documentOf = {
   typed: singleDocument('people', namesSchema),
