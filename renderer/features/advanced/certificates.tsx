@@ -5,12 +5,13 @@
 import { useState } from 'react';
 import { useAction, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, Notice, Row, Section, Stack } from '../../ui/index.ts';
+import { Button, ConfirmDialog, ErrorPanel, Notice, Row, Section, Stack, Text } from '../../ui/index.ts';
 
 export function Certificates({ networkId }: { readonly networkId: string }) {
   const t = useTexts('certificates');
   const reach = useCall('ownNetwork.file', { networkId }).data?.reach;
   const renewing = useAction('ownNetwork.renewCertificates');
+  const [isAsking, setAsking] = useState(false);
   const [unswitched, setUnswitched] = useState<readonly string[] | null>(null);
   if (!reach) return null;
   const renew = () => {
@@ -24,7 +25,7 @@ export function Certificates({ networkId }: { readonly networkId: string }) {
     <Section title={t('title')} lead={t('lead')}>
       <Stack gap={3}>
         <Row>
-          <Button busy={renewing.running} onPress={renew}>
+          <Button busy={renewing.running} onPress={() => setAsking(true)}>
             {t('renew')}
           </Button>
         </Row>
@@ -32,6 +33,9 @@ export function Certificates({ networkId }: { readonly networkId: string }) {
         {unswitched !== null && <Notice kind={unswitched.length === 0 ? 'success' : 'info'}>{t('done')}</Notice>}
         {unswitched !== null && unswitched.length > 0 && <Notice kind="warning">{t('unswitched', { urls: unswitched.join(', ') })}</Notice>}
       </Stack>
+      <ConfirmDialog isOpen={isAsking} onClose={() => setAsking(false)} title={t('renew')} confirmLabel={t('renew')} onConfirm={renew}>
+        <Text>{t('lead')}</Text>
+      </ConfirmDialog>
     </Section>
   );
 }

@@ -171,6 +171,7 @@ test('the operator replaces the certificates, and the buyer follows', async () =
   const { window } = operator;
   await window.evaluate(() => location.assign('#/advanced/services'));
   await handsAt(window).press('Replace the certificates');
+  await handsAt(window).agree('Replace the certificates');
   await says(operator, /^The certificates are replaced/, 120_000);
   await expectGoodLayout(operator, 'certificates');
   await ask(buyer.window, 'lock.lock', {});
