@@ -53,8 +53,11 @@ export class IndexFile {
   readonly #database: DatabaseSync;
   readonly #statements = new Map<string, StatementSync>();
 
-  /** Opens or creates the file. If `path` is null, the index is kept in memory. */
-  constructor(path: string | null, format: number, schema: string) {
+  /**
+   * Opens or creates the file. If `path` is null, the index is kept in memory.
+   * `migration` is the SQL that upgrades a file from `format - 1` to `format`.
+   */
+  constructor(path: string | null, format: number, schema: string, migration?: string) {
     this.#path = path;
     if (path !== null) closeSync(openSync(path, 'a', 0o600));
     const { wasClosed = true, hasCrashed = false, identity = 0 } = path === null ? {} : inspectLastUse(path);
@@ -64,11 +67,12 @@ export class IndexFile {
       // The lost events are fetched from the chain again.
       this.#database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL');
       const found = this.rows('PRAGMA user_version')[0]?.user_version;
-      if (found !== 0 && found !== format) throw new IndexDamaged(`the index has format ${found}`);
+      const isOlder = migration !== undefined && found === format - 1;
+      if (found !== 0 && found !== format && !isOlder) throw new IndexDamaged(`the index has format ${found}`);
       const isSameFile = this.rows('PRAGMA application_id')[0]?.application_id === identity;
       const isSuspect = !wasClosed && !(hasCrashed && isSameFile);
       if (isSuspect && this.rows('PRAGMA integrity_check(1)')[0]?.integrity_check !== 'ok') throw new IndexDamaged('the check failed');
-      if (found === 0) this.#database.exec(`BEGIN; ${schema}; PRAGMA user_version = ${format}; COMMIT`);
+      if (found !== format) this.#database.exec(`BEGIN; ${found === 0 ? schema : migration}; PRAGMA user_version = ${format}; COMMIT`);
       if (!isSameFile) this.#database.exec(`PRAGMA application_id = ${identity}`);
     } catch (error) {
       this.#database.close();

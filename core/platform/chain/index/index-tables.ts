@@ -31,8 +31,25 @@ import { IndexDamaged, IndexFile } from './index-file.ts';
 import { decodeRow, encodeRow, subjectOf } from './row-codec.ts';
 import { SharedTexts, sharedTextsSchema } from './shared-texts.ts';
 
-/** Raise this number after any change of the tables or of their content. An index of another format is built again. */
+/** Raise this number after any change of the tables or of their content, and replace or drop the migration. */
 const FORMAT = 5;
+
+const countsSchema = `
+CREATE TABLE pair (owner INT, buyer INT, offers INT, PRIMARY KEY (owner, buyer)) STRICT, WITHOUT ROWID;
+CREATE TABLE paid (
+  request INT, day INT, payer INT, payee INT, wei INT, count INT, PRIMARY KEY (payee, request, day, wei)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX paid_payer ON paid (payer)`;
+
+/**
+ * Upgrades format 4, which version 0.2.0 wrote, by adding and filling the two tables of counts.
+ * Rebuilding the index instead would make services unavailable meanwhile, and an offline member would see no lists.
+ */
+const fromFormat4 = `${countsSchema};
+INSERT INTO pair SELECT owner, buyer, COUNT(*) FROM offer GROUP BY owner, buyer;
+INSERT INTO paid SELECT request.id, seconds - seconds % 86400 AS day, payer, payee, wei, COUNT(*)
+  FROM request CROSS JOIN concern ON subject = request.id CROSS JOIN payment ON payment.seq = concern.seq
+  WHERE kind = 'price' GROUP BY payee, request.id, day, wei`;
 
 /**
  * `body` holds the whole item, and the other columns serve lookups. Ids, accounts, names and amounts are stored once, by `SharedTexts`, and
@@ -53,11 +70,7 @@ CREATE INDEX offer_dataset ON offer (dataset, state);
 CREATE INDEX offer_owner ON offer (owner, state, request, period);
 CREATE INDEX offer_buyer ON offer (buyer, state);
 CREATE INDEX offer_state ON offer (lower(state));
-CREATE TABLE pair (owner INT, buyer INT, offers INT, PRIMARY KEY (owner, buyer)) STRICT, WITHOUT ROWID;
-CREATE TABLE paid (
-  request INT, day INT, payer INT, payee INT, wei INT, count INT, PRIMARY KEY (payee, request, day, wei)
-) STRICT, WITHOUT ROWID;
-CREATE INDEX paid_payer ON paid (payer);
+${countsSchema};
 CREATE TABLE payment (seq INTEGER PRIMARY KEY, payer INT, payee INT, kind TEXT, seconds INT, wei INT, body BLOB) STRICT;
 CREATE INDEX payment_payer ON payment (payer, seconds, kind, wei);
 CREATE INDEX payment_payee ON payment (payee, seconds, kind, wei);
@@ -136,7 +149,7 @@ export class IndexTables {
   readonly #revisions = new Map<Hex, number>();
 
   constructor(path: string | null) {
-    this.file = new IndexFile(path, FORMAT, schema);
+    this.file = new IndexFile(path, FORMAT, schema, fromFormat4);
     this.#texts = new SharedTexts(this.file);
     this.#concerns = new Concerns(this.file);
   }

@@ -1,5 +1,8 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import * as fc from 'fast-check';
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { toHex } from '../../../../../../core/base/bytes.ts';
 import { monthlyStatements, spanOfMonth } from '../../../../../../core/network/rules/settlement.ts';
 import type { StoredEvent } from '../../../../../../core/platform/chain/index/final-events.ts';
@@ -134,4 +137,30 @@ it("finds the events of a dataset's and a request's offers", () => {
 it('continues a list of events below a position', () => {
   const page = tables.events({ about: [feedOwner] }, { limit: 5 }, events[3]?.position);
   expect(page).toEqual({ items: events.slice(0, 3).reverse(), total: events.length });
+});
+
+it('upgrades format 4 in place', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'index-store-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const open = () => IndexStore.open(join(folder, 'index'), feedNetwork);
+  const contentOf = ({ tables: own, progress }: IndexStore) => [
+    progress,
+    own.tradingPairs([feedOwner]),
+    own.pricesByRequest('to', feedOwner),
+  ];
+  const older = open();
+  older.append(events.slice(0, 120), cursor, feedNetwork);
+  const before = contentOf(older);
+  const toFormat4 = [
+    'INSERT INTO concern SELECT request, name, concern.seq FROM offer JOIN concern ON subject = id',
+    'DROP TABLE pair',
+    'DROP TABLE paid',
+    'PRAGMA user_version = 4',
+  ];
+  for (const sql of toFormat4) older.tables.file.rows(sql);
+  older.tables.file.close();
+  const upgraded = open();
+  const after = contentOf(upgraded);
+  upgraded.tables.file.close();
+  expect(after).toEqual(before);
 });
