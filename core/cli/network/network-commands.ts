@@ -81,7 +81,7 @@ export function networkCommand(): Command {
     .option('--publish', 'put a checkpoint for the current validators into the network file')
     .action(async (options) => (await import('./checkpoint-action.ts')).checkpoint(options));
   command('quality-key', 'show whether quality tests are proved before payment, which needs a key, or only checked on delivery')
-    .option('--add', 'add a development key; all companies that run the network must have updated Vouchsafe')
+    .option('--add', 'add a development key')
     .action(async (options) => (await import('./quality-key-action.ts')).qualityKey(options));
   command(
     'anchor',

@@ -18,7 +18,8 @@ let homes: ReleasedHomes<Contents>;
 async function expectShown(member: string, home = member, wanted = /./): Promise<void> {
   for (const { command, shown } of homes.contents.commands.filter((entry) => entry.home === member && wanted.test(entry.command))) {
     const output = await homes.run(home, ...command.split(' '));
-    for (const line of shown) expect(output, command).toContain(line);
+    // That release called a buyer "consumer".
+    for (const line of shown) expect(output, command).toContain(line.replace(/^(roles +)consumer$/, '$1buyer'));
   }
 }
 

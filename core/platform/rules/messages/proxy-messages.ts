@@ -14,13 +14,11 @@ import { hexOfLength, hexUpTo } from '../membership/enrolment.ts';
 
 export const proxyMessagesVersion = 1;
 const version = z.literal(proxyMessagesVersion);
-const _decimal256 = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 
 /** These sizes are only upper limits. The decoders check the exact lengths. */
 const grantBytesMax = 32 * 1024;
 const contextBytesMax = 2 * 1024;
 const headerBytesMax = 1024;
-const _shareBoxBytesMax = 512;
 const fragmentBytesMax = 4 * 1024;
 
 /** The maximum body size of one PATCH request during an upload. */
