@@ -35,6 +35,8 @@ export interface FirstOffer {
   readonly state: (typeof stateAfter)[keyof typeof stateAfter];
   /** Whether the buyer has ever locked the price. */
   readonly wasAccepted: boolean;
+  /** Whether the buyer has reported a missing delivery, for which it has paid a deposit of its own. */
+  readonly wasReportedMissing: boolean;
   /** The deadline of the state, or the time at which the offer ended. In Unix seconds. */
   readonly dueAt: bigint;
   readonly price: bigint;
@@ -56,6 +58,7 @@ export function firstOffer(tables: IndexTables, offerId: bigint): FirstOffer | u
     ...subjects,
     state: stateAfter[last.event],
     wasAccepted: timeline.some(({ event }) => event === 'OfferAccepted'),
+    wasReportedMissing: timeline.some(({ event }) => event === 'DeliveryMissing'),
     dueAt: dueAfter(last),
     price: terms.price,
     deposit: terms.bond,

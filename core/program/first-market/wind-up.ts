@@ -2,7 +2,7 @@
  * Brings home every coin that the first market holds for a member (docs/spec/version-1.md, "The market").
  * It ends each trade as soon as the contract allows that, and withdraws the credit to the member's own account.
  * The steps follow from the chain, so they are safe to repeat, and a home that was restored from its phrase gets its coins too.
- * Invariant: the buyer pays by choice only for data that it has received and checked.
+ * Invariant: the buyer pays by choice only for data that it has received and checked, or if the price is lost either way.
  */
 
 import { type AppError, isAppError } from '../../base/app-error.ts';
@@ -28,10 +28,13 @@ interface Step {
 }
 
 /** Returns how a party ends an offer, or undefined if the offer holds none of that party's coins. */
-export function endingOf({ state, dueAt }: Pick<FirstOffer, 'state' | 'dueAt'>, party: 'owner' | 'buyer' | 'buyer-with-data') {
+export function endingOf(offer: Pick<FirstOffer, 'state' | 'dueAt' | 'wasReportedMissing'>, party: 'owner' | 'buyer' | 'buyer-with-data') {
+  const { state, dueAt, wasReportedMissing } = offer;
   if (state === 'paid' || state === 'ended') return undefined;
   if (state === 'open') return party === 'owner' ? ({ method: 'revoke', after: null } as const) : undefined;
   if (state !== 'accepted' && party === 'buyer-with-data') return { method: 'confirm', after: null } as const;
+  // The owner gets the price of a delivered offer in any case. Its claim would also take the buyer's deposit, which a confirmation returns.
+  if (state === 'delivered' && party === 'buyer') return wasReportedMissing ? ({ method: 'confirm', after: null } as const) : undefined;
   return { method: state === 'delivered' ? 'claim' : 'refund', after: dueAt } as const;
 }
 
