@@ -62,8 +62,7 @@ export function describeSlots({ conditions, testedConditions }: Pick<PricedView,
 
 export function printWithoutTests(buyers: readonly Pick<ListingBuyerView, 'withoutTests'>[]): void {
   const count = buyers.filter(({ withoutTests }) => withoutTests).length;
-  if (count > 0)
-    print(`  Buyers whose orders have no quality tests: ${count}. They have ordered an earlier version of the listing.`);
+  if (count > 0) print(`  Buyers whose orders have no quality tests: ${count}. They have ordered an earlier version of the listing.`);
 }
 
 export function printPromises(priced: PricedView): void {

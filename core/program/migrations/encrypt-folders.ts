@@ -4,16 +4,18 @@
  * The description comes last, because it holds the old keys, and because it tells the next start that the folder is unfinished.
  */
 import { createDecipheriv, createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { chmod } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { isAppError } from '../../base/app-error.ts';
+import { type AppError, isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
+import { say } from '../../base/sentence.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { clearPartialFiles, replacing, writing } from '../../platform/system/atomic-file.ts';
 import { damaged, KeyedFile, type KeyedPath, sha256OfKeyed } from '../../platform/system/keyed-file.ts';
+import { storedText } from '../../platform/system/text-file.ts';
 import { descriptionNames, fileIn, type KeyedFolder, writeDescription } from '../../platform/tables/keyed-folder.ts';
 import { dataFolders } from './data-folders.ts';
 import type { MigrationContext } from './step.ts';
@@ -24,12 +26,19 @@ const sensitiveFileNames = /^(?:table|original|column-\d+|commitment\.json|misre
 const keyShape = hexOfLength(32).optional();
 const plainShape = z.object({ version: z.literal([1, 2]), key: keyShape, original: z.object({ key: keyShape }).nullish() });
 
-type PlainFolder = NonNullable<ReturnType<typeof readPlainFolder>>;
+type PlainFolder = NonNullable<Awaited<ReturnType<typeof readPlainFolder>>>;
 
-export async function migrate({ store, onProgress }: MigrationContext): Promise<void> {
-  const folders = dataFolders(store.folder).flatMap(
-    (name) => readPlainFolder({ path: join(store.folder, name), key: store.folderKey(name) }) ?? [],
-  );
+export async function migrate({ store, onProgress, warn }: MigrationContext): Promise<void> {
+  const folders: PlainFolder[] = [];
+  for (const name of dataFolders(store.folder)) {
+    const plain = await readPlainFolder({ path: join(store.folder, name), key: store.folderKey(name) }).catch((error: AppError) => {
+      // A bad sector does not heal, so it counts as damage.
+      if (Object(error.cause).code !== 'EIO') throw error;
+      warn(error);
+      return undefined;
+    });
+    if (plain !== undefined) folders.push(plain);
+  }
   const total = folders.reduce((sum, { bytes }) => sum + bytes, 0);
   let done = 0;
   const onBytes = (count: number) => {
@@ -43,12 +52,13 @@ export async function migrate({ store, onProgress }: MigrationContext): Promise<
   }
 }
 
-/** Returns undefined for a folder that is encrypted. Also for one whose description is damaged, which is reported when it is used. */
-function readPlainFolder(folder: KeyedFolder) {
+/** Returns undefined for a folder that is encrypted. Also for a table whose description is damaged, which is reported when it is used. */
+async function readPlainFolder(folder: KeyedFolder) {
   const name = descriptionNames.find((each) => existsSync(join(folder.path, each)));
   if (name === undefined) return undefined;
-  const text = readFileSync(join(folder.path, name), 'utf8');
-  const plain = plainShape.safeParse(tryParseJson(text)).data;
+  const text = await storedText(join(folder.path, name), say`the description of a dataset`);
+  // Version 1 stored no keys, so its files are encrypted even if its description is damaged. The original file can then still be saved.
+  const plain = plainShape.safeParse(tryParseJson(text) ?? (name === 'dataset.json' && { version: 1 })).data;
   if (plain === undefined) return undefined;
 
   const oldKeys: Record<string, Hex | undefined> = { table: plain.key, original: plain.original?.key };

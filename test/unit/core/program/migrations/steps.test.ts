@@ -1,5 +1,5 @@
 /** Tests the steps that change only documents. test/integration/released/home-migration.test.ts tests the runner and the folders. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -16,6 +16,7 @@ import { identityDocument } from '../../../../../core/platform/member/home/perso
 import { loadJobs } from '../../../../../core/platform/member/work/agenda/stored-jobs.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
 import { ensureCurrentFormat } from '../../../../../core/program/home/current-format.ts';
+import { saveUnconverted } from '../../../../../core/program/migrations/first-format/folder.ts';
 import { migrations } from '../../../../../core/program/migrations/steps.ts';
 
 const phrase = createPhrase(systemRandom);
@@ -65,12 +66,12 @@ test('splits the list of jobs, and removes obsolete documents', async () => {
 test('clears ended transactions, and remembers the latest steps and those that a workflow awaits', async () => {
   const signed = { raw: '0x01', hash: '0x02', from: '0x03', nonce: 0 };
   const ended = (blockNumber: number) => ({ ...signed, final: { hash: '0x02', blockNumber, gasUsed: '1' } });
-  const awaited = `record-${id.slice(2)}`;
+  const awaited = `publish-${id.slice(2)}`;
   const names = Array.from({ length: 102 }, (_, index) => `old-${index}`);
   const { store } = await migrated({
     ...Object.fromEntries(names.map((name, index) => [`outbox-${name}`, ended(index + 1)])),
     [`outbox-${awaited}`]: ended(0),
-    [`dataset-${id.slice(2)}`]: { state: 'uploaded' },
+    [`request-${id.slice(2)}`]: { state: 'proved' },
     'outbox-refused': null,
     'outbox-pending': { ...signed, final: null },
   });
@@ -106,4 +107,18 @@ test('reports damaged documents, keeps them, and still migrates the home', async
   expect(errors).toHaveLength(names.length);
   expect(await store.list()).toEqual([...names, 'identity'].sort());
   expect(await homeDocuments(store).load(identityDocument)).toMatchObject({ version: HOME_FORMAT });
+});
+
+test('encrypts a plaintext purchase of version 1 whose description is damaged, so that its original can be saved', async () => {
+  const store = await homeWith({});
+  const path = join(store.folder, 'received', '7');
+  mkdirSync(path, { recursive: true });
+  writeFileSync(join(path, 'dataset.json'), '{');
+  writeFileSync(join(path, 'original'), 'level\n1\n');
+  const errors: AppError[] = [];
+  await ensureCurrentFormat(store, { onUnreadable: (error) => errors.push(error) });
+  expect(errors).toMatchObject([{ code: 'DATASET_NOT_CONVERTED' }]);
+  expect(readFileSync(join(path, 'original'), 'latin1')).not.toContain('level');
+  await saveUnconverted({ path, key: store.folderKey('received/7') }, join(store.folder, 'saved.csv'), {});
+  expect(readFileSync(join(store.folder, 'saved.csv'), 'utf8')).toBe('level\n1\n');
 });
