@@ -127,7 +127,8 @@ describe('the PKG on a real chain', () => {
       const datasetId = datasetIdOf(pseudonym, salt);
       const identity = formatIdentity({ kind: 'dataset', chainId, contract: addresses.dataRecords, pseudonym, datasetId });
       const scheme = { engine, parameters: decodePublicParameters(engine, fromHex(parameters)) };
-      expect(await codeOf(identityKeyAt(client, keys, identity, scheme))).toBe('PKG_IDENTITY_NOT_OWNED');
+      const state = await createAuthoritiesReader(provider, contract, 0).state();
+      expect(await codeOf(identityKeyAt(client, keys, identity, scheme, state))).toBe('PKG_IDENTITY_NOT_OWNED');
       const record = {
         datasetId,
         owner: pseudonym,
@@ -146,7 +147,7 @@ describe('the PKG on a real chain', () => {
       });
       const { recordedAt: _, ...expected } = record;
       expect(await chain.dataRecord(datasetId)).toEqual(expected);
-      expect((await identityKeyAt(client, keys, identity, scheme)).a1).toBeDefined();
+      expect((await identityKeyAt(client, keys, identity, scheme, state)).a1).toBeDefined();
 
       expect(await chain.dataRecord(toHex(systemRandom.bytes(32)))).toBeNull();
 
@@ -154,12 +155,12 @@ describe('the PKG on a real chain', () => {
       const [revocation] = await client.revocations(operator);
       await send({ contract: 'entityRegistry', method: 'revoke(address,bytes)', arguments: [pseudonym, revocation?.signature as Hex] });
       expect((await chain.entity(pseudonym))?.revoked).toBe(true);
-      expect(await codeOf(identityKeyAt(client, keys, identity, scheme))).toBe('REQUEST_ENROLMENT_REVOKED');
+      expect(await codeOf(identityKeyAt(client, keys, identity, scheme, state))).toBe('REQUEST_ENROLMENT_REVOKED');
 
       const ended = once(anvil, 'exit');
       anvil.kill('SIGKILL');
       await ended;
-      expect(await codeOf(identityKeyAt(client, keys, identity, scheme))).toBe('CHAIN_UNREACHABLE');
+      expect(await codeOf(identityKeyAt(client, keys, identity, scheme, state))).toBe('CHAIN_UNREACHABLE');
     } finally {
       await pkg.stop();
     }

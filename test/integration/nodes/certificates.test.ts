@@ -14,7 +14,6 @@ import { certifiedUrls, issuerCode } from '../../../core/platform/rules/network/
 import { type Network, readNetworkFile, signNetworkFile } from '../../../core/platform/rules/network/network-file.ts';
 import { renewCertificates } from '../../../core/program/operator/changes/certificate-change.ts';
 import { createNetwork } from '../../../core/program/operator/founding/creation.ts';
-import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { repeated, operatorKey as strangerKey } from '../../kit/networks/network-file.ts';
 import { type Site, startSite } from '../../kit/networks/trade-network.ts';
 import { asService } from '../../kit/services/protocol.ts';
@@ -42,12 +41,6 @@ beforeAll(async () => {
   services = [pkg, ...proxies];
 });
 afterAll(() => site.end());
-
-test('the command first says that members must update', async () => {
-  const { code, errors } = await vouchsafe(['network', 'certificates', 'renew', '--home', site.plan.home]);
-  expect(code).not.toBe(0);
-  expect(errors).toContain('All members must update Vouchsafe first.');
-});
 
 test('an authority asks its operator only if the file changes nothing but the root certificate', () => {
   const rule = (change: object, known = first) => ruleOnCertificates(known, changedFile(change, known).text);

@@ -23,9 +23,11 @@ interface Contents {
 let homes: ReleasedHomes<Contents>;
 let app: MemberProgram;
 
+const todaysName = (command: string) => command.replace('requirement open', 'request browse').replace(/^requirement/, 'request');
+
 async function expectShown(member: string, home = member, wanted = /./): Promise<void> {
   for (const { command, shown } of homes.contents.commands.filter((entry) => entry.home === member && wanted.test(entry.command)))
-    expect(await homes.json(home, ...command.split(' ')), command).toMatchObject(shown);
+    expect(await homes.json(home, ...todaysName(command).split(' ')), command).toMatchObject(shown);
 }
 
 function expectSame(copy: string, original: string): void {
@@ -65,7 +67,9 @@ test('the app lists the same entries as in the second preview', async () => {
       // The released app answers with a whole list, and this program with a page.
       return Array.isArray(shown) && 'items' in response ? response.items : response;
     };
-    await expect.poll(listed, { timeout: 300_000, message: name }).toMatchObject(shown);
+    // Only a request of version 1 had coins in `escrow`, and the app's view has no such field.
+    const expected = JSON.parse(JSON.stringify(shown), (key, value) => (key === 'escrow' && value === '0' ? undefined : value));
+    await expect.poll(listed, { timeout: 300_000, message: name }).toMatchObject(expected);
   }
 });
 

@@ -11,6 +11,7 @@ import { entityRoles } from '../../../../../core/platform/rules/chain/chain-read
 import { systemClock } from '../../../../../core/platform/system/system-clock.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
 import { signedHeaders } from '../../../../kit/services/protocol.ts';
+import { MemoryTrade, marketOfOne } from '../../../../kit/services/sale-scene.ts';
 import { codeOf, createWorld, freshPseudonym, type World } from '../../../../kit/services/services-scene.ts';
 
 interface Sent {
@@ -18,6 +19,12 @@ interface Sent {
   path: string;
   headers: Record<string, string>;
   body: string;
+}
+
+/** Starts a storage node on a market without offers. */
+function startProxy(world: World, change: Parameters<World['startProxy']>[0] = {}) {
+  const trade = new MemoryTrade().readerOf(marketOfOne());
+  return world.startProxy({ sales: { trade, index: { reading: async (work) => work() } }, ...change });
 }
 
 describe('signed requests', () => {
@@ -30,18 +37,18 @@ describe('signed requests', () => {
     const keys = freshPseudonym();
     world.enrolOnChain(keys, entityRoles.consumer);
     signer = pseudonymSigner(keys);
-    service = await world.startProxy();
+    service = await startProxy(world);
     url = service.url;
   });
   afterEach(async () => {
     await world.end();
   });
 
-  const body = JSON.stringify({ version: 1, offerId: '5' });
+  const body = JSON.stringify({ version: 2, offerId: '5' });
 
   /** Builds a signed request for a fragment. */
   async function signed(change: Partial<Sent> = {}, by = signer): Promise<Sent> {
-    const request = { method: 'POST', path: '/v1/fragments', headers: { 'content-type': 'application/json' }, body, ...change };
+    const request = { method: 'POST', path: '/v2/fragments', headers: { 'content-type': 'application/json' }, body, ...change };
     const headers = await signedHeaders(
       { ...request, url: `${url}${request.path}`, body: utf8(request.body) },
       by,
@@ -67,7 +74,7 @@ describe('signed requests', () => {
     expect(await send(request)).toMatchObject({ status: 409, code: 'REQUEST_REPLAYED' });
     await service.stop();
     const port = Number(new URL(url).port);
-    await world.startProxy({ listen: { host: '127.0.0.1', port } });
+    await startProxy(world, { listen: { host: '127.0.0.1', port } });
     expect(await send(request)).toMatchObject({ code: 'REQUEST_REPLAYED' });
   });
 
@@ -97,9 +104,9 @@ describe('signed requests', () => {
       status: 401,
       code: 'REQUEST_SIGNATURE_INVALID',
     });
-    const deletion = await signed({ method: 'DELETE', path: '/v1/grants/5', headers: {}, body: '' });
-    expect(await send({ ...deletion, method: 'GET' })).toMatchObject({ code: 'REQUEST_SIGNATURE_INVALID' });
-    const second = await world.startProxy({ home: `${world.folder}/second` });
+    const storing = await signed({ method: 'PUT', path: '/v2/grants/5', headers: {}, body: '' });
+    expect(await send({ ...storing, method: 'GET' })).toMatchObject({ code: 'REQUEST_SIGNATURE_INVALID' });
+    const second = await startProxy(world, { home: `${world.folder}/second` });
     expect(await send(await signed(), second.url)).toMatchObject({ code: 'REQUEST_SIGNATURE_INVALID' });
   });
 
@@ -169,11 +176,11 @@ describe('signed requests', () => {
   });
 
   it('are rate-limited per signer', async () => {
-    const { url: limited } = await world.startProxy({
+    const { url: limited } = await startProxy(world, {
       home: `${world.folder}/limited`,
       limits: { signerRate: { burst: 2, perSecond: 0.001 } },
     });
-    const path = '/v1/fragments';
+    const path = '/v2/fragments';
     const codes: string[] = [];
     for (let count = 0; count < 3; count++) {
       const request = { method: 'POST', path, headers: { 'content-type': 'application/json' }, body };
@@ -196,7 +203,7 @@ describe('the HTTP service', () => {
   });
 
   it('refuses requests that come from a web page, use another host name or have a query string, and allows no CORS', async () => {
-    const { url } = await world.startProxy();
+    const { url } = await startProxy(world);
     const code = async (headers: Record<string, string>, path = '/v1/info') => {
       const response = await fetch(`${url}${path}`, { headers });
       expect(response.headers.get('access-control-allow-origin')).toBeNull();
@@ -223,14 +230,14 @@ describe('the HTTP service', () => {
   }
 
   it('disconnects a client that does not finish sending its HTTP headers', async () => {
-    const { url } = await world.startProxy({ httpLimits: { headersTimeoutMs: 50, requestTimeoutMs: 100 } });
+    const { url } = await startProxy(world, { httpLimits: { headersTimeoutMs: 50, requestTimeoutMs: 100 } });
     expect(await rawStatus(url, 'GET /v1/info HTTP/1.1\r\nHost: 127')).toBe(408);
   });
 
   it('refuses an oversized body and a wrong content type', async () => {
-    const { url } = await world.startProxy();
+    const { url } = await startProxy(world);
     const post = async (body: string, type = 'application/json') => {
-      const response = await fetch(`${url}/v1/fragments`, { method: 'POST', body, headers: { 'content-type': type } });
+      const response = await fetch(`${url}/v2/fragments`, { method: 'POST', body, headers: { 'content-type': type } });
       return { status: response.status, code: ((await response.json()) as { error: { code: string } }).error.code };
     };
     expect(await post('x'.repeat(70_000))).toEqual({ status: 413, code: 'REQUEST_TOO_LARGE' });
@@ -238,16 +245,16 @@ describe('the HTTP service', () => {
   });
 
   it('reports that it is busy when it reaches its concurrency limit', async () => {
-    const { url } = await world.startProxy({ httpLimits: { requestsInFlightMax: 0 } });
+    const { url } = await startProxy(world, { httpLimits: { requestsInFlightMax: 0 } });
     const response = await fetch(`${url}/v1/info`);
     expect([response.status, response.headers.get('retry-after')]).toEqual([503, '1']);
   });
 
   it('serves other clients while one sends its body slowly', async () => {
-    const { url } = await world.startProxy({ httpLimits: { requestsInFlightMax: 1, addressInFlightMax: 1 } });
+    const { url } = await startProxy(world, { httpLimits: { requestsInFlightMax: 1, addressInFlightMax: 1 } });
     const { host, port } = new URL(url);
     const slow = connect(Number(port), '127.0.0.1');
-    const head = `POST /v1/fragments HTTP/1.1\r\nHost: ${host}\r\nContent-Type: application/json\r\nContent-Length: 99\r\nExpect: 100-continue\r\n\r\n`;
+    const head = `POST /v2/fragments HTTP/1.1\r\nHost: ${host}\r\nContent-Type: application/json\r\nContent-Length: 99\r\nExpect: 100-continue\r\n\r\n`;
     slow.write(head);
     await once(slow, 'data'); // "100 Continue": the service waits for the body
     slow.write('{');
@@ -256,7 +263,7 @@ describe('the HTTP service', () => {
   });
 
   it('limits the connections per network address', async () => {
-    const { url } = await world.startProxy({ httpLimits: { addressConnectionsMax: 2 } });
+    const { url } = await startProxy(world, { httpLimits: { addressConnectionsMax: 2 } });
     const { host, port } = new URL(url);
     const opened = async () => {
       const socket = connect(Number(port), '127.0.0.1');
@@ -289,13 +296,13 @@ describe('the HTTP service', () => {
   });
 
   it('fails to start if its port is in use', async () => {
-    const { url } = await world.startProxy();
+    const { url } = await startProxy(world);
     const listen = { host: '127.0.0.1', port: Number(new URL(url).port) };
-    expect(await codeOf(world.startProxy({ listen, home: `${world.folder}/other` }))).toBe('SERVICE_PORT_TAKEN');
+    expect(await codeOf(startProxy(world, { listen, home: `${world.folder}/other` }))).toBe('SERVICE_PORT_TAKEN');
   });
 
   it('allows plain HTTP only on loopback, in both server and client', async () => {
-    expect(await codeOf(world.startProxy({ listen: { host: '0.0.0.0', port: 0 } }))).toBe('SERVICE_TLS_REQUIRED');
+    expect(await codeOf(startProxy(world, { listen: { host: '0.0.0.0', port: 0 } }))).toBe('SERVICE_TLS_REQUIRED');
     const open = (url: string) => () => new ServiceConnection({ url, serviceName: say`PKG`, clock: systemClock, random: systemRandom });
     expect(open('http://pkg.example')).toThrow(/not https/);
     expect(open('http://user@127.0.0.1')).toThrow(/not https/);
@@ -303,7 +310,7 @@ describe('the HTTP service', () => {
   });
 
   it('logs an internal error without showing it to the client', async () => {
-    const { url } = await world.startProxy();
+    const { url } = await startProxy(world);
     const keys = freshPseudonym();
     world.enrolOnChain(keys, entityRoles.owner);
     world.chain.failure = new TypeError('a fault of ours');

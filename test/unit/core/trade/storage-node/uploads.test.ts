@@ -138,11 +138,6 @@ describe('ciphertext transfers', () => {
     expect(await client.uploadedBytes(file.sha256)).toBe(100);
   });
 
-  it('a client does not wait for a copy at a proxy that cannot report one', async () => {
-    const client = await world.proxyClient((await world.startProxy()).url, owner);
-    await expect(client.waitForCopy({ ...sourceFile(100), isNeeded: () => true })).resolves.toBeUndefined();
-  });
-
   it('a download resumes where it stopped, and is discarded if it is corrupt', async () => {
     const { url } = await world.startProxy();
     const client = await world.proxyClient(url, owner);
