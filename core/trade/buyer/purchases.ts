@@ -21,7 +21,9 @@ import type { Exported, ExportTarget } from '../../platform/tables/export/export
 import { hasReceived } from '../../platform/tables/received-files.ts';
 import type { Offered } from '../../proofs/conditions/as-requested.ts';
 import { readPublishedMapping } from '../../proofs/conditions/column-mapping.ts';
+import { hasTests } from '../../proofs/conditions/requirement.ts';
 import { requireAgreed } from '../datasets/terms-of-use.ts';
+import { requireJudgesProtocol } from '../market/judge-check.ts';
 import { isAsPreviewed } from '../market/previews/previews.ts';
 import { requestOfPurchase, requirePublishedRequest } from '../market/requests/published-requests.ts';
 import { requireFreeElsewhere } from '../rules/exclusivity.ts';
@@ -130,7 +132,9 @@ export async function advanceBoughtWork(
     requireAgreed: async ({ owner }) => {
       await lookUp(() => requireStatedPrice(openHome.trade, { offerId, requestId: work.requestId }), true);
       await policy.requirePayable();
-      await requireTestSupport(openHome, requirement, request.market, say`Nothing was paid.`, watch);
+      const unpaid = say`Nothing was paid.`;
+      if (hasTests(requirement)) await requireTestSupport(openHome, requirement, request.market, unpaid, watch);
+      else await requireJudgesProtocol(openHome.pkg.listed(), request.market, unpaid);
       await requireOfferedTests(openHome, { request, requirement }, offerId, { words, answer: proved });
       await requireSameData(openHome, work.offerId, watch);
       await checkNameAtPayment(openHome, work.offerId, owner, requirement.named);

@@ -9,6 +9,7 @@ import type { Hex } from '../../base/bytes.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import type { PanelClient } from '../../platform/clients/panel.ts';
 import { soleJudgeOf } from '../../platform/rules/authorities/judges.ts';
+import { isProtocolMismatch } from '../../platform/rules/messages/protocol.ts';
 import { responseTimeout } from '../../platform/system/timeout.ts';
 
 /** Shorter than the time after which a connection warns of a slow service. */
@@ -21,13 +22,15 @@ export interface JudgeCheck {
   readonly silent: string[];
   /** The error of one of these judges. A judge that is only slow has none. */
   readonly failure: AppError | undefined;
+  /** Set if so many judges have another protocol number that the others cannot form a majority, even if all of them answer. */
+  readonly mismatch: AppError | undefined;
 }
 
 /** Asks all judges. Once a majority has answered, it stops waiting for unresponsive ones. */
 export async function checkJudges(authorities: PanelClient, market: Hex): Promise<JudgeCheck> {
   const { network, panel } = authorities;
   const sole = soleJudgeOf(network, market);
-  const needed = sole === null ? panel.threshold : 1;
+  const { size, threshold: needed } = sole === null ? panel : { size: 1, threshold: 1 };
   const judges = panel.members
     .filter(({ account }) => account === (sole ?? account))
     .map((judge) => ({ name: judge.name, client: authorities.clientOf(judge) }));
@@ -35,21 +38,33 @@ export async function checkJudges(authorities: PanelClient, market: Hex): Promis
   const signal = responseTimeout(RESPONSE_TIMEOUT_MS);
   const ended = new AbortController();
   const answered = new Set<(typeof judges)[number]>();
-  let failure: AppError | undefined;
+  const failures: AppError[] = [];
   const asking = judges.map(async (judge) => {
     try {
       await judge.client.ping(signal);
       answered.add(judge);
       if (answered.size === needed) for (const { client } of judges) client.giveUpIfSilent(ended.signal);
     } catch (error) {
-      if (isAppError(error)) failure ??= error;
+      if (isAppError(error)) failures.push(error);
       else if (error !== signal.reason) throw error;
     }
   });
   await Promise.all(asking).finally(() => ended.abort());
 
   const silent = judges.filter((judge) => !answered.has(judge)).map(({ name }) => name);
-  return { isMajority: answered.size >= needed, silent, failure };
+  const mismatches = failures.filter(isProtocolMismatch);
+  const mismatch = size - mismatches.length < needed ? mismatches[0] : undefined;
+  return { isMajority: answered.size >= needed, silent, failure: mismatch ?? failures[0], mismatch };
+}
+
+/**
+ * Throws if the judges' protocol numbers would keep them from hearing a complaint.
+ * An unreachable judge does not count, because it can return in time.
+ * @throws AppError `PROGRAM_OUTDATED`, `SERVICE_OUTDATED`
+ */
+export async function requireJudgesProtocol(authorities: PanelClient, market: Hex, consequence: Sentence): Promise<void> {
+  const { mismatch } = await checkJudges(authorities, market);
+  if (mismatch !== undefined) throw new AppError(mismatch.code, { ...mismatch.sentences, consequence }, { data: mismatch.data });
 }
 
 /** Throws unless a majority answers. `consequence` says which step does not happen. @throws AppError `SERVICE_UNREACHABLE` */

@@ -3,16 +3,17 @@ import { expect, test } from 'vitest';
 import { AppError } from '../../../../../core/base/app-error.ts';
 import { say } from '../../../../../core/base/sentence.ts';
 import type { PanelClient } from '../../../../../core/platform/clients/panel.ts';
-import { checkJudges, requireJudges } from '../../../../../core/trade/market/judge-check.ts';
+import { checkJudges, requireJudges, requireJudgesProtocol } from '../../../../../core/trade/market/judge-check.ts';
 
 const text = { what: 'It runs another version.', consequence: 'Nothing was changed.', remedy: 'Ask it to update.' };
 const refusal = new AppError('SERVICE_FAILED', text);
+const outdated = new AppError('SERVICE_OUTDATED', text);
 
-/** Returns five authorities. The network file lists those in `answers`, which says whether each one answers. */
-function authorities(answers: Record<string, boolean>): PanelClient {
+/** Returns five authorities. The network file lists those in `answers`, which says whether each one answers, or gives its error. */
+function authorities(answers: Record<string, boolean | AppError>): PanelClient {
   const members = Object.keys(answers).map((name) => ({ name, account: name }));
   const clientOf = ({ name }: { name: string }) => ({
-    ping: () => (answers[name] ? Promise.resolve() : Promise.reject(refusal)),
+    ping: () => (answers[name] === true ? Promise.resolve() : Promise.reject(answers[name] || refusal)),
     giveUpIfSilent: () => undefined,
   });
   return { network: { authorities: { members } }, panel: { members, size: 5, threshold: 3 }, clientOf } as unknown as PanelClient;
@@ -32,4 +33,19 @@ test("without a majority, names the judges and passes on a judge's reason and re
     code: 'SERVICE_UNREACHABLE',
     text: { what: expect.stringContaining(`c, d, e. ${text.what}`), consequence: 'Nothing was paid.', remedy: text.remedy },
   });
+});
+
+test('stops a plain purchase if too many judges have another protocol number, also if another failure comes first', async () => {
+  const judges = authorities({ a: false, b: true, c: outdated, d: outdated, e: outdated });
+  await expect(requireJudgesProtocol(judges, '0x01', say`Nothing was paid.`)).rejects.toMatchObject({
+    code: 'SERVICE_OUTDATED',
+    text: { ...text, consequence: 'Nothing was paid.' },
+  });
+});
+
+test.each([
+  { a: false, b: false, c: false, d: false, e: false },
+  { a: true, b: true, c: false, d: outdated, e: outdated },
+])('does not stop a plain purchase because a judge is unreachable (%#)', async (answers) => {
+  await expect(requireJudgesProtocol(authorities(answers), '0x01', say`Nothing was paid.`)).resolves.toBeUndefined();
 });
