@@ -21,6 +21,7 @@ import { saveBought } from '../../../core/trade/buyer/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
 import { removeDataset } from '../../../core/trade/datasets/datasets.ts';
 import { tableOfDataset } from '../../../core/trade/owner/converted-dataset.ts';
+import { datasetDocument } from '../../../core/trade/rules/datasets/dataset-record.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { unpack } from '../../kit/released/archive.ts';
 import { type FirstNetwork, lock, startFirstNetwork } from '../../kit/released/first-network.ts';
@@ -155,7 +156,8 @@ describe('members who only run commands', () => {
     const { datasetId: recorded, unpublished } = net.contents;
     const owner = await net.open('owner');
     const buyer = await net.open('buyer');
-    expect((await tableOfDataset(owner, unpublished)).datasetId).toBe(unpublished);
+    const draft = await tableOfDataset(owner, unpublished);
+    expect(draft.datasetId).toBe(unpublished);
     // A discarded copy must not make the original unusable.
     await removeDataset(owner, (await tableOfDataset(owner, recorded)).datasetId);
     const copy = (await tableOfDataset(owner, recorded)).datasetId;
@@ -178,6 +180,11 @@ describe('members who only run commands', () => {
       await saveBought(buyer, offerId, at(`bought-${file}`));
       expect(textOf(`bought-${file}`)).toBe(textOf(file));
     }
+
+    // A backup from before the sale has only the draft, and its restore takes the record from the chain.
+    await owner.documents.save(datasetDocument(unpublished), draft);
+    await restoreMemberHome(owner);
+    expect(await tableOfDataset(owner, unpublished)).toMatchObject({ datasetId: unpublished, state: 'ready' });
     await Promise.all([owner.close(), buyer.close()]);
   });
 

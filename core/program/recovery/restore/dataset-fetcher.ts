@@ -44,7 +44,7 @@ import {
 import { datasetIdentity } from '../../../trade/rules/datasets/dataset-workflow.ts';
 
 interface FolderDescription {
-  readonly version: 1 | 2;
+  readonly isConverted: boolean;
   readonly seed: Hex | null;
   readonly fileName: string;
   readonly seal?: CheckedSeal | undefined;
@@ -139,8 +139,13 @@ export class DatasetFetcher {
     if (found === undefined || seed == null)
       throw notRestorable(say`The import of this dataset was interrupted, so its folder lacks a secret that proofs need.`);
 
+    // A converted table has the recorded root only if it was published after its conversion.
+    const tables = await this.#openHome.tables;
+    const { signal } = this.#options;
+    const hasOldRoot =
+      found.isConverted && (await tables.recomputeOwn({ datasetId, seed }, signal ? { signal } : {})) !== record.datasetRoot;
     const work: ReadyDataset = {
-      version: found.version,
+      version: hasOldRoot ? 1 : 2,
       state: 'ready',
       datasetId,
       salt,
@@ -176,7 +181,7 @@ export class DatasetFetcher {
     const tables = await this.#openHome.tables;
     if (!holdsTable(tables.ownFolder(datasetId))) return undefined;
     const { seed, original, seal, isConverted } = await tables.document(datasetId);
-    return { version: isConverted ? 1 : 2, seed, fileName: original?.name ?? datasetId.slice(0, 10), seal };
+    return { isConverted: isConverted === true, seed, fileName: original?.name ?? datasetId.slice(0, 10), seal };
   }
 
   /**
