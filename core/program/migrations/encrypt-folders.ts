@@ -2,22 +2,22 @@
  * The two previews stored dataset folders as plaintext, or in AES-256-CTR with the keys in the folder's JSON description.
  * This step encrypts those folders. Each file is replaced atomically, after its encrypted copy was read back.
  * The description comes last, because it holds the old keys, and because it tells the next start that the folder is unfinished.
+ * A damaged file is reported and kept as it is, and the other files of its folder are still encrypted.
  */
 import { createDecipheriv, createHash } from 'node:crypto';
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { chmod } from 'node:fs/promises';
+import { chmod, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { type AppError, isAppError } from '../../base/app-error.ts';
+import { isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
-import { say } from '../../base/sentence.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { clearPartialFiles, replacing, writing } from '../../platform/system/atomic-file.ts';
 import { damaged, KeyedFile, type KeyedPath, sha256OfKeyed } from '../../platform/system/keyed-file.ts';
-import { storedText } from '../../platform/system/text-file.ts';
 import { descriptionNames, fileIn, type KeyedFolder, writeDescription } from '../../platform/tables/keyed-folder.ts';
 import { dataFolders } from './data-folders.ts';
+import { readFailure } from './read-failure.ts';
 import type { MigrationContext } from './step.ts';
 
 /** The files that reveal something about the readings. Proofs are public, so they are not encrypted. */
@@ -29,14 +29,14 @@ const plainShape = z.object({ version: z.literal([1, 2]), key: keyShape, origina
 type PlainFolder = NonNullable<Awaited<ReturnType<typeof readPlainFolder>>>;
 
 export async function migrate({ store, onProgress, warn }: MigrationContext): Promise<void> {
+  const reportDamage = (error: unknown): undefined => {
+    if (!isAppError(error, 'DATASET_FOLDER_DAMAGED')) throw error;
+    warn(error);
+  };
   const folders: PlainFolder[] = [];
   for (const name of dataFolders(store.folder)) {
-    const plain = await readPlainFolder({ path: join(store.folder, name), key: store.folderKey(name) }).catch((error: AppError) => {
-      // A bad sector does not heal, so it counts as damage.
-      if (Object(error.cause).code !== 'EIO') throw error;
-      warn(error);
-      return undefined;
-    });
+    const folder = { path: join(store.folder, name), key: store.folderKey(name) };
+    const plain = await readPlainFolder(folder).catch((error: unknown) => reportDamage(readFailure(folder.path, error)));
     if (plain !== undefined) folders.push(plain);
   }
   const total = folders.reduce((sum, { bytes }) => sum + bytes, 0);
@@ -47,7 +47,7 @@ export async function migrate({ store, onProgress, warn }: MigrationContext): Pr
   };
   for (const plain of folders) {
     const end = done + plain.bytes;
-    await writing(plain.folder.path, () => encryptFolder(plain, onBytes));
+    await writing(plain.folder.path, () => encryptFolder(plain, onBytes, reportDamage));
     onBytes(end - done);
   }
 }
@@ -56,7 +56,7 @@ export async function migrate({ store, onProgress, warn }: MigrationContext): Pr
 async function readPlainFolder(folder: KeyedFolder) {
   const name = descriptionNames.find((each) => existsSync(join(folder.path, each)));
   if (name === undefined) return undefined;
-  const text = await storedText(join(folder.path, name), say`the description of a dataset`);
+  const text = await readFile(join(folder.path, name), 'utf8');
   // Version 1 stored no keys, so its files are encrypted even if its description is damaged. The original file can then still be saved.
   const plain = plainShape.safeParse(tryParseJson(text) ?? (name === 'dataset.json' && { version: 1 })).data;
   if (plain === undefined) return undefined;
@@ -68,9 +68,13 @@ async function readPlainFolder(folder: KeyedFolder) {
   return { folder, description: { name, text }, files, oldKeys, bytes };
 }
 
-async function encryptFolder({ folder, description, files, oldKeys }: PlainFolder, onBytes: (count: number) => void): Promise<void> {
+async function encryptFolder(
+  { folder, description, files, oldKeys }: PlainFolder,
+  onBytes: (count: number) => void,
+  reportDamage: (error: unknown) => void,
+): Promise<void> {
   await clearPartialFiles(folder.path);
-  for (const name of files) await encryptFile(fileIn(folder, name), oldKeys[name], onBytes);
+  for (const name of files) await encryptFile(fileIn(folder, name), oldKeys[name], onBytes).catch(reportDamage);
   await makeReplaceable(join(folder.path, description.name));
   await writeDescription(folder, description.name, description.text);
 }
@@ -82,7 +86,7 @@ async function encryptFile({ path, key }: ReturnType<typeof fileIn>, oldKey: Hex
     const decipher = oldKey && createDecipheriv('aes-256-ctr', fromHex(oldKey), new Uint8Array(16));
     const hash = createHash('sha256');
     await KeyedFile.write(partial, key, async (file) => {
-      for await (const stored of KeyedFile.transientPieces({ path, key: null })) {
+      for await (const stored of storedPieces(path)) {
         const piece = decipher?.update(stored) ?? stored;
         hash.update(piece);
         file.append(piece);
@@ -93,13 +97,21 @@ async function encryptFile({ path, key }: ReturnType<typeof fileIn>, oldKey: Hex
   });
 }
 
+async function* storedPieces(path: string): AsyncGenerator<Uint8Array> {
+  try {
+    yield* KeyedFile.transientPieces({ path, key: null });
+  } catch (error) {
+    throw readFailure(path, error);
+  }
+}
+
 async function isEncrypted(file: KeyedPath): Promise<boolean> {
   try {
     await (await KeyedFile.open(file)).close();
     return true;
   } catch (error) {
     if (isAppError(error, 'STORED_DATA_DAMAGED')) return false;
-    throw error;
+    throw readFailure(file.path, error);
   }
 }
 

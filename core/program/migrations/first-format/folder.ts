@@ -19,6 +19,7 @@ import { writeFrames } from '../../../platform/tables/frame-writer.ts';
 import { fileIn, type KeyedFolder, openDescription } from '../../../platform/tables/keyed-folder.ts';
 import { holdsTable, writeCells, writeOriginal, writeTableDocument } from '../../../platform/tables/table-folder.ts';
 import { confirmUnitsIn } from '../../../platform/tables/unit-check.ts';
+import { readFailure } from '../read-failure.ts';
 import { type Description, descriptionShape, fillFromOriginal, notConvertible } from './table.ts';
 
 const descriptionName = 'dataset.json';
@@ -39,7 +40,11 @@ async function readDescription(folder: KeyedFolder): Promise<Description> {
 
 /** Converts a folder that has `dataset.json`. After a failure, the folder still has its original file and its old cells. */
 export async function convertFolder(folder: KeyedFolder): Promise<void> {
-  if (!holdsTable(folder.path)) await addTable(folder, await readDescription(folder), null);
+  try {
+    if (!holdsTable(folder.path)) await addTable(folder, await readDescription(folder), null);
+  } catch (error) {
+    throw readFailure(folder.path, error);
+  }
   await writing(folder.path, async () => {
     // Besides the old cells, this removes the notes that were computed from them.
     const kept = ['table', 'table.json', 'original', descriptionName];

@@ -17,8 +17,7 @@ import { firstPurchaseDocument } from '../../first-market/views.ts';
 import type { MigrationContext } from '../step.ts';
 
 /** A later attempt can succeed after these errors, so they stop the migration. Any other error must not keep the home closed for good. */
-const transientCodes = ['DISK_FULL', 'DISK_NOT_WRITABLE', 'SERVICE_ENDED'] as const;
-const transientSystemCodes = ['EACCES', 'EBUSY', 'EMFILE', 'ENFILE', 'EPERM'];
+const transientCodes = ['DISK_FULL', 'DISK_NOT_WRITABLE', 'FILE_NOT_READABLE', 'SERVICE_ENDED'] as const;
 
 export async function migrate(context: MigrationContext): Promise<void> {
   const { store, documents, onProgress, warn } = context;
@@ -32,7 +31,7 @@ export async function migrate(context: MigrationContext): Promise<void> {
     try {
       await (kind === 'datasets' ? tables.convertOwn(`0x${name}`) : tables.convertReceived(name));
     } catch (error) {
-      if (isCancelled(error) || isTransient(error)) throw error;
+      if (isCancelled(error) || transientCodes.some((code) => isAppError(error, code))) throw error;
       warn(conversionFailed(path, error));
     }
     onProgress(done + 1, folders.length);
@@ -56,11 +55,6 @@ async function releaseUnrecorded({ store, documents, warn }: MigrationContext, i
   const { datasetId, salt, name, pseudonymIndex, owner, seed, keywords, createdAtMs, archived } = work;
   const facts = { datasetId, salt, name, pseudonymIndex, owner, seed, keywords, createdAtMs, ...(archived && { archived }) };
   await documents.save(datasetDocument(id), { version: 2, state: 'imported', ...facts });
-}
-
-function isTransient(error: unknown): boolean {
-  const { code = '' } = Object(isAppError(error) ? error.cause : error) as NodeJS.ErrnoException;
-  return transientSystemCodes.includes(code) || transientCodes.some((each) => isAppError(error, each));
 }
 
 function conversionFailed(path: string, cause: unknown): AppError {

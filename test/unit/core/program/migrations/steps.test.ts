@@ -1,8 +1,9 @@
-/** Tests the steps that change only documents. test/integration/released/home-migration.test.ts tests the runner and the folders. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+/** Tests the steps on made-up homes. test/integration/released/home-migration.test.ts tests the runner and the folders of released homes. */
+import { createHash } from 'node:crypto';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
 import type { AppError } from '../../../../../core/base/app-error.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
@@ -11,13 +12,19 @@ import { listingDocument } from '../../../../../core/features/listings/listing-r
 import { type Listing, listingIn, signListing } from '../../../../../core/features/listings/rules/listing.ts';
 import { homeDocuments } from '../../../../../core/platform/home/home-documents.ts';
 import { HomeStore } from '../../../../../core/platform/home/home-store.ts';
+import { Link, type Port } from '../../../../../core/platform/hosting/link.ts';
 import { HOME_FORMAT } from '../../../../../core/platform/member/home/home-format.ts';
 import { identityDocument } from '../../../../../core/platform/member/home/person-home.ts';
 import { loadJobs } from '../../../../../core/platform/member/work/agenda/stored-jobs.ts';
+import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
+import { KeyedFile } from '../../../../../core/platform/system/keyed-file.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
 import { ensureCurrentFormat } from '../../../../../core/program/home/current-format.ts';
 import { saveUnconverted } from '../../../../../core/program/migrations/first-format/folder.ts';
+import { runMigrations } from '../../../../../core/program/migrations/runner.ts';
 import { migrations } from '../../../../../core/program/migrations/steps.ts';
+import { FileWorker } from '../../../../../core/program/table-worker/files.ts';
+import { remoteWorkers } from '../../../../../electron/processes/vault/workers.ts';
 
 const phrase = createPhrase(systemRandom);
 const identity = { version: 1, phrase, networkSigner: null, applicationId: null, roles: 0, pseudonyms: [] };
@@ -121,4 +128,73 @@ test('encrypts a plaintext purchase of version 1 whose description is damaged, s
   expect(readFileSync(join(path, 'original'), 'latin1')).not.toContain('level');
   await saveUnconverted({ path, key: store.folderKey('received/7') }, join(store.folder, 'saved.csv'), {});
   expect(readFileSync(join(store.folder, 'saved.csv'), 'utf8')).toBe('level\n1\n');
+});
+
+/** Returns a home with a plaintext purchase of version 1, and its migration, whose table work runs behind a link as in the app. */
+async function homeWithPurchase() {
+  const store = await homeWith({});
+  const path = join(store.folder, 'received', '7');
+  mkdirSync(path, { recursive: true });
+  const csv = '1\n';
+  const file = { name: 'level.csv', size: csv.length, sha256: `0x${createHash('sha256').update(csv).digest('hex')}` };
+  const reading = { delimiter: ',', header: false, decimalMark: '.', time: { format: 'calendar', zoneOffsetMinutes: 0 } };
+  const schema = { columns: [{ source: 0, name: 'level', type: 'number' }] };
+  writeFileSync(join(path, 'dataset.json'), JSON.stringify({ version: 1, schema, reading, rows: 1, file }));
+  writeFileSync(join(path, 'original'), csv);
+  writeFileSync(join(path, 'column-0'), 'old cells');
+
+  const { port1, port2 } = new MessageChannel();
+  onTestFinished(() => port1.close());
+  new Link(port2 as unknown as Port, new FileWorker({ hash: await loadPoseidon(), closeTables: async () => undefined }).handlers);
+  const link = new Link(port1 as unknown as Port);
+  const warnings: AppError[] = [];
+  const migrate = () =>
+    runMigrations(
+      store,
+      remoteWorkers(async () => link),
+      { onUnreadable: (error) => warnings.push(error) },
+    );
+  return { path, warnings, migrate, format: async () => (await store.read('identity', z.object({ version: z.int() })))?.version };
+}
+
+/** Lets a file fail to open with the system error `code`, from the given stage of the migration on. */
+function failOpening(folder: string, name: string, code: string, stage: string) {
+  const { open } = KeyedFile;
+  const isReached = () => stage === 'encryption' || !readFileSync(join(folder, 'dataset.json'), 'utf8').includes('"schema"');
+  const spy = vi.spyOn(KeyedFile, 'open').mockImplementation(async (location) => {
+    if (location.path === join(folder, name) && isReached()) throw Object.assign(new Error(code), { code });
+    return open(location);
+  });
+  onTestFinished(() => spy.mockRestore());
+  return spy;
+}
+
+test.each([
+  ['EACCES', 'encryption'],
+  ['EACCES', 'conversion'],
+  ['EBUSY', 'conversion'],
+])('stops at %s during the %s, and converts the folder at the next attempt', async (code, stage) => {
+  const { path, warnings, migrate, format } = await homeWithPurchase();
+  const failure = failOpening(path, 'original', code, stage);
+  await expect(migrate()).rejects.toMatchObject({ code: 'FILE_NOT_READABLE', text: { what: expect.stringContaining(code) } });
+  expect(await format()).toBe(1);
+  failure.mockRestore();
+  await migrate();
+  expect([await format(), warnings]).toEqual([HOME_FORMAT, []]);
+  expect(readdirSync(path)).not.toContain('dataset.json');
+});
+
+test('reports an original file with a bad sector, keeps its folder, and encrypts the other files', async () => {
+  const { path, warnings, migrate, format } = await homeWithPurchase();
+  failOpening(path, 'original', 'EIO', 'encryption');
+  await migrate();
+  expect(await format()).toBe(HOME_FORMAT);
+  const text = { what: expect.stringContaining('EIO') };
+  expect(warnings).toMatchObject([
+    { code: 'DATASET_FOLDER_DAMAGED', text },
+    { code: 'DATASET_NOT_CONVERTED', text },
+  ]);
+  expect(readdirSync(path).sort()).toEqual(['column-0', 'dataset.json', 'original']);
+  expect(readFileSync(join(path, 'original'), 'utf8')).toBe('1\n');
+  expect(readFileSync(join(path, 'column-0'), 'latin1')).not.toContain('old cells');
 });
