@@ -5,7 +5,6 @@ export const storageCodes = {
   PROXY_DATASET_DELETED: 'The storage node refuses the dataset, because you have deleted it, perhaps on another computer.',
   PROXY_ENTRY_OUTDATED: 'The storage node has a newer or conflicting version of this listing or message.',
   PROXY_FILE_MISSING: "The storage node does not have the dataset's encrypted file.",
-  PROXY_FILE_PROMISED: 'The storage node cannot delete the file yet, because it has promised to keep it for an offer.',
   PROXY_GRANT_COMMITMENTS: 'The key shares of the offer do not belong to the same key.',
   PROXY_GRANT_NOT_FOR_ME: 'The storage node received a key share for an offer that does not list this storage node.',
   PROXY_GRANT_REFUSED: 'The storage node refuses to promise the delivery of this offer.',

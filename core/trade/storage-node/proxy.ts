@@ -163,7 +163,6 @@ const statuses: Partial<Record<ErrorCode, number>> = {
   PROXY_NOT_THE_CONSUMER: 403,
   PROXY_NOT_THE_OWNER: 403,
   PROXY_FILE_MISSING: 409,
-  PROXY_FILE_PROMISED: 409,
   PROXY_DATASET_DELETED: 410,
   PROXY_OFFER_NOT_SOLD: 403,
   PROXY_MARKET_UNKNOWN: 503,
@@ -314,14 +313,12 @@ async function addProxy(
   };
   const authenticateAuthor = authenticated({ roles: 0, expiredAllowed: true, bodyFollows: true });
   const node: NodeContext = { ...basics, limits, sales: config.sales, authenticateAuthor, authenticatePeer };
-  let sales: ProxySales | undefined;
   const uploads = await ProxyUploads.open({
     ...basics,
     limits,
     clock: { nowMs: () => watch.trustedMs() },
     folder: join(config.home, 'uploads'),
     authenticateUploader: authenticated({ ...liveOwner, bodyFollows: true }),
-    requireFree: async (sha256) => sales?.requireFree(sha256),
   });
   scheduler.repeat('stray-files-not-removed', deletionMs, () => uploads.removeStrayFiles(scheduler.signal));
   const headers = new ProxyHeaders(basics);
@@ -333,8 +330,9 @@ async function addProxy(
   const copies =
     config.sales && config.copying && new ProxyCopies({ ...basics, limits, ...files, ...config.sales, ...config.copying }, copyKinds);
   copies?.attach(app);
-  if (config.sales !== undefined) {
-    sales = new ProxySales({
+  const sales =
+    config.sales &&
+    new ProxySales({
       ...basics,
       ...config.sales,
       limits,
@@ -344,8 +342,7 @@ async function addProxy(
       headers,
       shares,
     });
-    sales.addRoutes(app);
-  }
+  sales?.addRoutes(app);
   deletions.addRoutes(app);
   const cleanup = new ProxyCleanup({
     ...basics,

@@ -137,28 +137,6 @@ export class ProxySales {
     for (const offerId of ended) log({ event: 'share-deleted', data: { offerId } });
   }
 
-  /** Throws if a signed receipt still obliges the proxy to keep the file. @throws AppError `PROXY_FILE_PROMISED` */
-  async requireFree(sha256: Hex): Promise<void> {
-    const rows = this.#options.database.prepare('SELECT * FROM sale_grant WHERE ciphertext_hash = ?');
-    const checked = new Set<string>();
-    // Query the rows again after each check, because the proxy may sign another receipt while this loop waits for the chain.
-    const next = () => (rows.all(sha256) as unknown as SaleRow[]).find(({ offer_id }) => !checked.has(offer_id));
-    for (let row = next(); row !== undefined; row = next()) {
-      checked.add(row.offer_id);
-      const until = await this.#boundUntil(row);
-      if (until === null) continue;
-      throw new AppError(
-        'PROXY_FILE_PROMISED',
-        {
-          what: say`The storage node has promised to keep this file for offer ${row.offer_id}, until ${new Date(Number(until) * 1000)} at least.`,
-          consequence: 'Nothing was deleted, because a buyer may need the file.',
-          remedy: 'Take the offer back if it is not sold. Otherwise try again after that date.',
-        },
-        { data: { offerId: row.offer_id } },
-      );
-    }
-  }
-
   /**
    * Returns the chain time until which the proxy must keep an offer's data. A sale of the offer can extend this time.
    * Returns null if the proxy may delete the data. No later block can withdraw that permission, so it is safe to decide from an old block.

@@ -48,8 +48,6 @@ interface UploadsOptions extends NodeBasics {
   readonly limits: UploadLimits & UsageLimits;
   /** Authenticates the owner before the proxy reads the body of the request. Call {@link requireSignedBody} after reading the body. */
   readonly authenticateUploader: Authenticate;
-  /** Throws if the proxy has promised to keep the file for an offer. */
-  readonly requireFree: (sha256: Hex) => Promise<void>;
 }
 
 /** Statistics on a proxy's ciphertexts, unfinished uploads and free disk space. */
@@ -174,11 +172,6 @@ export class ProxyUploads {
           return sendBlob(request, reply, blobs, blobNameOf(request.params.sha256));
         },
       });
-    app.delete<BlobRoute>('/v1/ciphertexts/:sha256', async (request, reply) => {
-      const owner = await authenticateOwner(request);
-      await this.#removeCiphertext(blobNameOf(request.params.sha256), owner.pseudonym);
-      return reply.code(204).send();
-    });
   }
 
   /** Returns storage statistics. An unfinished upload counts with the size of the complete file, as it does for an owner's quota. */
@@ -487,12 +480,6 @@ export class ProxyUploads {
     await this.#drop(id);
     // Wait again, because the last chunk may have arrived meanwhile and started a hash check.
     await this.#settled(id);
-  }
-
-  async #removeCiphertext(sha256: Hex, owner: Hex): Promise<void> {
-    if (!this.holds(owner, sha256)) throw uploadUnknown();
-    await this.#options.requireFree(sha256);
-    await this.release(sha256, owner);
   }
 
   /** Gives the owner's quota back, and removes the file unless another owner holds it too. */

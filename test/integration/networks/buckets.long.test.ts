@@ -100,7 +100,7 @@ describe.each(['minio', 'weed'] as const)('on %s', (program) => {
     expect(await scene.isServed()).toBe(true);
     // Not every server insists on the checksums. The uploads are the small test file and the two parts of the large file.
     expect(uploadChecksums).toEqual(Array(3).fill(expect.stringMatching(/^[\w+/]{22}==$/)));
-    expect([(await scene.ask('DELETE')).status, (await scene.ask('HEAD')).status]).toEqual([204, 404]);
+    expect([await scene.deleteDataset(), (await scene.ask('HEAD')).status]).toEqual([null, 404]);
   });
 
   test('reports a bucket that was deleted, and does not call its files missing', async () => {
@@ -131,9 +131,9 @@ describe.each(['minio', 'weed'] as const)('on %s', (program) => {
     await scene.upload();
     expect(await scene.readiness()).toMatchObject({ blocker: null });
     failing.add('DELETE');
-    expect([(await scene.ask('DELETE')).status, await scene.isServed()]).toEqual([502, true]);
+    expect([await codeOf(scene.deleteDataset()), await scene.isServed()]).toEqual(['PROXY_BUCKET_FAILED', true]);
     failing.clear();
-    expect((await scene.ask('DELETE')).status).toBe(204);
+    expect(await scene.deleteDataset()).toBeNull();
   });
 
   test('the proxy keeps its files when the bucket moves to a new endpoint and the old endpoint is unreachable', async () => {

@@ -10,17 +10,14 @@ import { toHex } from '../../../../../core/base/bytes.ts';
 import { DAY_MS } from '../../../../../core/base/durations.ts';
 import { DiskBlobStore } from '../../../../../core/platform/blobs/blob-store.ts';
 import type { ProxyClient } from '../../../../../core/platform/clients/proxy.ts';
-import { pseudonymSigner } from '../../../../../core/platform/http/request-signature.ts';
 import { entityRoles } from '../../../../../core/platform/rules/chain/chain-reader.ts';
 import { signEntry } from '../../../../../core/platform/rules/market/catalogue.ts';
-import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
 import { readFootprints } from '../../../../../core/program/storage-node/footprints.ts';
 import type { ProxyConfig } from '../../../../../core/program/storage-node/start.ts';
 import { tradeOfferId } from '../../../../../core/proofs/conditions/identifiers.ts';
 import { ProxyCleanup } from '../../../../../core/trade/storage-node/cleanup.ts';
 import { orderFreeing } from '../../../../../core/trade/storage-node/footprint.ts';
 import { toStorageFormat10 } from '../../../../kit/services/older-storage.ts';
-import { signedHeaders } from '../../../../kit/services/protocol.ts';
 import {
   askOnChain,
   DAY,
@@ -171,9 +168,7 @@ test.each(['total quota', 'disk'])('giving up a file that another pseudonym keep
   for (const client of [first, second]) await client.uploadCiphertext(file);
   for (const client of [first, second]) await uploadBytes(client, 80_000);
 
-  const request = { method: 'DELETE', url: `${url}/v1/ciphertexts/${file.sha256.slice(2)}`, headers: {}, body: new Uint8Array() };
-  const headers = await signedHeaders(request, pseudonymSigner(keys), world.clock, systemRandom);
-  expect((await fetch(request.url, { method: 'DELETE', headers })).status).toBe(204);
+  await second.deleteDataset(file.sha256, { headerHash: file.sha256, ciphertextHash: file.sha256, mark: toHex(randomBytes(64)) });
   expect(await codeOf(uploadBytes(second, 2e6))).toBe('PROXY_QUOTA_EXCEEDED');
   await uploadBytes(second, 10_000);
 });

@@ -7,16 +7,14 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type Hex, toHex } from '../../../../../core/base/bytes.ts';
-import { say } from '../../../../../core/base/sentence.ts';
 import { encodeSourceContext } from '../../../../../core/crypto/context.ts';
 import { formatIdentity } from '../../../../../core/crypto/identity.ts';
 import type { PublicParameters } from '../../../../../core/crypto/scheme-algebra.ts';
 import { headerHash } from '../../../../../core/crypto/scheme-hashes.ts';
 import type { ProxyClient } from '../../../../../core/platform/clients/proxy.ts';
 import { confirmClock } from '../../../../../core/platform/hosting/clock-jumps.ts';
-import { ServiceConnection } from '../../../../../core/platform/http/connection/service-connection.ts';
 import { pseudonymSigner } from '../../../../../core/platform/http/request-signature.ts';
 import { entityRoles } from '../../../../../core/platform/rules/chain/chain-reader.ts';
 import type { SaleState } from '../../../../../core/platform/rules/market/market.ts';
@@ -28,7 +26,6 @@ import { ClockWatch } from '../../../../../core/platform/system/clock-watch.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
 import type { ProxyConfig } from '../../../../../core/program/storage-node/start.ts';
 import { tradeOfferId } from '../../../../../core/proofs/conditions/identifiers.ts';
-import { ProxyShares } from '../../../../../core/trade/storage-node/shares.ts';
 import { manualWorld } from '../../../../kit/runner/manual-world.ts';
 import { identityKeyAt } from '../../../../kit/services/identity-key.ts';
 import { pkgNetwork } from '../../../../kit/services/pkg-network.ts';
@@ -85,11 +82,6 @@ describe('a proxy', () => {
   const offerIdOf = () => tradeOfferId(asked.requestId, dataset.record.datasetId);
   const sign = async (change: Parameters<typeof makeGrant>[4] = {}) =>
     client.keepGrant(offerIdOf(), await makeGrant(world, market, dataset, asked, change));
-  const remove = () => {
-    const connection = new ServiceConnection({ url: service.url, serviceName: say`proxy`, clock: world.clock, random: systemRandom });
-    const path = `/v1/ciphertexts/${dataset.file.sha256.slice(2)}`;
-    return codeOf(connection.request({ method: 'DELETE', path, signer: pseudonymSigner(dataset.owner) }));
-  };
 
   test('signs a receipt once it has the header and the complete file', async () => {
     expect(await codeOf(sign())).toBe('PROXY_HEADER_UNKNOWN');
@@ -234,7 +226,7 @@ describe('a proxy', () => {
     expect(await codeOf(buyer.saleFragment(offerIdOf()))).toBe('no error');
   });
 
-  test('keeps the file and the share as long as its receipt requires, even across a restart', async () => {
+  test('keeps the share as long as its receipt requires, even across a restart', async () => {
     await uploadFiles();
     await sign();
     const now = trade.now;
@@ -251,14 +243,13 @@ describe('a proxy', () => {
       await service.stop();
       service = await start();
       client = await world.proxyClient(service.url, dataset.owner);
-      expect([state, await remove()]).toEqual([state, 'PROXY_FILE_PROMISED']);
+      expect([state, await codeOf(client.saleGrant(offerIdOf()))]).not.toEqual([state, 'PROXY_GRANT_UNKNOWN']);
     }
     trade.now += 1n;
     await service.stop();
     service = await start();
     const buyer = await world.proxyClient(service.url, asked.buyer);
     expect(await codeOf(buyer.saleGrant(offerIdOf()))).toBe('PROXY_GRANT_UNKNOWN');
-    expect(await remove()).toBe('no error');
   });
 
   test('deletes an expired share within a day, without a restart', async () => {
@@ -302,24 +293,6 @@ describe('a proxy', () => {
     expect(await codeOf(buyer.saleFragment(offerIdOf()))).toBe('no error');
   });
 
-  /** Runs `work` while the proxy waits for the chain's next answer about an offer. */
-  function meanwhile(work: () => Promise<unknown>): void {
-    const { offer } = trade;
-    trade.offer = async (offerId) => {
-      trade.offer = offer;
-      await work();
-      return offer(offerId);
-    };
-  }
-
-  test('signs no receipt if the file is deleted while the share is being checked', async () => {
-    await uploadFiles();
-    const check = vi.spyOn(ProxyShares.prototype, 'requireShare').mockImplementationOnce(async () => {
-      expect(await remove()).toBe('no error');
-    });
-    expect(await codeOf(sign()).finally(() => check.mockRestore())).toBe('PROXY_FILE_MISSING');
-  });
-
   test('keeps its promise while its clock and the chain have jumped, until the operator confirms the date', async () => {
     Object.assign(world.clock, { offsetMs: 1000 * Number(trade.now) - Date.now(), uptimeMs: () => 0 });
     await service.stop();
@@ -330,21 +303,15 @@ describe('a proxy', () => {
     world.enrolOnChain(dataset.owner, entityRoles.owner);
     await uploadFiles();
     await sign();
+    setOffer(trade, dataset, asked, 'paid', trade.now);
     trade.now += 365n * DAY;
     world.clock.offsetMs += 365_000 * Number(DAY);
     world.enrolOnChain(dataset.owner, entityRoles.owner);
-    expect(await remove()).toBe('PROXY_FILE_PROMISED');
+    const { datasetId, headerHash, ciphertextHash } = dataset.record;
+    const order = { headerHash, ciphertextHash, mark: toHex(systemRandom.bytes(64)) };
+    expect(await client.deleteDataset(datasetId, order)).not.toBeNull();
     await confirmClock(home, world.clock);
-    expect(await remove()).toBe('no error');
-  });
-
-  test('does not delete a file that gets a new receipt while older receipts are being checked', async () => {
-    await uploadFiles();
-    await sign();
-    trade.now += 8n * DAY;
-    asked = askOnChain(world, trade);
-    meanwhile(sign);
-    expect(await remove()).toBe('PROXY_FILE_PROMISED');
+    expect(await client.deleteDataset(datasetId, order)).toBeNull();
   });
 
   test('refuses to replace the grant of an open offer', async () => {

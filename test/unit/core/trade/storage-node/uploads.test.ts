@@ -5,7 +5,7 @@ import { request } from 'node:http';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { Hex } from '../../../../../core/base/bytes.ts';
+import { type Hex, toHex } from '../../../../../core/base/bytes.ts';
 import type { PseudonymKeys } from '../../../../../core/crypto/key-derivation.ts';
 import { pseudonymSigner, type RequestSigner } from '../../../../../core/platform/http/request-signature.ts';
 import { entityRoles } from '../../../../../core/platform/rules/chain/chain-reader.ts';
@@ -58,8 +58,13 @@ describe('ciphertext transfers', () => {
     };
   }
 
-  const remove = (url: string, keys: PseudonymKeys, { sha256 }: { sha256: Hex }) =>
-    send(url, pseudonymSigner(keys), 'DELETE', `/v1/ciphertexts/${sha256.slice(2)}`, {});
+  /** The dataset is not recorded, so any id will do. */
+  const remove = async (url: string, keys: PseudonymKeys, { sha256 }: { sha256: Hex }) =>
+    (await world.proxyClient(url, keys)).deleteDataset(sha256, {
+      headerHash: sha256,
+      ciphertextHash: sha256,
+      mark: toHex(systemRandom.bytes(64)),
+    });
 
   const create = (url: string, file: { sha256: Hex; bytes: number }) =>
     send(url, pseudonymSigner(owner), 'POST', '/v1/uploads', {
@@ -241,7 +246,7 @@ describe('ciphertext transfers', () => {
     world.enrolOnChain(other, entityRoles.owner);
     expect(await codeOf((await world.proxyClient(url, other)).uploadCiphertext(sourceFile(900)))).toBe('PROXY_QUOTA_EXCEEDED');
 
-    expect((await remove(url, owner, first)).status).toBe(204);
+    await remove(url, owner, first);
     for (const bytes of [10, 11]) expect((await create(url, sourceFile(bytes))).status).toBe(201);
     expect((await create(url, sourceFile(12))).code).toBe('PROXY_QUOTA_EXCEEDED');
   });
@@ -310,8 +315,7 @@ describe('ciphertext transfers', () => {
     await second.uploadCiphertext(file);
     // The proxy stores one copy.
     expect(await storage()).toMatchObject({ ciphertexts: 1, ciphertextBytes: 2_000, uploads: 0, uploadBytes: 0 });
-    expect((await remove(url, owner, file)).status).toBe(204);
-    expect((await remove(url, owner, file)).code).toBe('PROXY_UPLOAD_UNKNOWN');
+    await remove(url, owner, file);
     expect(await second.hasCiphertext(file.sha256)).toBe(true);
     await remove(url, other, file);
     expect(await second.hasCiphertext(file.sha256)).toBe(false);
