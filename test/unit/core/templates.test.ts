@@ -89,8 +89,7 @@ test('a template takes only the shape from its model', async () => {
 test.each([
   ['not a template', /^.*$/s, 'null'],
   ['not a template', '{', `{${' '.repeat(65_536)}`],
-  ['newer version', 'template-1', 'template-3'],
-  ['must have the format "vouchsafe-template-2"', '"kind"', '"optional":true,"kind"'],
+  ['newer version', 'template-2', 'template-3'],
   ['cannot set "price"', '{', '{"price":"0",'],
   ['cannot set "series"', '"title"', '"series":"recipe","title"'],
   ['"name"', 'presses', 'a\\nb'],
@@ -226,8 +225,8 @@ const heat = presses.columns[0] as TemplateColumn;
 const withOptionalHeat: Template = { ...presses, columns: [{ ...heat, optional: true }, ...presses.columns.slice(1)] };
 const wider: Template = { ...presses, columns: [...presses.columns, { ...heat, title: 'Oil', optional: true }] };
 
-test('only a template with an optional column has the second format', () => {
-  expect([presses, wider].map((template) => JSON.parse(templateText(template)).format.at(-1))).toEqual(['1', '2']);
+test('reads a template of the first format, and one with an optional column', () => {
+  expect(readTemplate(templateText(presses).replace('template-2', 'template-1'))).toEqual(presses);
   expect(readTemplate(templateText(wider))).toEqual(wider);
 });
 

@@ -28,10 +28,9 @@ import { type Cadence, cadenceSchema, shortestPeriodMs } from '../../periods/rul
 export const TEMPLATE_LENGTH_MAX = 65_536;
 /** Each range takes one slot of a request, and the time takes another. */
 export const RANGES_MAX = SLOTS_MAX - 1;
-export const TEMPLATE_FORMAT = 'vouchsafe-template-1';
-/** The format of a template that has an optional column. */
-const OPTIONAL_FORMAT = 'vouchsafe-template-2';
-export const isTemplateFormat = (format: unknown): boolean => format === TEMPLATE_FORMAT || format === OPTIONAL_FORMAT;
+const TEMPLATE_FORMAT = 'vouchsafe-template-2';
+/** Format 1 is only read. It is the same format, from before columns could be optional. */
+export const isTemplateFormat = (format: unknown): boolean => format === TEMPLATE_FORMAT || format === 'vouchsafe-template-1';
 
 const isPlainLine = (text: string) => text === visibleLine(text).trim();
 const label = (lengthMax: number) => z.string().max(lengthMax).refine(isPlainLine);
@@ -119,20 +118,14 @@ export function templateOf(name: string, listing: Shaped): Template {
 export const hasOptionalColumns = ({ columns }: Template): boolean => columns.some(({ optional }) => optional);
 
 export function templateText(template: Template): string {
-  const format = hasOptionalColumns(template) ? OPTIONAL_FORMAT : TEMPLATE_FORMAT;
-  return `${JSON.stringify({ format, ...template }, null, 2)}\n`;
+  return `${JSON.stringify({ format: TEMPLATE_FORMAT, ...template }, null, 2)}\n`;
 }
 
 /** Parses and validates the text of a template file. @throws AppError `TEMPLATE_INVALID` */
 export function readTemplate(text: string): Template {
   const refusal = (what: Sentence) => invalidTemplate(what, say`Correct the file, or ask its sender for another.`);
   const { format, ...fields } = Object(text.length > TEMPLATE_LENGTH_MAX ? undefined : tryParseJson(text.trim()));
-  if (isTemplateFormat(format)) {
-    const template = validatedTemplate(fields, refusal);
-    if (format === TEMPLATE_FORMAT && hasOptionalColumns(template))
-      throw refusal(say`A template with optional columns must have the format "${OPTIONAL_FORMAT}".`);
-    return template;
-  }
+  if (isTemplateFormat(format)) return validatedTemplate(fields, refusal);
   if (typeof format === 'string' && /^vouchsafe-template-\d+$/.test(format))
     throw invalidTemplate(say`The template comes from a newer version of Vouchsafe.`, say`Update Vouchsafe.`);
   throw refusal(say`This file is not a template.`);
