@@ -13,7 +13,7 @@ import { writeFileAtomically } from '../../platform/system/atomic-file.ts';
 import { diagnosticsText } from '../../platform/system/diagnostics.ts';
 import { notReadable } from '../../platform/system/text-file.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
-import { connectionTestFields, testHome } from '../member/connection-test.ts';
+import { connectionTestFields } from '../member/connection-test.ts';
 import { addResult, errorFields, print, printToTerminal, warn } from '../output/output.ts';
 import { serviceStatus } from '../system-service/status.ts';
 import { fileTail, serviceLog, shareableLines } from './log-lines.ts';
@@ -85,7 +85,7 @@ function collectMember(options: HomeOptions, collect: Collect): Promise<object> 
       // The details of a machine's state can quote its readings.
       return entries.map(({ about, name, health, machineState }) => ({ kind: about.kind, name, ...health, machine: machineState?.state }));
     });
-    await collect('connectionTest', async () => connectionTestFields(await testHome(options.home, running?.documents)));
+    await collect('connectionTest', async () => connectionTestFields(await call('network.testConnection', {})));
     await collect('network', () => call('network.status', { readsClock: true }));
     await collect('verification', async () => (await call('network.verification', {})).summary);
     await collect('reconciliation', async () => (await call('reconciliation.get', {})).state);

@@ -13,7 +13,7 @@ import { reconciliationLabels } from '../network/reconcile-action.ts';
 import { command, shellWord } from '../output/command-hints.ts';
 import { describeFlow } from '../output/health-text.ts';
 import { addResult, formatMs, formatSeconds, print, printFields } from '../output/output.ts';
-import { connectionTestFields, problemLines, testHome } from './connection-test.ts';
+import { connectionTestFields, problemLines } from './connection-test.ts';
 import { looksStandalone } from './standalone-home.ts';
 
 const chainLabels = {
@@ -37,10 +37,10 @@ const consentLines = (addresses: readonly string[], home: string) => [
 ];
 
 export async function showStatus(options: HomeOptions & { readonly dismiss?: string }): Promise<void> {
-  const answers = await withMember(options, async (call, running) => {
+  const answers = await withMember(options, async (call) => {
     if (options.dismiss !== undefined) await call('network.dismissWarning', { company: options.dismiss.slice(0, 80) });
     if (looksStandalone(options.home)) throw networkNeeded();
-    const [status, test] = await Promise.all([call('network.status', { readsClock: true }), testHome(options.home, running?.documents)]);
+    const [status, test] = await Promise.all([call('network.status', { readsClock: true }), call('network.testConnection', {})]);
     return {
       status,
       test,

@@ -62,19 +62,15 @@ export async function testConnection(network: Network, options: TestOptions = {}
   return { problem: describeProblem(fault, urls) };
 }
 
-/** Runs the test under a home's rules for addresses. Without `record`, these are the rules of a new home. */
-export function testAsMember(network: Network, record?: ReturnType<typeof firstRecord>): Promise<ConnectionTestView> {
-  return withAddressRules(network, () => testConnection(network), record);
+/** Runs the test under a new home's rules for addresses. */
+export function testAsMember(network: Network): Promise<ConnectionTestView> {
+  return withAddressRules(network, () => testConnection(network));
 }
 
-/** Runs `work` under a home's rules for addresses, although no home is open. */
-export async function withAddressRules<Result>(
-  network: Network,
-  work: () => Promise<Result>,
-  record = firstRecord(network, { needsCertificate: true }),
-): Promise<Result> {
+/** Runs `work` under a new home's rules for addresses, although no home is open. */
+export async function withAddressRules<Result>(network: Network, work: () => Promise<Result>): Promise<Result> {
   const key = Symbol('no open home');
-  addressGuards.set(key, new AddressRules(network, record));
+  addressGuards.set(key, new AddressRules(network, firstRecord(network, { needsCertificate: true })));
   return work().finally(() => addressGuards.delete(key));
 }
 

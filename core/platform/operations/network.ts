@@ -8,7 +8,7 @@
 
 import { z } from 'zod';
 import { isHostAndPort } from '../../base/hosts.ts';
-import { connectionView } from './connection.ts';
+import { connectionTestView, connectionView } from './connection.ts';
 import { noWindow, vault } from './operation.ts';
 import { address, done, fileToken, id32, line, localizedText, nothing, path, progressView, seconds, secondsMax } from './shapes.ts';
 
@@ -145,6 +145,8 @@ export const networkOperations = {
   'network.status': vault.query(z.strictObject({ readsClock: z.boolean().optional() }), networkStatusView, ['network']),
   /** Unlike `network.status`, this query waits at most a few seconds for a silent host. */
   'network.connection': noWindow.query(nothing, connectionView, []),
+  /** Opens a new connection to each of the network's ports, and names the cause if too few of them answer. */
+  'network.testConnection': noWindow.query(nothing, connectionTestView, []),
   /** Returns whether the local index is up to date, without contacting the chain or any service. */
   'network.freshness': vault.query(nothing, freshnessView, ['network']),
   /** Returns how the chain's answers are verified, without contacting the chain or any service. */

@@ -13,6 +13,7 @@ import { fetchNewerNetwork } from '../../platform/member/home/home-opening.ts';
 import { ceremonyState, checkOpenCeremony, contribute } from '../../platform/member/membership/network/ceremony-contribution.ts';
 import { freshnessOf, hasChainAnswered, networkStatusHandler } from '../../platform/member/membership/network/status.ts';
 import type { Handlers, MemberContext, MemberHost } from '../../platform/member/work/member-context.ts';
+import { testConnection } from '../../platform/network-file/connection-test.ts';
 import { contributorsIn } from '../../platform/network-file/trust-view.ts';
 import { verificationOf } from '../../platform/network-file/verification-view.ts';
 import type { ProgressView } from '../../platform/operations/shapes.ts';
@@ -44,6 +45,7 @@ export function networkHandlers(member: MemberContext): Handlers<'network.' | 'c
       return backlog ? { ...freshness, restoredPercent: backlog.percent } : freshness;
     },
     'network.connection': () => openHome.connection.recentView(),
+    'network.testConnection': () => testConnection(openHome.network),
     'network.verification': async (_, caller) => {
       const view = await verificationOf(openHome.index.provider);
       const isGood = (view.state === 'verified' || view.state === 'agreed') && view.liars.length === 0;
