@@ -160,7 +160,6 @@ async function savePartAsCsv({ folder }: StoryPlan, owner: OpenHome, datasetId: 
 async function showPreview(buyer: OpenHome, offer: TradeOffer | null, listener: StoryListener): Promise<void> {
   if (offer?.state !== 'open') return;
   const claim = bindingClaimIn((await buyer.trade.publishedOffer(offer.offerId)).words);
-  // The offer has no preview. This can happen if the demo resumes in a folder where an earlier version made the offer.
   if (claim === null) return;
   const fetch = () => fetchPreview(buyer, offer, 0, claim);
   // A storage node (proxy) serves the preview only once its own validator has the offer, so wait until then.

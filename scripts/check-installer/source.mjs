@@ -5,19 +5,11 @@ import { SetUpError } from '../setup/failure.mjs';
 import { projectRoot } from '../setup/places.mjs';
 import { run } from '../setup/processes.mjs';
 
-const firstRepeatable = '0.6.0';
-
 const git = (args, cwd = projectRoot) => run('git', args, { cwd, stdio: ['ignore', 'pipe', 'pipe'] });
 
 /** Returns the hash of the commit `wanted`, or otherwise of the version's tag, or otherwise of HEAD. Throws if it has another version. */
 export async function findCommit(installerVersion, wanted) {
   const version = installerVersion.replace('-trial', '');
-  if (version.localeCompare(firstRepeatable, 'en', { numeric: true }) < 0)
-    throw new SetUpError(
-      `The installer has version ${version}, but only versions from ${firstRepeatable} on can be rebuilt.`,
-      'Nothing was checked.',
-      'Ask the sender for a newer version.',
-    );
   const commit = wanted === undefined ? ((await resolve(`refs/tags/v${version}`)) ?? (await resolve('HEAD'))) : await resolve(wanted);
   if (commit !== undefined && (await versionAt(commit)) === version) return commit;
   throw new SetUpError(

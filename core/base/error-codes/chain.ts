@@ -12,7 +12,7 @@ export const chainCodes = {
   CHAIN_FORKED: 'The validators have signed two conflicting histories of the chain.',
   CHAIN_INSUFFICIENT_FUNDS: 'The balance is too low for this step or its fee.',
   CHAIN_LIMIT_REACHED: 'The chain node accepts no more transactions from this account at the moment.',
-  CHAIN_NOT_CLOSED: 'The chain cannot be restricted to members yet, for example because a node needs an update.',
+  CHAIN_NOT_CLOSED: 'The chain cannot be restricted to members yet, for example because a node does not answer.',
   CHAIN_OUTCOME_UNKNOWN: 'The chain node does not say whether a transaction was recorded.',
   CHAIN_TOKEN_NEEDED: 'Only members may read this chain, and the request had no valid access token.',
   CHAIN_TRANSACTION_REJECTED: 'A transaction failed, or the contract refuses it.',

@@ -763,7 +763,7 @@ const declarations = {
     },
     "If `columns` is null, the program could not verify the offer's description. Do not buy such an offer. `tests` appears if the request has quality tests. An offer that is `not-promised` or `not-proved` cannot be bought.",
   ),
-  'request show': object({ ...request, ...pick(requirementView, 'state', 'mine', 'offers', 'marketClosed'), deposit: wei }),
+  'request show': object({ ...request, ...pick(requirementView, 'state', 'mine', 'offers'), marketClosed: flag.optional(), deposit: wei }),
   'request close': object({ requestId, closed: flag }),
   'request discard': object({ requestId, discarded: flag }),
   'request check': object(

@@ -63,7 +63,7 @@ export function resume(
       throw new AppError('PURCHASE_NOT_AS_RECORDED', {
         what: 'The data differs from the preview of the offer.',
         consequence: `The purchase was not confirmed, and you keep the data. The price stays locked until ${checked}.`,
-        remedy: "Wait for that check. If the judges run a version that checks previews, you get the price and the owner's deposit.",
+        remedy: "Wait for that check. If it finds the same fault, you get the price and the owner's deposit.",
       });
     if (purchase.record?.reason != null && isBrokenPromise(purchase.record.reason))
       throw new AppError('PURCHASE_NOT_AS_RECORDED', {

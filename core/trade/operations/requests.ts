@@ -52,7 +52,7 @@ export const requirementView = z.strictObject({
    * True if the request can get no more offers, because its market contract is closed.
    * That happens when a network that began with one key service divides that service among several companies.
    */
-  marketClosed: z.boolean().optional(),
+  marketClosed: z.boolean(),
   publisher: address,
   words: requirementDescriptionView.nullable(),
   terms: termsView,

@@ -17,7 +17,7 @@ export function closedBecause(
   if (mine) return 'mine';
   if (isPast(terms.deadline, nowSeconds)) return 'over';
   if (state !== 'open') return 'closed';
-  return words === null || marketClosed !== false ? 'no-words' : null;
+  return words === null || marketClosed ? 'no-words' : null;
 }
 
 /** Returns whether missing units are the only reason why the tried columns do not measure what the request asks for. */

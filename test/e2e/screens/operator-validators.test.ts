@@ -306,9 +306,8 @@ test('the operator sees how fast blocks became final, reads the logs, and saves 
 
 test('an operator without a checkpoint sees the steps, and publishes one', async () => {
   const current = recorded('owner', 'ownNetwork.checkpoint', {});
-  const summary = say`This network has no checkpoint, so a single chain node can still deceive members and services.`;
+  const summary = say`This network has no checkpoint, so former validators could deceive new members.`;
   const steps = [
-    { text: say`Update Vouchsafe on all validators, and restart them.`, isDone: true },
     { text: say`Publish the checkpoint.`, isDone: false },
     { text: say`Give only the new network file to new members. Present members receive it automatically.`, isDone: null },
   ];

@@ -16,7 +16,7 @@ interface Job {
 }
 
 const { spawn } = childProcess;
-/** The running provers, by their release and the hash of their circuit's program. */
+/** The running provers, by the hash of their circuit's program. */
 const provers = new Map<string, ChildProcess>();
 /** The unanswered jobs, by their id at the prover. */
 const jobs = new Map<number, Job>();
@@ -27,15 +27,10 @@ export function shareProvers(): void {
   childProcess.spawn = new Proxy(spawn, {
     apply(_, self, args) {
       const start = (): ChildProcess => Reflect.apply(spawn, self, args);
-      return /prover-process\.[jt]s$/.test(String(args[1]?.[0])) ? new ProverClient(start, findRelease(args[1][0])) : start();
+      return /prover-process\.[jt]s$/.test(String(args[1]?.[0])) ? new ProverClient(start) : start();
     },
   });
   syncBuiltinESMExports();
-}
-
-/** Returns the commit of the released checkout that contains `file`. A released command must keep the prover of its own release. */
-function findRelease(file: string): string {
-  return /build.released.(\w{40})/.exec(file)?.[1] ?? 'current';
 }
 
 /** Undoes {@link shareProvers} for the provers that are started from now on. */
@@ -55,12 +50,10 @@ export async function endSharedProvers(): Promise<void> {
 /** Has the members of a `ChildProcess` that core/platform/proving/prover.ts uses. */
 class ProverClient extends EventEmitter {
   readonly #start: () => ChildProcess;
-  readonly #release: string;
 
-  constructor(start: () => ChildProcess, release: string) {
+  constructor(start: () => ChildProcess) {
     super();
     this.#start = start;
-    this.#release = release;
   }
 
   send(request: ProverRequest, onSent: (error: Error | null) => void): void {
@@ -70,7 +63,7 @@ class ProverClient extends EventEmitter {
     }
     const { id, job } = request;
     const circuit = job.kind === 'prove' ? job.witnessCalculator.sha256 : job.kind;
-    const prover = proverFor(`${this.#release} ${circuit}`, this.#start);
+    const prover = proverFor(circuit, this.#start);
     const sharedId = nextId++;
     jobs.set(sharedId, { client: this, id, prover });
     prover.send({ id: sharedId, job } satisfies ProverRequest, onSent);

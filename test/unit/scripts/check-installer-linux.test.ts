@@ -128,7 +128,6 @@ describe('the inputs of a rebuild', () => {
   });
 
   test('must name a version that this clone can rebuild', async () => {
-    await expect(findCommit('0.5.0')).rejects.toThrow('from 0.6.0 on');
     await expect(findCommit('0.999.0')).rejects.toThrow('no tag v0.999.0');
     await expect(findCommit('0.999.0', 'HEAD')).rejects.toThrow('HEAD is not a commit of that version');
   });
