@@ -27,6 +27,18 @@ const namedFolders = [
   [/^test\/(?:contracts\/forge|assurance\/(?:forge|market-proof))\./, /^(?:contracts|test\/(?:assurance|contracts|vectors))\//],
   [/^test\/assurance\/consensus-model\./, /^(?:core\/consensus|test\/(?:assurance|simulator))\//],
 ];
+/**
+ * These checks measure other checks or the build. Any module could change their verdict, but they run again only for their own inputs:
+ * these folders, the runner, and the files that their helpers name, such as those into which they plant a bug.
+ */
+const ownInputs = [
+  [/^test\/simulator\/(?:member-)?canaries\./, /^(?:core\/consensus|test\/simulator)\//],
+  [
+    /^test\/assurance\/mutants\./,
+    /^(?:contracts|core\/(?:crypto|trade\/rules)|test\/(?:assurance|contracts|property|unit\/core\/(?:crypto|trade)|vectors))\//,
+  ],
+  [/^test\/assurance\/rebuild\./, /^(?:circuits|contracts|resources)\//],
+];
 const runner = /^[^/]+$|^scripts\/|^test\/kit\/runner\//;
 
 /** A test reads these kinds of files if its code, or that of its helpers, matches. */
@@ -62,6 +74,8 @@ function listChanges(from, to) {
 export function reads(check, file) {
   if (check === file || readersOfAll.test(check)) return true;
   if (file.startsWith(scenarios.folder)) return reads(check, scenarios.test);
+  const inputs = ownInputs.find(([checks]) => checks.test(check))?.[1];
+  if (inputs !== undefined) return inputs.test(file) || isRunner(file) || isNamedByHelper(check, file);
   const isTest = file.endsWith('.test.ts') && !listImported().has(file);
   if (!isTestPath(check)) {
     const runsTests = /npm (?:test|run (?:test|e2e))\b/.test(check);
@@ -78,6 +92,14 @@ export function reads(check, file) {
     return hasMention(check, 'all') || programs.some((program) => listHelpers(program).includes(file));
   }
   return folders === undefined || folders.test(file) || runner.test(file) || listModules(check).has(file);
+}
+
+function isRunner(file) {
+  return runner.test(file) && !docs.test(file) && !tables.test(file);
+}
+
+function isNamedByHelper(check, file) {
+  return listHelpers(check).some((helper) => helper === file || readModule(helper).code.includes(`'${file}'`));
 }
 
 function hasMention(check, ...kinds) {
@@ -100,6 +122,7 @@ const readModule = memoize((file) => {
   const code = isCode ? readFileSync(absolute, 'utf8').replaceAll(/^\s*(?:\/\/|\/\*\*|\* ).*/gm, '') : '';
   const paths = [...code.matchAll(/'(\.\.?\/[^'\n]+|\w[\w/-]*\.(?:ts|mjs))'/g)].map(([, quoted]) => quoted);
   return {
+    code,
     imports: paths.flatMap((quoted) => findFiles(path.dirname(file), quoted)),
     mentioned: Object.keys(mentions).filter((kind) => mentions[kind].test(code)),
   };

@@ -1,14 +1,7 @@
-/** Shows that the members' simulator finds faults that cost money or data. */
+/** Plays further seeds of the members' simulator, among them those of the planted faults without the faults. */
 import { expect, test } from 'vitest';
 import { canaries } from './members/canaries.ts';
 import { simulateMembers } from './members/command.ts';
-
-test.each(canaries)('catches, and prints the story: $name', ({ options, edit, caughtAs }) => {
-  const { status, output } = simulateMembers(options, edit);
-  expect(output).toMatch(caughtAs);
-  expect(output).toMatch(options.startsWith('--alarms') ? /^day 0: /m : /^day 1: /m);
-  expect(status).toBe(1);
-});
 
 test('an invited fleet survives all its events, and the renewals of its keys', () => {
   const { status, output } = simulateMembers('--invited --days 40 --seed 2');

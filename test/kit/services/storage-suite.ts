@@ -82,14 +82,8 @@ export function storageSuite(choice: () => BucketChoice | null): void {
     const one = await storageScene(choice());
     const other = await storageScene(choice(), one.file.bytes, one.content);
     for (const { upload } of [one, other]) await upload();
-    expect([(await one.ask('DELETE')).status, (await one.ask('HEAD')).status]).toEqual([204, 404]);
+    expect([await one.deleteDataset(), (await one.ask('HEAD')).status]).toEqual([null, 404]);
     expect(await other.isServed()).toBe(true);
-  });
-
-  test('deletes the file of a deleted dataset', async () => {
-    const { upload, ask, deleteDataset } = await storageScene(choice());
-    await upload();
-    expect([await deleteDataset(), (await ask('HEAD')).status]).toEqual([null, 404]);
   });
 
   test('moves files from the disk to this storage and back, and a repeated move changes nothing', async () => {
