@@ -135,8 +135,9 @@ export const suiteFiles = {
   quick: [...unassigned],
 };
 
-/** Matches code that changes its process for the files after it, for example by replacing the clock, a function or a variable. */
-const changesProcess = /\bvi\.(?!wait)|\bprocess\.(?:on\(|chdir|env\.\w+ \S*= )|process\.env\[|globalThis|^import \* as /m;
+/** Matches code that changes its process for the files after it, such as a shifted clock. Vitest itself restores the spies. */
+const changesProcess =
+  /\bvi\.(?:mock|stub|use|set)|\bprocess\.(?:on\(|chdir|env\.\w+ \S*= |env\[)|delete process|globalThis|^import \* as (?!fc )/m;
 
 /** Returns the file, and all the helpers in test/ that it imports. */
 function withHelpers(file: string): string[] {
