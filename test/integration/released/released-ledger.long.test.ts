@@ -2,10 +2,11 @@
 import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ClassicLevel } from 'classic-level';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Hex, toBigEndian, toHex } from '../../../core/base/bytes.ts';
 import { topicKey } from '../../../core/ledger/ledger-store.ts';
+import { emptySummary, tally, totalKey, withChecksum } from '../../../core/platform/ledger/entry-checksums.ts';
+import { openLevel } from '../../../core/platform/ledger/level-ledger-store.ts';
 import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
 import { startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
 import { unpack } from '../../kit/released/archive.ts';
@@ -44,13 +45,18 @@ async function expectWorking(): Promise<void> {
   await expect.poll(() => statusOf(birch.home), patiently).toMatchObject({ companies: [working, working] });
 }
 
-/** Adds topics that nobody asks for, in the ledger's first format, which has no checksums. The upgrade then takes some seconds. */
+/**
+ * Adds topics that nobody asks for, so the upgrade takes some seconds.
+ * A ledger of 0.2.0 has a checksum in each entry and the sum of all checksums. Without them, the enlarged ledger would be damaged.
+ */
 async function enlargeLedger(): Promise<void> {
-  const store = new ClassicLevel<Uint8Array, Uint8Array>(ledger, { keyEncoding: 'view', valueEncoding: 'view' });
+  const store = await openLevel(ledger);
+  const sum = { ...emptySummary(), total: Buffer.from(store.get(totalKey) as Uint8Array).readUInt32BE() };
   for (let batch = 0n; batch < 20n; batch++) {
     const topic: Hex = toHex(toBigEndian(batch << 128n, 32));
-    const keys = Array.from({ length: 10_000 }, (_, index) => topicKey(9, topic, index));
-    await store.batch(keys.map((key) => ({ type: 'put', key, value: new Uint8Array(0) })));
+    const entries = Array.from({ length: 10_000 }, (_, index) => ({ key: topicKey(9, topic, index), value: new Uint8Array(0) }));
+    for (const { key, value } of entries) tally(sum, key, value);
+    await store.write([...entries, { key: totalKey, value: toBigEndian(BigInt(sum.total), 4) }].map(withChecksum));
   }
   await store.close();
 }
