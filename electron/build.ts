@@ -92,6 +92,8 @@ export async function buildPreloadScripts(): Promise<void> {
 
 /** Builds the pages and returns the paths of the bundled source files. `plugins` are additional Vite plugins. */
 export async function buildPages(plugins: readonly Plugin[] = []): Promise<string[]> {
+  // With another NODE_ENV, Vite would bundle React's development build. It runs effects twice, so a redirect can undo a later navigation.
+  process.env.NODE_ENV = 'production';
   const built = await build({
     root: join(root, 'renderer'),
     base: './',

@@ -37,10 +37,8 @@ export const localEnvironment = {
  */
 export async function buildApp(options) {
   await rm(outputFolder, { recursive: true, force: true });
-  // With another NODE_ENV, Vite would bundle React's development build.
-  const env = { ...process.env, NODE_ENV: 'production' };
-  await ended('building the desktop app', () => runNode(['electron/build.ts', '--package'], { env }));
-  await ended("bundling the app's services", () => runNode(['electron/build-services.ts', '--package'], { env }));
+  await ended('building the desktop app', () => runNode(['electron/build.ts', '--package']));
+  await ended("bundling the app's services", () => runNode(['electron/build-services.ts', '--package']));
   const keys = options.keys === undefined ? [] : [options.keys];
   await ended('collecting circuits, keys and contracts', () => runNode(['scripts/package/collect-artifacts.ts', ...keys]));
   if (process.platform === 'linux') makeLinuxFiles();
