@@ -80,14 +80,11 @@ export function Guide({ children }: { readonly children: ReactNode }) {
   const open = (step: Target) => {
     setShown(true);
     setTarget(step);
-    if (step.by.id === profileId) return;
-    switching.run({ profileId: step.by.id }).catch((error: unknown) => {
-      setTarget(null);
-      toastError(error);
-    });
+    // Keep the target after an error, because the profile has usually been switched by then, and only its start has failed.
+    if (step.by.id !== profileId) switching.run({ profileId: step.by.id }).catch(toastError);
   };
   return (
-    <GuideState value={{ open, isOpening: target !== null, isShown }}>
+    <GuideState value={{ open, isOpening: target !== null && switching.error === null, isShown }}>
       {isShown && <GuideLine onClose={() => setShown(false)} />}
       {children}
     </GuideState>

@@ -1,6 +1,6 @@
 /** Tests what the sample and a member's own network spare the user. */
 import { expect, test } from 'vitest';
-import { fileNamed, pending, show } from '../kit/recorded.ts';
+import { failure, fileNamed, pending, show } from '../kit/recorded.ts';
 import { ids, recorded } from '../kit/recording.ts';
 
 const { profiles } = recorded('owner', 'app.get', {});
@@ -16,6 +16,23 @@ test('the sample puts nothing on sale until the user asks for it', async () => {
   await expect.poll(() => screen.calls('profile.startSampleMachine')).toEqual([{}]);
   await screen.respond({}, { profiles });
   expect(await screen.button('Start the sample machine').count()).toBe(0);
+});
+
+test('the guide opens its step if the other profile becomes active only after its start has failed', async () => {
+  const none = { items: [], total: 0 };
+  const responses = {
+    'offer.list': { ...recorded('buyer', 'offer.list', { state: 'paid' }), ...none },
+    'offer.payments': { ...recorded('owner', 'offer.payments', {}), ...none },
+    'profile.switch': failure('SERVICE_FAILING'),
+  };
+  const screen = await show('/', { as: 'buyer', responses });
+  await screen.press('Continue as Ada');
+  await screen.sees('The step failed');
+  // Ada lacks this screen, so the switch first redirects to Home.
+  await screen.goTo('/requirements');
+  await screen.respond({}, { activeProfile: ids.owner });
+  await screen.sees('Step 2 of 4');
+  expect(screen.window.url()).toContain('#/open-requirements/');
 });
 
 test('only a real network speaks of bills in real money', async () => {
