@@ -1,6 +1,5 @@
 /** Assigns each test file to a suite. vitest.config.ts makes its projects from these lists. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { posix } from 'node:path';
 
 const root = `${import.meta.dirname}/../../..`;
 
@@ -85,7 +84,7 @@ const testFiles = readdirSync(`${root}/test`, { recursive: true, encoding: 'utf8
   .map((file) => `test/${file.replaceAll('\\', '/')}`);
 
 /** The code of these tests leaves no state in its process. The tests therefore share processes, which load each module only once. */
-const statelessUnits = findFiles([
+export const stateless = findFiles([
   'test/{paper-scheme,property,tidy,vectors}/*.test.ts',
   'test/unit/{electron,renderer}/**/*.test.ts',
   'test/unit/core/{base,consensus,crypto,dataset,ledger,proofs}/**/*.test.ts',
@@ -134,27 +133,3 @@ export const suiteFiles = {
   integration: takeFiles(networked),
   quick: [...unassigned],
 };
-
-/** Matches code that changes its process for the files after it, such as a shifted clock. Vitest itself restores the spies. */
-const changesProcess =
-  /\bvi\.(?:mock|stub|use|set)|\bprocess\.(?:on\(|chdir|env\.\w+ \S*= |env\[)|delete process|globalThis|^import \* as (?!fc )/m;
-
-/** Returns the file, and all the helpers in test/ that it imports. */
-function withHelpers(file: string): string[] {
-  const files = new Set([file]);
-  for (const each of files) {
-    const imports = [...readSource(each).matchAll(/from '(\.[^']+\.ts)'/g)].map(([, path = '']) => posix.join(each, '..', path));
-    for (const imported of imports) if (imported.startsWith('test/')) files.add(imported);
-  }
-  return [...files];
-}
-
-/**
- * These files share their processes. A new process costs a file with a network several seconds, to load and compile the product's code.
- * The files outside test/integration have another set-up (set-up.ts), so they cannot share a process with these.
- */
-const statelessNetworks = suiteFiles.integration.filter(
-  (file) => file.startsWith('test/integration/') && !withHelpers(file).some((each) => changesProcess.test(readSource(each))),
-);
-
-export const stateless = [...statelessUnits, ...statelessNetworks];
