@@ -24,13 +24,16 @@ import {
 } from './machine-options.ts';
 import { printGaps, printProblems, printTrouble, ruleText, sourceFields } from './source-output.ts';
 
-interface AddOptions extends ChoiceOptions {
-  readonly preset?: string;
-  readonly keepDays?: string;
+interface LimitOptions {
+  readonly keepDays?: string | false;
   readonly keepMb?: string;
 }
 
-interface ChangeOptions extends ChoiceOptions {
+interface AddOptions extends ChoiceOptions, LimitOptions {
+  readonly preset?: string;
+}
+
+interface ChangeOptions extends ChoiceOptions, LimitOptions {
   readonly address?: string;
   readonly all?: boolean;
 }
@@ -38,7 +41,7 @@ interface ChangeOptions extends ChoiceOptions {
 const SERIES_PRINTED = 200;
 
 export async function add(name: string, address: string, options: AddOptions): Promise<void> {
-  const { preset, keepDays, keepMb, home } = options;
+  const { preset, home } = options;
   const url = isUrl(address) ? address : resolve(address);
   const request = {
     name,
@@ -46,8 +49,7 @@ export async function add(name: string, address: string, options: AddOptions): P
     preset,
     ...parseMachineChoice(options),
     timeField: parseTimeField(options) ?? undefined,
-    keepDays: keepDays === undefined ? undefined : wholeNumber(keepDays, '--keep-days', 1, 36_500),
-    keepBytes: keepMb === undefined ? undefined : wholeNumber(keepMb, '--keep-mb', 1, 1e7) * 1e6,
+    ...parseLimits(options),
   };
 
   const isMachine = (await kindAt(url))?.explore !== undefined;
@@ -66,6 +68,17 @@ export async function add(name: string, address: string, options: AddOptions): P
   print(`See what arrives with: ${command(`source show ${shellWord(source.name)}`, options.home)}`);
 }
 
+function parseLimits({ keepDays, keepMb }: LimitOptions): { keepDays?: number | null; keepBytes?: number } {
+  return {
+    ...(keepDays !== undefined && { keepDays: keepDays === false ? null : wholeNumber(keepDays, '--keep-days', 1, 36_500) }),
+    ...(keepMb !== undefined && { keepBytes: wholeNumber(keepMb, '--keep-mb', 1, 1e7) * 1e6 }),
+  };
+}
+
+function describeJournal({ bytes, keepBytes, keepDays }: SourceView): string {
+  return `${Math.ceil(bytes / 1e6)} MB of ${keepBytes / 1e6} MB, ${keepDays === null ? 'no age limit' : `kept for ${counted(keepDays, 'day')}`}`;
+}
+
 function refuseLogin({ user, passwordFd, authority, fingerprint, unencrypted, clientId, alpn }: ChoiceOptions): void {
   if ([user, passwordFd, authority, fingerprint, unencrypted, clientId, alpn].some((value) => value !== undefined))
     throw argumentInvalid('a login applies only to the address of an OPC UA server or a broker');
@@ -75,21 +88,26 @@ export async function change(name: string, options: ChangeOptions): Promise<void
   if (options.all && options.pick !== undefined) throw argumentInvalid('give --all or --pick, but not both');
   const { address } = options;
   const url = address === undefined || isUrl(address) ? address : resolve(address);
-  const request = { name, url, ...parseMachineChoice(options), ...(options.all && { picks: [] }), timeField: parseTimeField(options) };
+  const limits = parseLimits(options);
+  const choice = { url, ...parseMachineChoice(options), ...(options.all && { picks: [] }), timeField: parseTimeField(options) };
+  const request = { name, ...choice, ...limits };
+  const changesLimits = Object.keys(limits).length > 0;
   const access = await readAccess(options);
   const source = await withMember(options, async (call) => {
     const tls = parseKeyPair(options);
-    if ((url !== undefined || tls !== undefined) && (await call('source.get', { name })).machine === null) {
+    if ((url !== undefined || tls !== undefined || changesLimits) && (await call('source.get', { name })).machine === null) {
       refuseLogin(options);
       return call('source.change', { ...request, tls });
     }
-    if (!options.test) return call('source.change', { ...request, access });
+    // New limits alone do not concern the machine, which may be switched off.
+    const isOnlyLimits = changesLimits && Object.values({ ...choice, ...access }).every((value) => value === undefined);
+    if (!options.test || isOnlyLimits) return call('source.change', { ...request, access });
     return withConnection(call, { to: { source: name, url }, access }, options.home, ({ connectionId }) =>
       call('source.change', { ...request, connectionId }),
     );
   });
   addResult('source change', sourceFields(source, options.home));
-  print(`The source ${source.name} was changed. Its readings stay.`);
+  print(`The source ${source.name} was changed. ${changesLimits ? `Journal: ${describeJournal(source)}.` : 'Its readings stay.'}`);
   printTrouble(source, options.home);
 }
 
@@ -119,7 +137,7 @@ export async function show(name: string, searchTerms: readonly string[], options
     Health: describeHealth(source.health),
     Readings: source.readings === 0 ? 'none' : `${source.readings}, from ${isoOrNull(source.firstMs)} to ${isoOrNull(source.lastMs)}`,
     'Last arrival': isoOrNull(source.lastArrivalMs) ?? 'none',
-    Journal: `${Math.ceil(source.bytes / 1e6)} MB of ${source.keepBytes / 1e6} MB, kept for ${source.keepDays} days`,
+    Journal: describeJournal(source),
   });
   print(...source.facts.map(english));
   for (const rule of source.rules) print(`Rule: ${ruleText(rule)}`);

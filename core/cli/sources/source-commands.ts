@@ -56,6 +56,12 @@ function withChoice(command: Command): Command {
     .option('--no-test', 'store the settings without connecting to the machine first');
 }
 
+function withLimits(command: Command): Command {
+  return command
+    .option('--keep-days <days>', 'delete readings this many days after their arrival (initially no age limit)')
+    .option('--keep-mb <megabytes>', `delete the oldest readings beyond this many megabytes (initially ${sourceDefaults.keepBytes / 1e6})`);
+}
+
 export function sourceCommand(): Command {
   const source = new Command('source').description("bring a machine's readings into this home");
   const add = homeCommand(
@@ -68,11 +74,9 @@ export function sourceCommand(): Command {
     .option(
       '--preset <name>',
       "read all files in the folder with these saved import settings (default: the saved settings that match each file's columns)",
-    )
-    .option('--keep-days <days>', `keep readings for this many days after their arrival (default: ${sourceDefaults.keepDays})`)
-    .option('--keep-mb <megabytes>', `keep at most this many megabytes of readings (default: ${sourceDefaults.keepBytes / 1e6})`);
+    );
   withAccess(
-    add,
+    withLimits(add),
     'the user certificate for logging in at a machine; for an influx:// source, its TLS certificate chain (PEM), needed if other computers can reach it',
   );
   withChoice(add).action(actions.add);
@@ -167,15 +171,19 @@ function addMachineCommands(source: Command): void {
     .argument('[ids...]', "ids from `source browse` (default: the source's values, or the first 200)")
     .option('--seconds <count>', 'stop after this time (default: at Ctrl-C)')
     .action(machineActions.watch);
-  const change = homeCommand(source, 'change', "change a source's address, login, certificate or values; its readings and feeds stay");
+  const change = homeCommand(source, 'change', "change a source's address, login, certificate, values or limits; its feeds stay");
   withChoice(
-    withAccess(change, 'the user certificate for logging in at a machine; for an influx:// source, its TLS certificate chain (PEM)'),
+    withAccess(
+      withLimits(change),
+      'the user certificate for logging in at a machine; for an influx:// source, its TLS certificate chain (PEM)',
+    ),
   )
     .argument('<name>', 'name of the source')
     .option(
       '--address <url>',
       "the source's new address, of the same kind as the old one; if it is a different server, you must enter the password again",
     )
+    .option('--no-keep-days', 'remove the age limit of the readings')
     .option('--no-rebirth', 'stop asking Sparkplug nodes to describe their values again (a "rebirth")')
     .option('--no-unencrypted', 'require encryption again')
     .option('--all', "take all values under a broker's topic again")

@@ -65,8 +65,11 @@ export interface MinuteArrivals {
 }
 
 export interface JournalReader {
-  /** All series, sorted by name. */
-  series(): Promise<readonly SeriesSummary[]>;
+  /**
+   * All series, sorted by name. With `recentMs`, returns only the series that got readings within that time before the last arrival,
+   * and `firstMs` is the first of those readings.
+   */
+  series(recentMs?: number): Promise<readonly SeriesSummary[]>;
   /**
    * Returns what has arrived for these series since `sinceCursor`, minute by minute in ascending order, and the cursor of the journal's
    * end. Readings before `fromMs` are left out, which saves reading most of a large journal.

@@ -88,11 +88,11 @@ export async function changedSource(
   change: SourceChange,
   connections: Connections,
 ): Promise<StoredSource> {
-  const { url, tls = before.tls, ...choice } = change;
+  const { url, tls = before.tls, keepDays = before.keepDays, keepBytes = before.keepBytes, ...choice } = change;
   if (change.tls !== undefined && before.tokenHash === null)
     throw choiceInvalid(say`A preset or a listener's certificate does not apply to this address.`, say`Leave it out.`);
   const address = await validateNewAddress(before.kind, { address: url ?? before.address, tls });
-  const after: StoredSource = { ...before, address, tls };
+  const after: StoredSource = { ...before, address, tls, keepDays, keepBytes };
 
   const { access = {}, ...settings } = choice;
   const { checkChoice } = await loadKind(before.kind);
@@ -116,7 +116,7 @@ export async function changedSource(
 async function mergeMachineSettings(
   before: Machine & Partial<StoredMachine>,
   address: string,
-  change: Omit<SourceChange, 'url' | 'tls'>,
+  change: Omit<SourceChange, 'url' | 'tls' | 'keepDays' | 'keepBytes'>,
   connections: Connections,
 ): Promise<StoredMachine> {
   const { connectionId, access: given, historyFromMs = before.historyFromMs, rebirth = before.rebirth } = change;

@@ -380,9 +380,21 @@ export class Sources implements Feature<OperationNames> {
       await this.#run(source);
       const running = this.#running.get(source.id);
       if (running?.hasNewProblems) await this.#notifyQuestions(source, running);
+      if (source.isAgeLimitLifted) await this.#notifyLiftedLimit(source);
     }
     for (const source of await storedSources(this.#documents)) await this.#savePins(source);
     return WATCH_MS;
+  }
+
+  async #notifyLiftedLimit({ isAgeLimitLifted: _, ...source }: StoredSource): Promise<void> {
+    const { name, keepDays, keepBytes } = source;
+    if (keepDays === null)
+      this.#member.host.notify('notice', {
+        about: { kind: 'source', id: name, side: 'owner' },
+        title: say`The source "${name}" now keeps its readings for more than 30 days`,
+        body: say`It deletes its oldest readings only when it holds ${Math.ceil(keepBytes / 1e6)} MB. You can change the source's limits.`,
+      });
+    await this.#save(source);
   }
 
   async #notifyQuestions(source: StoredSource, running: Running): Promise<void> {

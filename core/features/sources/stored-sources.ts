@@ -73,7 +73,10 @@ const storedSource = z.strictObject({
   revision: z.literal(1).optional(),
   tokenHash: z.string().nullable(),
   preset: z.string().optional(),
-  keepDays: z.int(),
+  /** Null if the readings have no age limit. */
+  keepDays: z.int().nullable(),
+  /** Set from the migration that has lifted the age limit, until the owner was notified. */
+  isAgeLimitLifted: z.literal(true).optional(),
   keepBytes: z.int(),
   uses: z.array(
     z.strictObject({ feed: z.string(), name: z.string().optional(), cursor: z.int().min(0), sold: z.array(soldSeries).optional() }),
@@ -94,7 +97,7 @@ const storedSource = z.strictObject({
   repairs: z.array(z.strictObject({ series: z.string().nullable(), atMs: z.number() })).optional(),
 });
 export type StoredSource = z.infer<typeof storedSource>;
-const sourcesDocument = singleDocument('sources', z.strictObject({ version: z.literal(1), sources: z.array(storedSource) }));
+export const sourcesDocument = singleDocument('sources', z.strictObject({ version: z.literal(1), sources: z.array(storedSource) }));
 
 export async function storedSources(documents: Documents): Promise<readonly StoredSource[]> {
   return (await documents.load(sourcesDocument))?.sources ?? [];

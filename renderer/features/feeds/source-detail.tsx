@@ -41,6 +41,7 @@ import styles from './feeds.module.css';
 import { MakeDataset } from './make-dataset.tsx';
 import { MoveListener } from './move-listener.tsx';
 import { type Repair, RepairDialog } from './repair-dialog.tsx';
+import { SourceLimits } from './source-limits.tsx';
 import { GapList, RuleList, SeriesList } from './source-lists.tsx';
 import { failureOf, isStarting, SourceProblems } from './source-problems.tsx';
 import { telegrafConfiguration } from './telegraf.ts';
@@ -61,7 +62,8 @@ interface DetailProps {
 
 export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
   const t = useTexts('feeds');
-  const [open, setOpen] = useState<'renew' | 'remove' | 'dataset' | 'move' | null>(null);
+  const ofRepairs = useTexts('repairs');
+  const [open, setOpen] = useState<'renew' | 'remove' | 'dataset' | 'move' | 'limits' | null>(null);
   const [repair, setRepair] = useState<Repair | null>(null);
   const [, navigate] = useLocation();
   const { name, kind, state, series, machine } = source;
@@ -90,6 +92,7 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
         items={[
           ...(machine === null ? [] : [{ id: 'change', label: t('source.change'), onAction: () => navigate(machineRoute(name)) }]),
           ...(kind === 'influx' ? [{ id: 'move', label: t('source.move'), onAction: () => setOpen('move') }] : []),
+          { id: 'limits', label: ofRepairs('limits'), onAction: () => setOpen('limits') },
           ...offered.map((id) => ({ id, label: t(`source.${id}`), danger: id === 'remove', onAction: () => setOpen(id) })),
         ]}
       />
@@ -111,6 +114,7 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
       </Stack>
       {open === 'dataset' && <MakeDataset source={source} onClose={() => setOpen(null)} />}
       {open === 'move' && <MoveListener source={source} onClose={() => setOpen(null)} />}
+      {open === 'limits' && <SourceLimits source={source} onClose={() => setOpen(null)} />}
       {repair !== null && <RepairDialog source={source} repair={repair} onClose={() => setRepair(null)} />}
       {offered.map((step) => (
         <ConfirmDialog
@@ -205,7 +209,7 @@ function Facts({ source, onRepair }: { readonly source: SourceView; readonly onR
         items={[
           { label: t(kind === 'folder' ? 'source.folder' : 'address'), value: address },
           { label: t('stored'), value: t('stored.of', { used: formatBytes(bytes, language), most: formatBytes(keepBytes, language) }) },
-          { label: ofRepairs('kept'), value: localDuration(keepDays * DAY_MS, language) },
+          { label: ofRepairs('kept'), value: keepDays === null ? ofRepairs('kept.always') : localDuration(keepDays * DAY_MS, language) },
           ...(facts.length > 0 ? [{ label: ofRepairs(kind === 'folder' ? 'facts.folder' : 'facts'), value: <div>{facts}</div> }] : []),
           ...(source.machine?.rebirth ? [{ label: 'Sparkplug', value: forbid }] : []),
         ]}

@@ -31,6 +31,7 @@ import {
   cursorAt,
   HEADER_BYTES,
   type JournalLocation,
+  lastRestoredIn,
   offsetOf,
   SegmentCipher,
   segmentOf,
@@ -45,6 +46,7 @@ const MINUTE_MS = 60_000;
 
 interface Segment {
   readonly end: number;
+  readonly writtenMs: number;
   readonly hours: ReadonlySet<number> | null;
   readonly extent: ReturnType<Summary['extent']>;
   /** The summary so far. Set only while the segment is unfinished. */
@@ -108,6 +110,7 @@ export class Journal implements JournalReader {
   readonly #segments = new Map<number, Segment>();
   /** The merged summaries of all finished segments. */
   #finished = new Summary();
+  #lastRestored = -1;
   #oldest: { readonly number: number; readonly arrivalMs: number } | undefined;
 
   constructor(location: JournalLocation) {
@@ -145,15 +148,31 @@ export class Journal implements JournalReader {
     });
   }
 
-  async series(): Promise<readonly SeriesSummary[]> {
-    return (await this.contents()).series;
+  async series(recentMs?: number): Promise<readonly SeriesSummary[]> {
+    const { series } = await this.contents();
+    if (recentMs === undefined) return series;
+    const segments = await this.#mutex(async () => [...this.#segments]);
+    const sinceMs = segments.reduce((newest, [, { writtenMs }]) => Math.max(newest, writtenMs), 0) - recentMs;
+    const recent = segments.filter(([, { writtenMs }]) => writtenMs >= sinceMs);
+    if (recent.length === segments.length) return series;
+
+    const merged = new Summary();
+    for (const [number, { growing }] of recent) merged.merge(growing ?? (await this.#storedSummary(number)) ?? new Summary());
+    return series.flatMap((each) => {
+      const firstMs = merged.series.get(each.name)?.firstMs ?? Infinity;
+      return firstMs > each.lastMs ? [] : { ...each, firstMs: Math.max(each.firstMs, firstMs) };
+    });
   }
 
-  /** Returns when the oldest stored batch arrived, or null if there is none. Earlier batches have expired, or were lost. */
+  /**
+   * Returns the arrival time from which the journal has every batch, or null if there is none. Earlier batches may have been deleted.
+   * Batches from a backup do not count, because those that arrived after the backup are lost.
+   */
   oldestArrivalMs(): Promise<number | null> {
     return this.#mutex(async () => {
       await this.#catchUp();
       for (const [number, { end }] of this.#segments) {
+        if (number <= this.#lastRestored) continue;
         if (this.#oldest?.number === number) return this.#oldest.arrivalMs;
         const [first] = (await this.#framesOf(number, HEADER_BYTES, end)) ?? [];
         if (first === undefined) continue;
@@ -280,6 +299,7 @@ export class Journal implements JournalReader {
     const names = (await readdir(this.#location.folder).catch(unlessMissing)) ?? [];
     const numbers = segmentsIn(names);
     const files = new Set(names);
+    this.#lastRestored = lastRestoredIn(names);
     const known = [...this.#segments.keys()];
     if (known.some((number, index) => numbers[index] !== number)) {
       this.#segments.clear();
@@ -288,18 +308,23 @@ export class Journal implements JournalReader {
     for (const number of numbers) {
       const segment = this.#segments.get(number);
       if (segment !== undefined && segment.growing === undefined) continue;
-      const sealed = files.has(summaryName(number)) ? await readFile(summaryPath(this.#location, number)).catch(unlessMissing) : undefined;
-      const stored = sealed && Summary.open(this.#location.key, number, sealed);
+      const stored = files.has(summaryName(number)) ? await this.#storedSummary(number) : undefined;
       const summary = stored ?? segment?.growing ?? new Summary();
       if (stored) this.#finished.merge(stored);
       else for (const { frame, end } of (await this.#framesOf(number, summary.end, Infinity)) ?? []) summary.add(frame, end);
       this.#segments.set(number, {
         end: summary.end,
+        writtenMs: summary.writtenMs,
         hours: summary.hours,
         extent: summary.extent(),
         ...(stored ? {} : { growing: summary }),
       });
     }
+  }
+
+  async #storedSummary(number: number): Promise<Summary | undefined> {
+    const sealed = await readFile(summaryPath(this.#location, number)).catch(unlessMissing);
+    return sealed && Summary.open(this.#location.key, number, sealed);
   }
 
   /** Decrypts a segment's frames between two offsets. Returns undefined if the writer has just deleted the segment. */

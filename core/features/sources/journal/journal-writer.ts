@@ -41,7 +41,8 @@ import { SeriesRegister } from './series-register.ts';
 import { HOUR_MS, Summary } from './summary.ts';
 
 export interface Retention {
-  readonly keepDays: number;
+  /** Null if the readings have no age limit. */
+  readonly keepDays: number | null;
   readonly keepBytes: number;
   /** Feeds still need the data from this position on, so it is never deleted. Null if no feed uses the journal. */
   readonly neededFrom: Cursor | null;
@@ -161,7 +162,7 @@ export class JournalWriter {
       what: 'This source has no storage space left, and a feed still needs all of its stored readings.',
       consequence:
         'The source takes no new readings. If you send them with Telegraf, Telegraf keeps them for a while and sends them again.',
-      remedy: 'Resume or end the feeds of this source.',
+      remedy: "Resume or end the feeds of this source, or raise the source's size limit.",
     });
     this.onRefused(error);
     throw error;
@@ -172,6 +173,7 @@ export class JournalWriter {
    */
   tidy(trustedMs = this.#clocks.wallMs()): void {
     if (this.#open !== null && this.#clocks.steadyMs() - this.#open.sinceMs >= HOUR_MS) this.finishSegment();
+    if (this.retention.keepDays === null) return;
     const oldestMs = trustedMs - this.retention.keepDays * 24 * HOUR_MS;
     this.#dropWhile((writtenMs) => writtenMs < oldestMs);
   }
@@ -219,7 +221,7 @@ export class JournalWriter {
   #begin(): OpenSegment {
     const { bavail, blocks, bsize } = statfsSync(this.#location.folder);
     if (bavail * bsize < Math.min(RESERVE_BYTES, (blocks * bsize) / 20)) throw Object.assign(new Error('no room'), { code: 'ENOSPC' });
-    // Each feed saves its position in the journal, and a backup contains these positions but not the journal.
+    // Each feed saves its position in the journal, and a backup may contain these positions without the journal.
     // We derive the segment's number from the time, so new segments come after the saved positions even after a restore.
     const byTime = Math.min(Math.floor(this.#clocks.wallMs() / 10_000), 2 ** 28 + 2 ** 27);
     this.#number = Math.max(this.#number + 1, byTime, segmentOf(this.retention.neededFrom ?? 0) + 1);

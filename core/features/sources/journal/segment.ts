@@ -34,9 +34,16 @@ export const segmentPath = ({ folder }: JournalLocation, segment: number) => joi
 export const summaryName = (segment: number) => `${segment}.summary`;
 export const summaryPath = ({ folder }: JournalLocation, segment: number) => join(folder, summaryName(segment));
 
+/** Names the empty file which says that the segments up to this one come from a backup, so readings may be missing after them. */
+export const restoredName = (segment: number) => `${segment}.restored`;
+
 /** Returns the numbers of the segments among a folder's files, ascending. */
-export function segmentsIn(names: readonly string[]): number[] {
-  return names.flatMap((name) => (/^\d+\.readings$/.test(name) ? [Number.parseInt(name, 10)] : [])).sort((left, right) => left - right);
+export const segmentsIn = (names: readonly string[]) => numbersIn(names, /^\d+\.readings$/);
+/** Returns the number of the newest segment that comes from a backup, or -1. */
+export const lastRestoredIn = (names: readonly string[]) => numbersIn(names, /^\d+\.restored$/).at(-1) ?? -1;
+
+function numbersIn(names: readonly string[], pattern: RegExp): number[] {
+  return names.flatMap((name) => (pattern.test(name) ? [Number.parseInt(name, 10)] : [])).sort((left, right) => left - right);
 }
 
 export class SegmentCipher {

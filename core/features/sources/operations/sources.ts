@@ -70,7 +70,8 @@ export const sourceView = z.strictObject({
   lastMs: z.int().nullable(),
   lastArrivalMs: z.int().nullable(),
   bytes: z.int(),
-  keepDays: z.int(),
+  /** Null if the readings have no age limit. */
+  keepDays: z.int().nullable(),
   keepBytes: z.int(),
   /** Readings that were rejected, such as those with a time in the future. */
   setAside: z.array(z.strictObject({ reason: localizedText, count: z.int() })),
@@ -115,6 +116,8 @@ const withToken = sourceView.extend({ token: line(200).nullable() });
  */
 const machineRequest = machineChoice.extend({ connectionId: localId.optional(), access: machineAccess.optional() });
 const tls = z.strictObject({ certificate: path, key: path }).optional();
+/** The oldest readings are deleted beyond these limits. A null `keepDays` means no age limit. */
+const limits = { keepDays: z.int().min(1).nullish(), keepBytes: z.int().min(1).optional() };
 
 export const sourceOperations = {
   /**
@@ -125,8 +128,7 @@ export const sourceOperations = {
     sourceRef.extend({
       url: path,
       preset: z.string().optional(),
-      keepDays: z.int().min(1).optional(),
-      keepBytes: z.int().min(1).optional(),
+      ...limits,
       tls,
       ...machineRequest.shape,
     }),
@@ -139,9 +141,9 @@ export const sourceOperations = {
       windowResponse: (response) => response.nullable(),
     },
   ),
-  /** Changes a source's address, its login or what it takes from a machine. The journal stays. `picks` replaces the earlier ones. */
+  /** Changes a source's address, its login, its limits or what it takes from a machine. `picks` replaces the earlier ones. */
   'source.change': delegate.action(
-    sourceRef.extend({ url: path.optional(), tls, ...machineRequest.shape, timeField: timeFieldChange }),
+    sourceRef.extend({ url: path.optional(), tls, ...limits, ...machineRequest.shape, timeField: timeFieldChange }),
     sourceView,
     {
       windowRequest: (request) => request.omit({ access: true }).extend({ url: sourceUrl.optional(), tls: keyPairTokens.optional() }),

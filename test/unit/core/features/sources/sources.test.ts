@@ -162,3 +162,19 @@ test('follows a growing file, and never reads an incomplete line or the same row
     { name: 'temperature [°C]', kind: 'number', unit: '°C', readings: 2, last: '23.25' },
   ]);
 }, 60_000);
+
+test('has no age limit until the owner sets one, and reports a lifted limit once', async () => {
+  const name = 'logger';
+  expect(await scene.call('source.get', { name })).toMatchObject({ keepDays: null, keepBytes: 1e10 });
+  expect(await scene.call('source.change', { name, keepDays: 7 })).toMatchObject({ keepDays: 7, keepBytes: 1e10 });
+  expect(await scene.call('source.change', { name, keepDays: null, keepBytes: 1e9 })).toMatchObject({ keepDays: null, keepBytes: 1e9 });
+
+  const stored = () => storedSources(scene.documents);
+  await saveSources(
+    scene.documents,
+    (await stored()).map((source) => ({ ...source, isAgeLimitLifted: true })),
+  );
+  await scene.restart();
+  await scene.until(async () => (await stored()).every(({ isAgeLimitLifted }) => !isAgeLimitLifted));
+  expect(scene.notices.filter(({ title }) => english(title).includes('more than 30 days'))).toHaveLength(1);
+}, 60_000);

@@ -164,3 +164,15 @@ test("a restored backup's cursor lies before all readings of the new journal", a
   await restored.write(['a', 1, 2]);
   expect((await restored.reader.arrivals(['a'], (await lost.reader.arrivals([], 0)).cursor)).minutes).toHaveLength(1);
 });
+
+test('keeps readings of any age without an age limit, and tells which of them arrived recently', async () => {
+  const { write, writer, reader, clock, values } = scene({ keepDays: null });
+  await write(['a', 0, 1], ['b', 0, 1]);
+  writer.finishSegment();
+  clock.wall += 400 * DAY;
+  await write(['a', 5 * DAY, 2]);
+  writer.finishSegment();
+  writer.tidy();
+  expect(await values()).toEqual([1, 2]);
+  expect(await reader.series(30 * DAY)).toMatchObject([{ name: 'a', firstMs: T + 5 * DAY }]);
+});
