@@ -5,14 +5,16 @@
  */
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
 import { delegateBackup, kindOfBackup } from '../../core/platform/home/backup-manifest.ts';
+import { Staging } from '../../core/platform/home/backup-staging.ts';
 import type { CallContext } from '../../core/platform/hosting/link.ts';
 import { backupRhythm } from '../../core/platform/operations/unattended.ts';
 import { openForBackup, readBackupManifest, rehearseBackup, restoreBackup, saveBackup } from '../../core/program/backup/backup.ts';
+import { readingBytesIn } from '../../core/program/backup/journals.ts';
 import { setSchedule } from '../../core/program/backup/scheduled-backups.ts';
 import { restoreHome } from '../../core/program/recovery/restore/restore.ts';
 import { serviceLabel } from '../service-text.ts';
@@ -26,6 +28,7 @@ const homeRequest = z.strictObject({ home: path, key: z.instanceof(Uint8Array), 
  */
 const delegateHome = homeRequest.pick({ home: true, key: true });
 const backupRequest = homeRequest.extend({ file: path, passphrase: z.string(), delegate: delegateHome.optional() });
+const saveRequest = backupRequest.extend({ readings: z.boolean().optional() });
 /** A profile's backup is restored into the folder `home`. A network's backup is restored into the folder `network`. */
 const restoreRequest = backupRequest.extend({ network: path });
 const scheduleRequest = homeRequest.extend({ ...backupRhythm.shape, folder: path, passphrase: z.string().nullable() });
@@ -45,7 +48,7 @@ function withStepPrefix(work: string, progress: Progress): Progress {
 runService(async (_, { main }) => ({
   handlers: {
     save: async (value: unknown, context: CallContext) => {
-      const { home, key, file, passphrase, delegate } = backupRequest.parse(value);
+      const { home, key, file, passphrase, delegate, readings } = saveRequest.parse(value);
       const reportProgress = progressReporter(context);
       const progressOptions = {
         signal: context.signal,
@@ -55,21 +58,25 @@ runService(async (_, { main }) => ({
       // A profile's backup may overwrite an existing file, because the user confirmed the overwrite in the save dialog. A network's backup
       // never overwrites a file, because the file could be another network's only backup.
       const replaces = !('homes' in opened);
-      const delegateFile = join(home, delegateBackup);
+      const staging = new Staging(home, dirname(file));
+      let delegateFile: string | undefined;
       try {
         if (delegate !== undefined) {
+          // The delegate runs the sources, so its backup may be too large for the home's disk.
+          delegateFile = await staging.placeFor(readings === false ? 0 : await readingBytesIn(delegate.home));
           await saveBackup(await openForBackup(delegate.home, { key: delegate.key }), delegateFile, passphrase, {
             ...progressOptions,
+            readings,
             replaces: true,
           });
           await rehearseBackup(delegateFile, passphrase, progressOptions);
         }
-        const { bytes } = await saveBackup(opened, file, passphrase, { ...progressOptions, replaces });
+        const { bytes } = await saveBackup(opened, file, passphrase, { ...progressOptions, readings, delegateFile, replaces });
         // Verify the backup by reading the saved file.
         await rehearseBackup(file, passphrase, progressOptions);
         return { bytes };
       } finally {
-        await rm(delegateFile, { force: true });
+        await staging.remove();
       }
     },
     schedule: async (value: unknown) => {

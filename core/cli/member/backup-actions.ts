@@ -10,6 +10,7 @@ import { canReplaceValidators } from '../../network/node/restore.ts';
 import { documentFile } from '../../platform/home/home-store.ts';
 import { readNewPassphrase, readPassphrase } from '../../platform/home/passphrase-input.ts';
 import { type BackupSummary, openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../../program/backup/backup.ts';
+import { readingBytesIn } from '../../program/backup/journals.ts';
 import { kindLabel } from '../../program/operations/history.ts';
 import type { RestoreProgress } from '../../program/recovery/restore/restore.ts';
 import { backlogDocument, backlogWarning } from '../../trade/datasets/restore-backlog.ts';
@@ -22,10 +23,17 @@ interface BackupOptions {
   readonly backupPassphraseFile?: string;
 }
 
+interface SaveOptions extends HomeOptions, BackupOptions {
+  readonly ciphertexts: boolean;
+  readonly readings: boolean;
+}
+
+const megabytes = (bytes: number) => `${Math.ceil(bytes / 1e6)} MB`;
+
 /** The texts for each kind of home. `holds` describes what its backup contains, and `next` tells the user what to do after a restore. */
 const kinds: Readonly<Record<BackupSummary['kind'], { readonly holds: string; readonly next: (home: string) => string }>> = {
   person: {
-    holds: 'everything of yours: keys, trades, datasets and received data',
+    holds: 'your keys, trades, datasets and received data',
     next: () => 'Stop using the original home. A recovery phrase must be used on only one installation at a time.',
   },
   operator: {
@@ -53,11 +61,15 @@ const kinds: Readonly<Record<BackupSummary['kind'], { readonly holds: string; re
 };
 
 /** Saves a backup of a home to a file. */
-export async function save(file: string, options: HomeOptions & BackupOptions & { readonly ciphertexts: boolean }): Promise<void> {
+export async function save(file: string, options: SaveOptions): Promise<void> {
+  const { ciphertexts, readings } = options;
   const store = await openForBackup(options.home, await lockOf(options));
+  const readingBytes = readings ? await readingBytesIn(options.home) : 0;
+  if (readingBytes > 0)
+    printMessage(`The backup will hold ${megabytes(readingBytes)} of readings from your sources. To leave them out, add --no-readings.`);
   const passphrase = await readNewPassphrase(backupSecret(options, 'New passphrase for the backup: '));
   if (existsSync(join(options.home, documentFile(backlogDocument.name)))) warn(backlogWarning);
-  const { bytes, summary } = await saveBackup(store, file, passphrase, { ciphertexts: options.ciphertexts });
+  const { bytes, summary } = await saveBackup(store, file, passphrase, { ciphertexts, readings });
   addResult('backup save', { ...summary, file, bytes });
   printFields({ backup: file, bytes, ...contentsOf(summary) });
   print(`Check the backup now with: vouchsafe backup check ${shellWord(file)}`);
@@ -138,9 +150,10 @@ function progressPrinter(home: string): (progress: RestoreProgress) => void {
   };
 }
 
-function contentsOf({ kind, documents, datasets, received, ciphertexts }: BackupSummary): Record<string, string | number> {
+function contentsOf({ kind, documents, datasets, received, ciphertexts, readingBytes }: BackupSummary): Record<string, string | number> {
   const { holds } = kinds[kind];
-  if (kind === 'person') return { holds, documents, datasets, received, ciphertexts };
+  if (kind === 'person')
+    return { holds, documents, datasets, received, ciphertexts, readings: readingBytes > 0 ? megabytes(readingBytes) : 'none' };
   if (kind === 'network') return { holds, ciphertexts };
   return { holds, documents, ...(kind === 'proxy' ? { ciphertexts } : {}) };
 }

@@ -21,6 +21,7 @@ export function backupCommand(): Command {
   )
     .argument('<file>', 'the backup file; an older backup is replaced once the new one is complete')
     .option('--no-ciphertexts', 'leave out encrypted datasets and proving keys, which the storage nodes also hold')
+    .option('--no-readings', "leave out the readings that the home's sources have collected")
     .action(actions.save);
   secret(backup.command('check').description('verify a whole backup without writing anything'))
     .argument('<file>', 'the backup')

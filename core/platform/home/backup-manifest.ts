@@ -28,6 +28,8 @@ const documentPath = 'network\\.json|documents/[a-z0-9][a-z0-9-]{0,99}';
  * A backup omits a table's commitment and proofs, because they can be recomputed.
  */
 const folderFile = '(?:dataset\\.json|original|column-(?:0|[1-9][0-9]{0,3})|table\\.json|table)';
+/** Matches a source's readings, their summaries, and the files in which the source notes its progress. */
+const journalPath = 'journals/[0-9a-f]{16}/(?:[0-9]{1,10}\\.(?:readings|summary)|files|variables|spool)';
 const ciphertextPath = 'ciphertexts/[0-9a-f]{64}';
 /**
  * The backup of an app profile's delegate, which is a second home without the recovery phrase.
@@ -51,6 +53,7 @@ const homeKinds = {
       documentPath,
       `datasets/[0-9a-f]{64}/${folderFile}`,
       `received/(?:0|[1-9][0-9]{0,77})/${folderFile}`,
+      journalPath,
       ciphertextPath,
       archiveFile.replace('.', '\\.'),
       delegateBackup.replace('.', '\\.'),

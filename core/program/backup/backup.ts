@@ -31,6 +31,7 @@ import {
   type ArchivedCounts,
   type BackupEntry,
   type BackupManifest,
+  delegateBackup,
   documentAt,
   type HomeKind,
   isBackupPath,
@@ -61,6 +62,7 @@ import {
   networkFiles,
   type OpenNetwork,
 } from './content.ts';
+import { isJournalPath, markRestoredJournals } from './journals.ts';
 import { FileWriter, flushesAtOnce, hashSources } from './many-files.ts';
 import { ledgerKeepers, linkLedgers } from './restored-ledgers.ts';
 
@@ -86,6 +88,8 @@ export interface BackupSummary {
   readonly datasets: number;
   readonly received: number;
   readonly ciphertexts: number;
+  /** The size of the sources' readings. */
+  readonly readingBytes: number;
 }
 
 /** A restore needs this much free disk space beyond the size of the files, for the file system's overhead. */
@@ -110,7 +114,7 @@ export async function openForBackup(
 
 /**
  * Saves a home or a network to `path`. Set `ciphertexts` to false to leave out the encrypted data files and the proving keys.
- * The proxies also have copies of these files.
+ * The proxies also have copies of these files. Set `readings` to false to leave out the readings of a member's sources.
  * @throws AppError `BACKUP_OF_VALIDATOR`, `BACKUP_OF_RUNNING_NETWORK`, `BACKUP_NOT_A_PERSONS_HOME`, `SEALED_DAMAGED`,
  * `FILE_NOT_READABLE`, and the errors of {@link writeBackup}
  */
@@ -120,6 +124,9 @@ export async function saveBackup(
   passphrase: string,
   options: BackupWatch & {
     readonly ciphertexts?: boolean;
+    readonly readings?: boolean | undefined;
+    /** The backup of the home's delegate, which becomes a part of this backup. */
+    readonly delegateFile?: string | undefined;
     readonly cost?: PassphraseCost;
     /** Whether the user agreed to overwrite any file at `path`. */
     readonly replaces?: boolean;
@@ -129,22 +136,23 @@ export async function saveBackup(
   attemptsLeft = 2,
 ): Promise<{ bytes: number; summary: BackupSummary }> {
   requireAcceptablePassphrase(passphrase);
-  const { signal, ciphertexts = true, cost } = options;
+  const { signal, ciphertexts = true, readings = true, delegateFile, cost } = options;
   const createdAtMs = systemClock.nowMs();
   // An authority holds a share of the network's secret, and we record which share the backup contains.
   // Read the share's number first, so that a new share that arrives during the backup does not count as saved.
   const share = await shareIn(opened.folder);
   const staging = new Staging(opened.folder, dirname(await behindLinks(resolve(path))));
   try {
-    const { owner, documents, sources: found, isStandalone } = await contentOf(opened, staging);
+    const { owner, documents, sources: found, isStandalone } = await contentOf(opened, staging, readings);
     const { kind } = owner;
     if (kind === 'validator') throw validatorBackupError();
     if (kind === 'front') throw frontBackupError();
     if (!options.replaces) await requireReplaceable(path, passphrase, owner.homeKey);
     // Skip files that `isBackupPath` rejects. Such files are incomplete or do not belong to Vouchsafe.
-    const sources = found.filter(
-      (source) => isBackupPath(kind, source.path) && (ciphertexts || !/(^|\/)(ciphertexts|artifacts)\//.test(source.path)),
-    );
+    const isLeftOut = (name: string) =>
+      (!ciphertexts && /(^|\/)(ciphertexts|artifacts)\//.test(name)) || (delegateFile !== undefined && name === delegateBackup);
+    const sources = found.filter((source) => isBackupPath(kind, source.path) && !isLeftOut(source.path));
+    if (delegateFile !== undefined) sources.push({ path: delegateBackup, diskPath: delegateFile });
     if (!isStandalone) await requireNetworkFile(sources.find((source) => source.path === networkFile)?.diskPath);
     // A running program moves the files of finished deliveries into the home's archive.
     // Copy that archive last, so that it includes every file that has moved there since the backup began.
@@ -275,6 +283,7 @@ export async function restoreBackup(
     const manifest = await readBackup(file, passphrase, sink, verifyOptions(options));
     await linkLedgers(partial, manifest, writer);
     await writer.flushed();
+    await markRestoredJournals(partial);
     await adoptHomes(partial, manifest, lock);
     const kind = kindOfBackup(manifest);
     await notePkgBackup(kind, partial, { path: file, savedAtMs: manifest.createdAtMs });
@@ -396,6 +405,7 @@ function summaryOf(kind: HomeKind, { createdAtMs, files, archived }: Contents): 
     datasets: distinct('datasets'),
     received: distinct('received') + (archived?.received ?? 0),
     ciphertexts: distinct('ciphertexts'),
+    readingBytes: files.reduce((sum, { path, size }) => sum + (isJournalPath(path) ? size : 0), 0),
   };
 }
 

@@ -30,6 +30,7 @@ import { requireKnownFormat } from '../../platform/member/home/home-format.ts';
 import { artifactsOf, networkFolders } from '../../platform/network-file/folders.ts';
 import { writing } from '../../platform/system/atomic-file.ts';
 import { textFile } from '../../platform/system/text-file.ts';
+import { journalFiles } from './journals.ts';
 
 export type HomeToBackUp = Pick<HomeStore, 'folder' | 'snapshot'>;
 
@@ -80,6 +81,7 @@ const serviceShape = z.looseObject({
 });
 const standalone = z.object({ networkSigner: z.null() });
 const withArchive = z.object({ hasArchive: z.literal(true) });
+const sourceList = z.object({ sources: z.array(z.object({ id: z.string() })) });
 /** The interval at which the backup checks whether a finished import has renamed the dataset's folder. */
 const settleMs = 100;
 const settleAttempts = 50;
@@ -90,18 +92,20 @@ const importSuffix = '.import';
  * Lists the files to save. Later changes of the homes do not affect them.
  * @throws AppError `BACKUP_OF_RUNNING_NETWORK`, `BACKUP_NOT_A_PERSONS_HOME`, `SEALED_DAMAGED`
  */
-export function contentOf(opened: HomeToBackUp | OpenNetwork, staging: Staging): Promise<Content> {
-  return 'homes' in opened ? contentOfNetwork(opened, staging) : contentOfHome(opened, staging);
+export function contentOf(opened: HomeToBackUp | OpenNetwork, staging: Staging, withReadings: boolean): Promise<Content> {
+  return 'homes' in opened ? contentOfNetwork(opened, staging) : contentOfHome(opened, staging, withReadings);
 }
 
-async function contentOfHome(home: HomeToBackUp, staging: Staging): Promise<Content> {
+async function contentOfHome(home: HomeToBackUp, staging: Staging, withReadings: boolean): Promise<Content> {
   // Pin the files before reading the documents and the database, which may refer to a file that is deleted a moment later.
   const before = await pinFiles(await personsFiles(home.folder, new Map()), staging);
+  const journalsBefore = withReadings ? await pinFiles(await journalFiles(home.folder), staging) : [];
   const { key, documents } = await home.snapshot();
   try {
     const kind = await kindOfHome(home.folder, documents);
     const inputs: BackupInput[] = [];
     let isStandalone = false;
+    let journalIds: string[] = [];
     for (const [name, sealed] of documents) {
       // Check that each document can be decrypted. Otherwise the backup of a damaged home could overwrite a good backup.
       const content = await openDocument(systemSealing, name, { key }, sealed);
@@ -111,6 +115,7 @@ async function contentOfHome(home: HomeToBackUp, staging: Staging): Promise<Cont
         archiveOf(home.folder).setRequired(withArchive.safeParse(content).success);
         isStandalone = standalone.safeParse(content).success;
       }
+      if (name === 'sources' && withReadings) journalIds = sourceList.parse(content).sources.map(({ id }) => id);
       inputs.push({
         path: `documents/${name}`,
         size: sealed.length,
@@ -122,7 +127,13 @@ async function contentOfHome(home: HomeToBackUp, staging: Staging): Promise<Cont
     // Of the files pinned earlier, keep those whose dataset has a document.
     // For a storage node, keep all, because after a restore it removes the files that its database does not list.
     const stillNeeded = before.filter(({ path }) => kind === 'proxy' || documents.has(`dataset-${path.split('/')[1]}`));
-    const sources = new Map([...stillNeeded, ...(await pinFiles(listed, staging))].map((source) => [source.path, source]));
+    // A feed's document has a position in its journal, so list the segments again after reading the documents.
+    // Keep the earlier notes of a source's progress, because newer ones could count readings that the backup lacks.
+    const segments = withReadings ? (await journalFiles(home.folder)).filter(({ segment }) => segment !== Infinity) : [];
+    const journals = [...journalsBefore, ...(await pinFiles(segments, staging))].filter(({ path }) =>
+      journalIds.includes(path.split('/')[1] as string),
+    );
+    const sources = new Map([...stillNeeded, ...journals, ...(await pinFiles(listed, staging))].map((source) => [source.path, source]));
     // An interrupted attempt to join may have left a network file.
     if (isStandalone) sources.delete(networkFile);
     return { owner: { kind, homeKey: toHex(key) }, documents: inputs, sources: [...sources.values()], isStandalone };
@@ -155,7 +166,7 @@ async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, sta
   const documents: BackupInput[] = [];
   const sources = new Map<string, Source>();
   for (const [name, home] of homes) {
-    const content = await contentOfHome(home, staging);
+    const content = await contentOfHome(home, staging, false);
     keys[name] = content.owner.homeKey;
     for (const input of content.documents) documents.push({ ...input, path: `${name}/${input.path}` });
     for (const { path, diskPath } of content.sources) {

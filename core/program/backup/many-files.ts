@@ -12,6 +12,7 @@ import type { BackupInput } from '../../platform/home/backup-file.ts';
 import { writing } from '../../platform/system/atomic-file.ts';
 import { fileSource } from '../../platform/system/encrypted-file.ts';
 import type { Source } from './content.ts';
+import { isJournalPath } from './journals.ts';
 
 /** A file up to this size is read in one synchronous call, which costs a tenth of a stream. */
 const smallBytes = 64 << 10;
@@ -41,11 +42,14 @@ export async function hashSources(
       onProgress(done + size, total);
     }
     done += size;
+    // A source may append to its journal meanwhile, so only the bytes that were hashed are saved. Any other file must stay as it is.
+    const length = isJournalPath(path) ? size : Infinity;
     inputs.push({
       path,
       size,
       sha256: `0x${hash.digest('hex')}`,
-      bytes: () => (isSmall ? [readFileSync(diskPath)] : createReadStream(diskPath)),
+      bytes: () =>
+        length === 0 || isSmall ? [readFileSync(diskPath).subarray(0, length)] : createReadStream(diskPath, { end: length - 1 }),
     });
   }
   return inputs;

@@ -37,7 +37,7 @@ export interface BackupPorts extends MainPorts {
 
 export class Backups {
   readonly #ports: BackupPorts;
-  /** Runs profile backups one at a time, because two backups of one profile would use the same file for its delegate's data. */
+  /** Runs profile backups one at a time, because each needs temporary room for its delegate's data. */
   readonly #mutex = createQueue();
 
   constructor(ports: BackupPorts) {
@@ -45,10 +45,10 @@ export class Backups {
   }
 
   /** Backs up the active profile, together with its delegate (the second home, which runs its feeds and subscriptions). */
-  async save(context: CallContext): Promise<ResponseOf<'backup.save'>> {
+  async save({ readings }: RequestOf<'backup.save'>, context: CallContext): Promise<ResponseOf<'backup.save'>> {
     const { installation, profiles, delegates, appFolders } = this.#ports;
     const id = profiles.activeId();
-    const homes = () => ({ ...this.#home(appFolders.profile(id)), ...(delegates.has(id) && this.#delegate(id)) });
+    const homes = () => ({ ...this.#home(appFolders.profile(id)), ...(delegates.has(id) && this.#delegate(id)), readings });
     const saved = await this.#mutex(() => this.#save(installation.profile(id).name, homes, context));
     if (saved.saved) installation.updateProfile(id, { lastBackupAtMs: Date.now() });
     return saved;

@@ -1,9 +1,10 @@
 /** The backup settings: the time of the profile's last backup, and buttons to back up and restore. */
 import { ArchiveRestore, Save } from 'lucide-react';
-import { useIsStandalone, useTask } from '../../api/client.ts';
+import { useState } from 'react';
+import { useCall, useIsStandalone, useTask } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, formatBytes, formatTime, LinkButton, Notice, TaskProgress, toast } from '../../ui/index.ts';
+import { Button, Checkbox, ErrorPanel, formatBytes, formatTime, LinkButton, Notice, TaskProgress, toast } from '../../ui/index.ts';
 import { Rows, SettingRow } from './rows.tsx';
 
 export function BackupSettings() {
@@ -13,8 +14,11 @@ export function BackupSettings() {
   const { lastBackupAtMs } = useApp();
   const isStandalone = useIsStandalone();
   const save = useTask('backup.save');
+  const sources = useCall('source.list', {});
+  const readingBytes = sources.data?.reduce((sum, { bytes }) => sum + bytes, 0) ?? 0;
+  const [readings, setReadings] = useState(true);
   const begin = () => {
-    save.run({}).then(
+    save.run({ readings }).then(
       ({ saved, bytes }) => {
         if (saved) toast({ text: t('backup.saved', { size: formatBytes(bytes, language) }), kind: 'success' });
       },
@@ -27,6 +31,12 @@ export function BackupSettings() {
         <Notice kind="warning" title={t('backup.never')}>
           {isStandalone ? ofStandalone('backup.text') : t('backup.never.text')}
         </Notice>
+      )}
+      <ErrorPanel error={sources.error} compact />
+      {readingBytes > 0 && (
+        <Checkbox isSelected={readings} onChange={setReadings} help={t('backup.readings.help')}>
+          {t('backup.readings', { size: formatBytes(readingBytes, language) })}
+        </Checkbox>
       )}
       <Rows>
         <SettingRow

@@ -97,3 +97,21 @@ test('an owner sets a webhook in the secret window, and removes it', async () =>
   await page.getByLabel('URL', { exact: true }).fill('https://hooks.example.org/plant');
   expect(await checkSecret(screen, 'webhook-url', page)).toEqual([]);
 });
+
+test("an owner limits a source's age, and leaves its readings out of a backup", async () => {
+  const oven = sourceWith({ name: 'Oven', keepDays: null, keepBytes: 1e10, bytes: 250e6 });
+  const responses = { ...charts, ...sourceResponses(oven, { heat: 209.5 }), 'source.change': oven };
+  const screen = await show(sourceRoute('Oven'), { responses });
+  await screen.sees('No age limit');
+  await screen.pick('More for this source', 'Change the limits');
+  await screen.type({ 'Days to keep': '90' });
+  await checkAt(screen, 'source-limits', 'The oldest readings beyond these limits are deleted');
+  await confirm(screen, 'Save');
+  await expectCalls(screen, 'source.change', { name: 'Oven', keepDays: 90, keepBytes: 1e10 });
+
+  const settings = await show('/settings/backup', { responses: { ...responses, 'backup.save': { saved: true, bytes: 1000 } } });
+  await settings.check('backup-readings');
+  await clickText(settings, 'Include the readings of your sources (250 MB)');
+  await settings.press('Save a backup');
+  await expectCalls(settings, 'backup.save', { readings: false });
+});

@@ -80,7 +80,7 @@ export function folderJournal(given: readonly Preset[] = []) {
       rmSync(address, { recursive: true });
       renameSync(`${address}.share`, address);
     },
-    /** A backup holds no journal. */
+    /** A backup may lack the journal. */
     restoreBackup: () => rmSync(location.folder, { recursive: true }),
     async answer(answer: 'keep' | 'split' | 'replace') {
       const stored = await contents();
