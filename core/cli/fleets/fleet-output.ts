@@ -14,7 +14,7 @@ import { describeCompleteness, describeDeadline, describeRows } from '../listing
 import { machineStateLines, machineStateWord } from '../output/health-text.ts';
 import { addResult, alignedRows, formatMs, print, printFields, warn } from '../output/output.ts';
 import { describeSum } from '../output/price-text.ts';
-import { keepDaysWarning } from '../subscriptions/destination.ts';
+import { compactedNote, keepDaysWarning } from '../subscriptions/destination.ts';
 import { alarmLines } from './alarm-text.ts';
 
 const NAMES_SHOWN = 5;
@@ -34,7 +34,7 @@ export function reportFleet(fleet: FleetView): void {
     into: fleet.into,
     ...(fleet.bucket !== null && { endpoint: fleet.bucket.endpoint, region: fleet.bucket.region }),
     ...(fleet.bucket?.awsProfile !== undefined && { 'AWS profile': fleet.bucket.awsProfile }),
-    compact: fleet.compact ? 'yes' : 'no',
+    compact: fleet.compact ? compactedNote : 'no',
     ...(fleet.keepDays !== null && { 'days kept in the home': fleet.keepDays }),
     ...(fleet.checkColumns && { 'check columns': 'template_check, template_reason' }),
     ...(fleet.recordsPeriods && { 'periods of invited machines': 'recorded on the chain' }),

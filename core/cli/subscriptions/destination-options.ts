@@ -10,7 +10,7 @@ export function destinationOptions(command: Command): Command {
     .optionsGroup('The table of received data:')
     .option(
       '--compact',
-      'merge the small files of the Delta table into larger ones; a script that reads all files in the folder directly may then see rows twice',
+      'merge the small files of the Delta table into larger ones; the table must then be read with a reader of Delta Lake',
     )
     .option('--no-compact', 'do not merge files, so each new period stays in its own file (the default for a new table, except in a fleet)')
     .option(

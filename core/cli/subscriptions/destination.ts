@@ -14,6 +14,7 @@ import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
 import { readBucketAccess } from '../input/bucket-credentials.ts';
 import type { BucketOptions } from '../input/bucket-options.ts';
 
+export const compactedNote = "yes, so read it only with a reader of Delta Lake, such as Python's deltalake or DuckDB's delta_scan";
 export const keepDaysWarning = 'Older periods stay only in the table. Vouchsafe cannot repair, show or export them. Back up the table.';
 
 export interface DestinationOptions extends BucketOptions {

@@ -23,7 +23,7 @@ import { partyNames } from '../output/party-names.ts';
 import { periodState, sumField } from '../output/price-text.ts';
 import { printProgress } from '../output/progress.ts';
 import { printBeforeFirstTrade } from '../trades/trust-text.ts';
-import { type DestinationOptions, keepDaysWarning, parseDestination } from './destination.ts';
+import { compactedNote, type DestinationOptions, keepDaysWarning, parseDestination } from './destination.ts';
 import { type AcceptingOptions, acceptListing, explainTerms } from './listing-consent.ts';
 import { type ExportOptions, parseExport, reportExport } from './period-export.ts';
 import { describePeriodPrice, newVersionLines } from './version-output.ts';
@@ -192,7 +192,7 @@ async function report(
     ...(into !== null && { into }),
     ...(view.bucket !== null && { endpoint: view.bucket.endpoint, region: view.bucket.region }),
     ...(view.bucket?.awsProfile !== undefined && { 'AWS profile': view.bucket.awsProfile }),
-    ...(view.compact && { compact: 'yes' }),
+    ...(view.compact && { compact: compactedNote }),
     ...(view.keepDays !== null && { 'days kept in the home': view.keepDays }),
     ...(view.notInTable > 0 && { 'delivered, not in the table': view.notInTable }),
   });

@@ -49,7 +49,7 @@ function FleetForm() {
   const editor = useEditor(name, isSubmitted);
   const file = useFileChoice();
   const feed = useFeedChoice(ofFleets('new.like'), file, editor);
-  const destination = useDestinationChoice({ into: null, bucket: null }, deltaKinds);
+  const destination = useDestinationChoice({ into: null, bucket: null }, deltaKinds, true);
   const draft = feed.way === 'editor' ? editor.draft : null;
   const chosen = feed.way === 'file' ? file.template && { template: templateText(file.template) } : feed.listing && { like: feed.listing };
   const creating = useMutation({

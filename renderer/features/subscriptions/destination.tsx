@@ -131,7 +131,11 @@ type Kind = (typeof allKinds)[number];
 export function DestinationDialog({ holder, onClose }: HolderProps & { readonly onClose: () => void }) {
   const t = useTexts('subscriptions');
   const saving = useSaving(holder);
-  const { fields, confirmLabel, isComplete, request } = useDestinationChoice(holder, isFleet(holder) ? deltaKinds : allKinds);
+  const { fields, confirmLabel, isComplete, request } = useDestinationChoice(
+    holder,
+    isFleet(holder) ? deltaKinds : allKinds,
+    isFleet(holder) && holder.compact,
+  );
   // Default to `compact: false` explicitly, because a fleet's new table would otherwise inherit the setting of its old table.
   const save = () => saving.run({ ...refOf(holder), ...(isFleet(holder) && { compact: false }), ...request });
   return (
@@ -146,12 +150,12 @@ export function DestinationDialog({ holder, onClose }: HolderProps & { readonly 
  * Provides the form fields that choose the kind of destination.
  * After the form is submitted, Electron's main process asks the user for the path or for the bucket's secret key.
  */
-export function useDestinationChoice(current: Pick<TableHolder, 'into' | 'bucket'>, kinds: readonly Kind[]) {
+export function useDestinationChoice(current: Pick<TableHolder, 'into' | 'bucket'>, kinds: readonly Kind[], compactsByDefault: boolean) {
   const t = useTexts('subscriptions');
   const { into } = current;
   const [kind, setKind] = useField<Kind>('destination.kind', current.bucket === null ? 'table' : 'bucket');
   const [bucket, setBucket] = useField('destination.bucket', () => bucketOf(current));
-  const [compacts, setCompacts] = useState(true);
+  const [compacts, setCompacts] = useState(compactsByDefault);
   const isBucket = kind === 'bucket';
   const fields = (
     <>

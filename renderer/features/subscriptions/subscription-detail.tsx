@@ -163,7 +163,7 @@ export function SubscriptionActions({ subscription, saving, exporting }: WithTas
   const [open, setOpen] = useState<'change' | 'resume' | 'stop' | 'export' | 'into' | null>(null);
   const { subscriptionId, state, into, fleet } = subscription;
   const close = () => setOpen(null);
-  const save = () => saving.start({ subscriptionId, into: 'table', compact: 'if-new' });
+  const save = () => saving.start({ subscriptionId, into: 'table' });
   const urgent = state === 'paused' ? 'resume' : state === 'used-up' ? 'change' : null;
   const running = [
     { id: 'change', label: t('change'), onAction: () => setOpen('change') },

@@ -97,7 +97,7 @@ test('a subscriber saves to a table, changes its settings, and keeps it if a buc
   await screen.sees('TABLE_BUCKET_FAILED');
   await confirm(screen, 'Cancel');
   await screen.sees(saved.into);
-  const settings = [{ into: 'table', compact: 'if-new' }, { compact: false }, { keepDays: 30 }, { into: 'bucket', bucket }];
+  const settings = [{ into: 'table' }, { compact: false }, { keepDays: 30 }, { into: 'bucket', bucket }];
   await expectCalls(screen, 'subscription.into', ...settings);
 });
 
