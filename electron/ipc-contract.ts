@@ -304,7 +304,7 @@ export const contract = {
   'profile.addSampleFleet': main.task(nothing, done),
   /** Puts a simulated machine's feed and the sample dataset on sale in the sample's network. Safe to repeat. */
   'profile.startSampleMachine': main.task(nothing, done, { cancellable: false }),
-  'backup.save': main.task(nothing, z.strictObject({ saved: z.boolean(), bytes: z.int() })),
+  'backup.save': main.task(z.strictObject({ readings: z.boolean().optional() }), z.strictObject({ saved: z.boolean(), bytes: z.int() })),
   /** Restores a profile or a network, depending on the file's content. */
   'backup.restore': main.task(
     z.strictObject({ file: fileToken }),

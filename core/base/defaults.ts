@@ -3,7 +3,8 @@
  * This file imports nothing, so `--help` can show the values without loading the rest of the program.
  */
 
-export const sourceDefaults = { keepDays: 30, keepBytes: 10_000_000_000 };
+/** A source has no age limit, because it may hold the only copy of its readings. */
+export const sourceDefaults = { keepDays: null, keepBytes: 10_000_000_000 };
 export const requestDefaults = { days: 7, exclusiveDays: 90 };
 export const invitationDefaults = { days: 14, machinesMax: 20 };
 export const networkDefaults = { proxies: 4, threshold: 2 };

@@ -100,7 +100,7 @@ export function feedCommand(): Command {
     .requiredOption('--price <coins>', 'the price of one period; 0 is free')
     .option(
       '--from <time>',
-      'begin with the period that contains this time (default: the first whole period of the source; with --record-within, now)',
+      'begin with the period that contains this time (default: the first whole period that has arrived in the last 30 days; with --record-within, now)',
     )
     .optionsGroup('Promises:')
     .option(

@@ -167,7 +167,7 @@ const issuedInvitation = {
 const bucket = optional({ endpoint: text, region: text, bucket: text, prefix: text, awsProfile: text.optional() });
 const storage = { storage: text, folder: text.optional(), ...bucket };
 const moved = object({ ...storage, files: int, lost: texts }, '`files` and `lost` appear if the command moved the stored files.');
-const backupCounts = { bytes: int, documents: int, datasets: int, received: int, ciphertexts: int };
+const backupCounts = { bytes: int, documents: int, datasets: int, received: int, ciphertexts: int, readingBytes: int };
 const backup = { file, kind: text, createdAtMs: named('savedAt', int), ...backupCounts };
 const schedule = {
   ...pick(scheduleView, 'folder', 'everyHours', 'keep', 'kept', 'lastAtMs', 'nextAtMs'),

@@ -271,7 +271,7 @@ function profileHandlers(parts: HandlerParts): MainHandlers {
     'profile.trySample': (_, context) => trySample({ services, installation, networks, profiles, appFolders }, context),
     'profile.addSampleFleet': (_, context) => addSampleFleet(parts, context),
     'profile.startSampleMachine': (_, context) => startSampleMachine(parts, context),
-    'backup.save': (_, context) => backups.save(context),
+    'backup.save': (request, context) => backups.save(request, context),
     'backup.restore': ({ file }, context) => backups.restore(files.get(file).path, context),
   };
 }

@@ -106,6 +106,7 @@ test('periods close, history fills a gap, and nothing is recorded without a subs
   await owner.close();
   await saveBackup(await openForBackup(join(net.folder, 'owner'), net.lock), join(net.folder, 'backup'), net.lock.passphrase, {
     cost: cheapCost,
+    readings: false,
   });
   owner = await start(await net.reopen('owner'));
   expect((await periodDatasets()).map(({ state }) => state)).toEqual(Array(4).fill('imported'));

@@ -105,7 +105,7 @@ describe('a sealed share', () => {
 
   async function backUp(member: Person): Promise<() => Promise<void>> {
     const file = `${member.home}.backup`;
-    await saveBackup(await openForBackup(member.home, lock), file, lock.passphrase, { cost: lock.cost });
+    await saveBackup(await openForBackup(member.home, lock), file, lock.passphrase, { cost: lock.cost, readings: false });
     return async () => {
       await member.stop();
       rmSync(member.home, { recursive: true });

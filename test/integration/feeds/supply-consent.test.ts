@@ -148,7 +148,6 @@ test('a second backup and restore do not shorten the time for which the customer
 });
 
 test('a new invitation settles neither a pause nor the hours since a backup', async () => {
-  // A backup has no readings, and a plan needs some.
   await acme.start();
   await send(0);
   await acme.cli('fleet', 'supplied', 'pause', 'presses', 'press2');

@@ -47,7 +47,7 @@ export async function* hiddenStalls({ members, owners, buyers, trades }: World &
     // One outage must not become the usual interval. A restored home may know no other pause.
     const usualMs = owner.pausesMs.toSorted((left, right) => right - left)[owner.isFromBackup ? 0 : 1] ?? 0;
     if (Date.now() - owner.sentMs < Math.max(usualMs, owner.pausesMs[1] ?? 0) + DAY_MS / 2) continue;
-    // A backup holds no journal, so its source waits for a first reading.
+    // A restored source may still wait for its first reading.
     for (const entry of await owner.call('health.list', {})) yield* unlessReported(owner, entry, owner.isFromBackup);
   }
   for (const buyer of buyers.filter(isChecked))

@@ -103,7 +103,7 @@ export class OpenPeriods {
     }
     let found = await arrivals(since);
     // Start from the beginning if the journal is shorter than our position.
-    // Backups do not include the journal, so the journal starts empty after a restore.
+    // The journal starts empty after the restore of a backup without readings.
     if (found.cursor < since) found = await arrivals(0);
 
     const late = this.#sortArrivals(feed, found.minutes, nowMs);

@@ -90,7 +90,9 @@ export async function planFeed(
   const cadence = cadenceOf(choice);
   const hasDeadline = choice.recordWithinSeconds !== undefined;
   const fromMs = choice.fromMs ?? (hasDeadline ? nowMs : undefined);
-  const shape = { columns, cadence, unpromised, firstPeriod: firstPeriodOf(cadence, fromMs, chosen, nowMs) };
+  // A source may hold years of readings, so by default a feed begins with those that arrived in its last 30 days.
+  const recent = fromMs === undefined ? (await journal.series(30_000 * DAY_SECONDS)).filter(({ name }) => names.has(name)) : [];
+  const shape = { columns, cadence, unpromised, firstPeriod: firstPeriodOf(cadence, fromMs, recent, nowMs) };
   checkDeadline(choice, cadence, shape.firstPeriod, nowMs);
 
   const measured = { ...shape, rates: await measureRates(journal, columns, known) };

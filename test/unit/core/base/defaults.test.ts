@@ -7,7 +7,7 @@ import { readProjectFile } from '../../../tidy/project.ts';
 test.each([
   ['feeds', `deletes each period after ${feedSettingTable.keepDays.default} days`],
   ['feeds', `The app suggests ${feedSuggestions.periodSeconds / 60} minutes`],
-  ['machines', `for ${sourceDefaults.keepDays} days, and at most ${sourceDefaults.keepBytes / 1e9} GB`],
+  ['machines', `without an age limit, and deletes the oldest beyond ${sourceDefaults.keepBytes / 1e9} GB`],
   ['buy', `${requestDefaults.days} days by default, and the form suggests ${requestDefaults.exclusiveDays} days`],
 ])('the page %s says: %s', (page, words) => {
   expect(readProjectFile(`docs/manual/${page}.md`)).toContain(words);

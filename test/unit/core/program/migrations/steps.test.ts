@@ -10,6 +10,7 @@ import type { Hex } from '../../../../../core/base/bytes.ts';
 import { createPhrase, pseudonymKeys, seedOfPhrase } from '../../../../../core/crypto/key-derivation.ts';
 import { listingDocument } from '../../../../../core/features/listings/listing-records.ts';
 import { type Listing, listingIn, signListing } from '../../../../../core/features/listings/rules/listing.ts';
+import { storedSources } from '../../../../../core/features/sources/stored-sources.ts';
 import { homeDocuments } from '../../../../../core/platform/home/home-documents.ts';
 import { HomeStore } from '../../../../../core/platform/home/home-store.ts';
 import { Link, type Port } from '../../../../../core/platform/hosting/link.ts';
@@ -197,4 +198,13 @@ test('reports an original file with a bad sector, keeps its folder, and encrypts
   expect(readdirSync(path).sort()).toEqual(['column-0', 'dataset.json', 'original']);
   expect(readFileSync(join(path, 'original'), 'utf8')).toBe('1\n');
   expect(readFileSync(join(path, 'column-0'), 'latin1')).not.toContain('old cells');
+});
+
+test("lifts a source's age limit of 30 days, and keeps any other", async () => {
+  const source = { name: 'press', id: 'ab'.repeat(8), key: id, kind: 'folder', address: '/', tokenHash: null, keepBytes: 1e10, uses: [] };
+  const { documents } = await migrated({ sources: { version: 1, sources: [30, 7].map((keepDays) => ({ ...source, keepDays })) } });
+  expect(await storedSources(documents)).toEqual([
+    { ...source, keepDays: null, isAgeLimitLifted: true },
+    { ...source, keepDays: 7 },
+  ]);
 });
