@@ -70,12 +70,12 @@ import { type ExpectedTable, openTable, type PayloadVerdict } from './received-t
 import { type CutContents, countEmptyCells, cutContentsOf, cutFactsOf, withPart, writeCut } from './table-cut.ts';
 import type { TableFile } from './table-file.ts';
 import {
-  committedOriginal,
   holdsTable,
   openCells,
   pausing,
   payloadOf,
   readTableDocument,
+  sentOriginal,
   type TableDocument,
   withTable,
   writeTableFolder,
@@ -115,7 +115,7 @@ export interface ImportChoices {
   readonly picked?: readonly number[];
   /** The names of the columns or series to import. Ignored if `picked` is set. */
   readonly columns?: readonly string[];
-  /** The file name that the buyer sees. The default is the name of the imported file. */
+  /** The name under which the original file is kept. The default is the name of the imported file. */
   readonly fileName?: string;
   /** The owner's import options for the file's format. */
   readonly answers?: ImportOptions;
@@ -129,7 +129,7 @@ export interface ImportChoices {
    * If set, the import is refused if it would use another notation that `answers` does not ask for.
    */
   readonly like?: Notation;
-  /** Whether the dataset keeps the imported file. The default is true. */
+  /** Whether the home keeps the imported file. The default is true. */
   readonly original?: boolean;
 }
 
@@ -521,13 +521,11 @@ export class HomeTables extends HomeFolders {
   #hashOwn({ datasetId, seed }: TableFacts, options: TransferOptions): Promise<Commitment> {
     return withTable(
       this.ownFiles(datasetId),
-      async (table, document) =>
-        commitTable(
-          table,
-          { seed: fromHex(seed), original: committedOriginal(document), datasetId: BigInt(datasetId) },
-          await this.hash(),
-          pausing(options),
-        ),
+      async (table, document) => {
+        const original = sentOriginal(document);
+        const facts = { seed: fromHex(seed), original: original && fromHex(original.sha256), datasetId: BigInt(datasetId) };
+        return commitTable(table, facts, await this.hash(), pausing(options));
+      },
       options.signal,
     );
   }

@@ -11,7 +11,7 @@ import { MalformedTable } from '../../dataset/table/table.ts';
 import type { Seals } from '../rules/market/sealed-payload.ts';
 import { type KeyedFolder, readNote, writeNote } from './keyed-folder.ts';
 import { isUndecryptable, readPayload, type TableKey } from './payload-file.ts';
-import { payloadOf, readTableDocument } from './table-folder.ts';
+import { payloadOf, readTableDocument, sentOriginal } from './table-folder.ts';
 
 const noteName = 'payload-hashes';
 const truncated = () => new MalformedTable('the payload is truncated');
@@ -21,7 +21,7 @@ export async function notePayload(folder: KeyedFolder, seed: Hex, root: bigint, 
   const payload = await payloadOf(folder, seed);
   const bytes = new ByteSource(payload.source(), truncated);
   const { sha256 } = await hashTable(bytes, payload.bytes, signal).finally(() => bytes.close());
-  await writeNote(folder, noteName, [root, sha256, (await readTableDocument(folder)).original?.sha256].join());
+  await writeNote(folder, noteName, [root, sha256, sentOriginal(await readTableDocument(folder))?.sha256].join());
 }
 
 /** Whether a file decrypts to the payload that was noted for `root`. If not, only the full check (`openTable`) can tell what it holds. */

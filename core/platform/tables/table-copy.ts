@@ -1,5 +1,5 @@
 /**
- * Copies a stored table, and the original file from which the table was imported.
+ * Copies a stored table, and the original file from which the table was imported. The copy keeps that file, but never sends it.
  * The commitment and the proofs are not copied, because they depend on the units of the columns. The copy may have different units.
  */
 
@@ -28,6 +28,7 @@ export async function copyTable(source: KeyedFolder, target: KeyedFolder, column
         }
       });
     }
+    if (document.original !== null) document.isOriginalPrivate = true;
     await writeTableDocument(target, { ...document, columns: [...columns], seed: null });
     if ((await misreadUnitsIn(source)).length === 0) await confirmUnitsIn(target);
   } catch (error) {

@@ -104,7 +104,7 @@ export function writeCut(
       const plan = await planCut(table, choice);
       const blocks = cutBlocks(table, plan, onProgress);
       const file = withOriginal ? fileIn(source, 'original') : null;
-      const originalToCopy = file && original && { name: original.name, pieces: () => KeyedFile.pieces(file) };
+      const originalToCopy = file && original && { name: original.name, isSent: true, pieces: () => KeyedFile.pieces(file) };
       const misread = await misreadUnitsIn(source);
       await writeTableFolder(target, ({ put }) => cutInto(blocks, put), originalToCopy, signal);
       const inherited = plan.columns.flatMap(({ source: position, column: { title } }) =>

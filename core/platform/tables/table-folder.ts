@@ -10,7 +10,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
-import { fromHex, type Hex, isHex, toHex, utf8 } from '../../base/bytes.ts';
+import { type Hex, isHex, toHex, utf8 } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import type { TableDestination, TableFacts } from '../../dataset/import/rows/filled-table.ts';
 import type { CommitWatch } from '../../dataset/table/commitment.ts';
@@ -38,6 +38,8 @@ const documentShape = z.object({
   columns: z.array(columnShape),
   rows: z.int().positive(),
   original: z.object({ name: z.string(), size: z.int().min(0), sha256: z.custom<Hex>(isHex) }).nullable(),
+  /** Set if the original is only kept in the home. The commitment and the payload then hold only the table. */
+  isOriginalPrivate: z.literal(true).exactOptional(),
   /** The seed of the commitment, if the table was unpacked from a payload. Null for an imported table. */
   seed: z.custom<Hex>(isHex).nullable(),
   /** Set if the payload was sealed, which means that its owner signed it and encrypted it for chosen partners only. */
@@ -75,6 +77,8 @@ export function notConverted(name: string): AppError {
 /** The file from which a table was imported. */
 export interface Original {
   readonly name: string;
+  /** Whether the commitment and the payload hold the file. By default, it is only kept in the home. */
+  readonly isSent?: boolean;
   /** A piece may be overwritten when the next one is requested. */
   pieces(): AsyncIterable<Uint8Array>;
 }
@@ -100,7 +104,8 @@ export async function writeTableFolder(
       }
     });
     const kept = original && { name: truncateFileName(original.name), ...(await writeOriginal(folder, original.pieces(), signal)) };
-    const document = { columns: [...columns], rows, original: kept, seed: null, areGapsChecked: true as const };
+    const document: TableDocument = { columns: [...columns], rows, original: kept, seed: null, areGapsChecked: true };
+    if (original !== null && !original.isSent) document.isOriginalPrivate = true;
     await writeTableDocument(folder, document);
     return document;
   } catch (error) {
@@ -190,7 +195,9 @@ export async function payloadOf(
   folder: KeyedFolder,
   seed: Hex,
 ): Promise<{ readonly bytes: number; readonly manifest: Manifest; source(): AsyncGenerator<Uint8Array> }> {
-  const { columns, rows, original } = await readTableDocument(folder);
+  const document = await readTableDocument(folder);
+  const { columns, rows } = document;
+  const original = sentOriginal(document);
   const manifest: Manifest = { columns, rows, seed, original: original && { name: original.name, size: original.size } };
   const begin = encodeManifest(manifest);
   const cells = fileIn(folder, tableName);
@@ -212,7 +219,10 @@ export function pausing({ signal, onProgress }: TransferOptions): CommitWatch {
   return { signal, onProgress, pause: () => new Promise((resolve) => setImmediate(resolve)) };
 }
 
-/** Returns the SHA-256 of the original file. This hash is part of the commitment. Returns null if there is no original file. */
-export function committedOriginal({ original }: TableDocument): Uint8Array | null {
-  return original === null ? null : fromHex(original.sha256);
+/** Returns the original file if the commitment and the payload hold it, and otherwise null. */
+export function sentOriginal({
+  original,
+  isOriginalPrivate,
+}: Pick<TableDocument, 'original' | 'isOriginalPrivate'>): TableDocument['original'] {
+  return isOriginalPrivate ? null : original;
 }

@@ -74,7 +74,7 @@ async function makeCopy(openHome: LocalHome, { name, folder, lineage }: CopyGran
   const tables = await openHome.tables;
   await copyTable(folder, tables.importedFiles(copyId), (await readTableDocument(folder)).columns);
   await openHome.documents.save(copyDocument(copyId), { version: 1, copyId, sourceId: lineage.datasetId });
-  await addDataset(openHome, work, { ...lineage, datasetId: copyId, part: null });
+  await addDataset(openHome, work, { ...lineage, datasetId: copyId, hasOriginal: false, part: null });
   return copyId;
 }
 

@@ -4,11 +4,13 @@
  * only buyer of those readings. They also link each part (a dataset cut from another one) to its source.
  */
 
+import { existsSync } from 'node:fs';
 import type { Hex } from '../../base/bytes.ts';
 import { mapConcurrently } from '../../base/task-queue.ts';
 import { memoized } from '../../platform/member/home/memo.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
-import type { TableDocument } from '../../platform/tables/table-folder.ts';
+import { fileIn } from '../../platform/tables/keyed-folder.ts';
+import { sentOriginal, type TableDocument } from '../../platform/tables/table-folder.ts';
 import { datasetDocument, isPeriodDataset } from '../rules/datasets/dataset-record.ts';
 import { type Lineage, lineageDocument, type Parts, underSources } from '../rules/datasets/lineage.ts';
 import { datasets, READS_AT_ONCE } from './datasets.ts';
@@ -19,14 +21,15 @@ export function saveLineage({ documents }: LocalHome, lineage: Lineage): Promise
 }
 
 /** Derives a lineage from a table alone. Restored datasets, and those of earlier releases, have no stored lineage. */
-export function lineageOfTable(datasetId: Hex, { columns, original }: Pick<TableDocument, 'columns' | 'original'>): Lineage {
+export function lineageOfTable(datasetId: Hex, table: Pick<TableDocument, 'columns' | 'original' | 'isOriginalPrivate'>): Lineage {
+  const { columns, original } = table;
   return {
     version: 1,
     datasetId,
     root: datasetId,
     files: original === null ? [] : [original.sha256],
     reading: null,
-    hasOriginal: original !== null,
+    hasOriginal: sentOriginal(table) !== null,
     columns: columns.map(({ kind, title }) => (kind === 'time' ? null : title)),
     period: null,
     file: original && { name: original.name, size: original.size, sha256: original.sha256 },
@@ -55,6 +58,11 @@ export async function lineageOf(openHome: LocalHome, datasetId: Hex): Promise<Li
   const work = await openHome.documents.load(datasetDocument(datasetId));
   if (work === undefined || !isPeriodDataset(work)) known.set(datasetId, lineage);
   return lineage;
+}
+
+/** Whether the home has the dataset's original file. A lineage's `hasOriginal` says something else: whether buyers get that file. */
+export function keepsOriginal({ folders }: LocalHome, datasetId: Hex): boolean {
+  return existsSync(fileIn(folders.ownFiles(datasetId), 'original').path);
 }
 
 /** Stores the lineage of a dataset that has none yet. Call this function before the dataset's table is deleted. */

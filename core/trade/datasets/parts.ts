@@ -16,6 +16,7 @@ import { type ColumnOutliers, outliersInPart, outliersInRows } from '../../datas
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
+import { sentOriginal } from '../../platform/tables/table-folder.ts';
 import { DATASET_NAME_LENGTH_MAX, type DatasetWork, isPlainDataset } from '../rules/datasets/dataset-record.ts';
 import type { Lineage } from '../rules/datasets/lineage.ts';
 import type { Footprint } from '../rules/overlap.ts';
@@ -29,7 +30,7 @@ export interface PlannedPart {
   readonly source: DatasetWork;
   readonly cut: CutChoice;
   readonly plan: CutPlan;
-  /** Whether the source can be used instead of the part, because it holds exactly the same data and has no inner encryption. */
+  /** Whether the source can be used instead of the part, because it sends exactly the same data and has no inner encryption. */
   readonly isWhole: boolean;
   readonly footprint: Footprint;
   readonly thinned: Lineage['thinned'];
@@ -71,7 +72,7 @@ export async function planPart(
     source,
     cut,
     plan,
-    isWhole: isPlainDataset(source) && keepsAll(plan, table) && hasOriginal === (table.original !== null),
+    isWhole: isPlainDataset(source) && keepsAll(plan, table) && hasOriginal === (sentOriginal(table) !== null),
     footprint: { root, files, reading, hasOriginal, columns, period: hasOriginal ? from.period : period },
     thinned: plan.every === null ? from.thinned : [...from.thinned, plan.every.ms],
     outliers: outliersInPart(from.outliers ?? [], plan),

@@ -22,7 +22,7 @@ import { lineageOf } from './lineage.ts';
 export async function removedReadings(openHome: LocalHome, datasetId: Hex, options: TransferOptions = {}): Promise<Sentence[]> {
   if ((await requireDataset(openHome, datasetId)).version !== 2) return [];
   const lineage = await lineageOf(openHome, datasetId);
-  if (lineage.part !== null || !lineage.hasOriginal) return [];
+  if (lineage.part !== null) return [];
   const earlier = {
     answers: importOptionsIn(lineage),
     presets: await importPresets(openHome.documents),

@@ -45,6 +45,6 @@ export async function copyWithUnits(
   // Save the terms of use before the copy's own document. Otherwise a crash could leave a copy that is sold without the terms.
   const terms = await termsOfDataset(openHome, source.datasetId);
   if (terms !== null) await documents.save(attachedTermsDocument(datasetId), { version: 1, terms });
-  await addDataset(openHome, work, { ...(await lineageOf(openHome, source.datasetId)), datasetId, part: null });
+  await addDataset(openHome, work, { ...(await lineageOf(openHome, source.datasetId)), datasetId, hasOriginal: false, part: null });
   return work;
 }

@@ -20,7 +20,7 @@ import { type History, type UpdateMode, versionDocument } from '../rules/dataset
 import { correctionReading, type Footprint } from '../rules/overlap.ts';
 import { requireDataset } from './datasets.ts';
 import { hasFileForEachSensor } from './import-settings.ts';
-import { lineageOf, lineages } from './lineage.ts';
+import { keepsOriginal, lineageOf, lineages } from './lineage.ts';
 import { betweenCuts } from './parts.ts';
 import { addImported, newDataset } from './tables.ts';
 import { saveTags, tagsOf } from './tags.ts';
@@ -63,7 +63,7 @@ export async function updateRefusal(openHome: LocalHome, work: DatasetWork, mode
       consequence: 'Nothing was imported.',
       remedy: 'Replace its readings instead, and choose the earlier files together with the new one.',
     });
-  if (mode === 'replace' || lineage.hasOriginal) return null;
+  if (mode === 'replace' || keepsOriginal(openHome, work.datasetId)) return null;
   return new AppError('DATASET_WITHOUT_FILE', {
     what: say`Readings cannot be added to the dataset "${work.name}", because it does not include its original file.`,
     consequence: 'Nothing was imported.',
@@ -92,7 +92,7 @@ export async function withNextVersion<Result>(
   const tables = await openHome.tables;
   const work = newDataset(openHome, earlier.pseudonymIndex, earlier.name);
   const { datasetId } = work;
-  const { original = (await lineageOf(openHome, earlier.datasetId)).hasOriginal } = choices;
+  const { original = keepsOriginal(openHome, earlier.datasetId) } = choices;
   try {
     const options = transferOf(openHome, watch);
     const mode = update.mode === 'replace' ? 'replace' : 'add';

@@ -41,6 +41,6 @@ async function copyOf(openHome: LocalHome, source: DatasetWork, signal: AbortSig
   await copyTable(folders.ownFiles(source.datasetId), folders.importedFiles(copy.datasetId), table.columns, signal);
   // The link comes first, so a crash cannot leave a copy that nothing finds.
   await documents.save(link, { version: 1, datasetId: copy.datasetId });
-  await addDataset(openHome, copy, lineageOfTable(copy.datasetId, table));
+  await addDataset(openHome, copy, { ...lineageOfTable(copy.datasetId, table), hasOriginal: false });
   return copy;
 }
