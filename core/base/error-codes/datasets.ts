@@ -10,6 +10,7 @@ export const datasetCodes = {
   DATASET_FILE_CHANGED: 'The file changed after it was inspected, or during the import.',
   DATASET_FILE_DAMAGED: 'The file is damaged, or uses a feature of its format that Vouchsafe cannot read.',
   DATASET_FOLDER_DAMAGED: 'The stored files of the dataset are damaged.',
+  DATASET_HAS_VERSIONS: 'The dataset has several versions, and you have not said which of them to delete.',
   DATASET_JSON_MALFORMED: 'The file is not valid JSON, or contains no list of rows.',
   DATASET_NAME_INVALID: "The dataset's name is empty, too long, or not one line of visible characters.",
   DATASET_NAME_TOO_LONG: "The dataset's name has too many characters.",

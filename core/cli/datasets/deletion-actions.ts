@@ -1,11 +1,12 @@
-/** Implements `vouchsafe dataset rename|tag|untag|archive|unarchive|delete`. */
+/** Implements `vouchsafe dataset rename|tag|untag|archive|unarchive|delete|discard`. */
 import { errorOf } from '../../platform/hosting/link.ts';
+import type { Call } from '../../platform/member/work/member-context.ts';
+import type { KeptView } from '../../trade/operations/datasets.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { id32 } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
 import { addResult, print } from '../output/output.ts';
 import { continuationLines, nodeLines } from './deletion-text.ts';
-import { findKept, keptLines, keptVersionLines } from './kept-parts.ts';
 
 export async function rename(text: string, typed: string, options: HomeOptions): Promise<void> {
   const datasetId = id32(text, 'dataset');
@@ -38,30 +39,56 @@ export async function archive(text: string, archived: boolean, options: HomeOpti
   print(`To see it, run: ${command('dataset list --archived', options.home)}`);
 }
 
+interface DeleteOptions extends HomeOptions {
+  readonly withParts?: true;
+  readonly allVersions?: true;
+  readonly onlyVersion?: true;
+}
+
 /**
  * Revokes a dataset's offers, and deletes it from the home and the storage nodes. Succeeds even if a storage node has not confirmed yet.
  * Fails if the offers could not be revoked or the nodes could not be asked.
  */
-export async function deleteDataset(text: string, options: HomeOptions & { readonly withParts?: boolean }): Promise<void> {
+export async function deleteDataset(text: string, options: DeleteOptions): Promise<void> {
   const datasetId = id32(text, 'dataset');
-  const { deletion, kept } = await withMember(options, async (call) => ({
-    deletion: await call('dataset.delete', { datasetId, withParts: options.withParts === true }),
-    kept: await findKept(call, datasetId),
-  }));
+  const versions = (options.allVersions && 'all') ?? (options.onlyVersion && 'only');
+  const { deletion, kept } = await withMember(options, async (call) => {
+    const deletion = await call('dataset.delete', { datasetId, withParts: options.withParts === true, ...(versions && { versions }) });
+    return { deletion, kept: await keptFields(call, deletion) };
+  });
   const all = [deletion, ...deletion.parts];
   addResult('dataset delete', { ...deletion, ...kept });
-  const mayStayOnOffer = kept.keptParts.some(({ sales }) => sales.length > 0) || (deletion.keptVersions ?? []).length > 0;
+  const mayStayOnOffer = deletion.keptParts !== undefined || deletion.keptVersions !== undefined;
   for (const each of all) {
     const done = each.nodes.length === 0 || mayStayOnOffer ? '' : ' It has no open offer.';
     if (each.obstacle === null || each.nodes.length > 0) print(`"${each.name}" is deleted from this home.${done}`, ...nodeLines(each));
     else print(`The deletion of "${each.name}" has begun, but is not finished. Open offers may still be bought.`);
   }
-  if (kept.keptParts.length > 0) {
-    print(...keptLines(kept));
-    print(`To delete them too, run: ${command(`dataset delete ${datasetId} --with-parts`, options.home)}`);
-  }
-  print(...keptVersionLines(deletion));
-  print(...continuationLines(all, options.home));
+  print(...keptLines(deletion), ...continuationLines(all, options.home));
   const blockingError = all.find((each) => each.obstacle !== null)?.obstacle;
   if (blockingError) throw errorOf(blockingError);
+}
+
+/** Removes a dataset that is not recorded on the chain. */
+export function discard(text: string, options: HomeOptions): Promise<void> {
+  const datasetId = id32(text, 'dataset');
+  return withMember(options, async (call) => {
+    const kept = await call('dataset.remove', { datasetId });
+    addResult('dataset discard', { datasetId, removed: true, ...kept, ...(await keptFields(call, kept)) });
+    print('The dataset was removed from this home.', ...keptLines(kept));
+  });
+}
+
+async function keptFields(call: Call, { keptParts = [] }: KeptView) {
+  const datasetIds = keptParts.map(({ datasetId }) => datasetId);
+  const trades = datasetIds.length === 0 ? [] : await call('dataset.trades', { datasetIds });
+  return { keptParts, keptOffers: trades.flatMap(({ openOffers }) => openOffers) };
+}
+
+function keptLines({ keptVersions = [], keptParts = [] }: KeptView): string[] {
+  const lines = [
+    ...keptVersions.map(({ datasetId, number }) => `  ${datasetId}  version ${number}`),
+    ...keptParts.map(({ datasetId, name }) => `  ${datasetId}  part: ${name}`),
+  ];
+  return lines.length === 0 ? [] : ['These datasets are kept, with their offers, listings and shares:', ...lines];
 }

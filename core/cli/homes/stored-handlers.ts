@@ -8,9 +8,10 @@ import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import { recordReader } from '../../platform/rules/documents/documents.ts';
 import { HomeFolders } from '../../platform/tables/home-folders.ts';
 import { storedHandlers } from '../../program/handlers/stored-datasets.ts';
-import { listDeletions } from '../../trade/datasets/deletion-records.ts';
+import { allDeletions, listDeletions, type MergedParts } from '../../trade/datasets/deletion-records.ts';
 import { hasBacklog } from '../../trade/datasets/restore-backlog.ts';
 import { datasetDocument } from '../../trade/rules/datasets/dataset-record.ts';
+import { lineageDocument } from '../../trade/rules/datasets/lineage.ts';
 import { printError } from '../output/output.ts';
 import { type HomeOptions, withDocuments } from './unlock.ts';
 
@@ -25,7 +26,14 @@ export function withStored<Result>(options: HomeOptions, work: (handlers: Stored
     const datasets = async () => reader.records(datasetDocument, await otherDatasetDocuments(documents));
     return work({
       ...storedHandlers(new HomeFolders(options.home, keys), documents, datasets),
-      'deletion.list': (asked) => listDeletions(reader, asked),
+      async 'deletion.list'(asked) {
+        const parts: MergedParts = new Map();
+        for (const { datasetId } of await allDeletions(reader, asked.unfinished)) {
+          const part = (await documents.load(lineageDocument(datasetId)))?.part;
+          if (part) parts.set(datasetId, part);
+        }
+        return listDeletions(reader, asked, undefined, parts);
+      },
       hasBacklog: () => hasBacklog(documents),
     });
   });

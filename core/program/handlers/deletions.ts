@@ -1,11 +1,12 @@
 /**
  * Handles the operations with which an owner renames, archives or deletes a dataset, and with which a buyer deletes received data.
- * A dataset can be deleted together with its parts, the datasets that were cut from it. The app can also delete all its versions.
+ * The parts that the program has cut from a dataset are deleted with it. Its other versions and the owner's parts are deleted on request.
  * Each deletion of a dataset runs as a job on the agenda, the member's queue of background work.
  */
 
-import { isAppError } from '../../base/app-error.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
 import { mapConcurrently } from '../../base/task-queue.ts';
 import { findMessage } from '../../features/listings/purchases/stored-messages.ts';
 import { viewOfError } from '../../platform/hosting/link.ts';
@@ -15,7 +16,7 @@ import type { Caller } from '../../platform/member/work/progress.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import { isServed, KEPT_SECONDS } from '../../platform/rules/market/market.ts';
 import { copyRecordOf } from '../../trade/datasets/copy-records.ts';
-import { datasets, requireDataset } from '../../trade/datasets/datasets.ts';
+import { requireDataset } from '../../trade/datasets/datasets.ts';
 import {
   allDeletions,
   type Deletion,
@@ -29,8 +30,9 @@ import { knownParts, partsOf } from '../../trade/datasets/lineage.ts';
 import { offerPartsOf } from '../../trade/datasets/offer-parts.ts';
 import { betweenCuts } from '../../trade/datasets/parts.ts';
 import { archiveDatasets, renameDataset } from '../../trade/datasets/rename-and-archive.ts';
-import { histories, keptVersionsOf, otherVersionsOf } from '../../trade/datasets/versions.ts';
+import { histories, otherVersionsOf } from '../../trade/datasets/versions.ts';
 import type { DeletionView, deletionOperations } from '../../trade/operations/deletions.ts';
+import { keptWithout, listedParts } from '../../trade/owner/deletion/what-stays.ts';
 import { exclusiveSaleOf } from '../../trade/owner/exclusive-offers.ts';
 import { isNewest } from '../../trade/rules/datasets/versions.ts';
 import { requireOfferView } from '../history/trades/offer-views.ts';
@@ -52,10 +54,10 @@ export function deletionHandlers(member: MemberContext): Handlers<keyof typeof d
       changed('datasets', 'requirements');
       return {};
     },
-    'deletion.plan': (request, caller) => planDeletion(member, request, caller),
+    'deletion.plan': (request) => planDeletion(member, request),
     'dataset.delete': (request, caller) => deleteDataset(member, request, caller),
-    'deletion.list': async (request, { isCommand }) =>
-      listDeletions(openHome, request, (id) => blockingErrorOf(member, { kind: 'deletion', id }), await mergedParts(openHome, isCommand)),
+    'deletion.list': async (request) =>
+      listDeletions(openHome, request, (id) => blockingErrorOf(member, { kind: 'deletion', id }), await mergedParts(openHome)),
     'received.delete': async ({ offerId }) => {
       const message = findMessage(openHome, offerId);
       if (message !== undefined) {
@@ -72,9 +74,8 @@ export function deletionHandlers(member: MemberContext): Handlers<keyof typeof d
   };
 }
 
-/** Returns what the caller sees as one dataset: in the app, a dataset's versions and its offer parts. A command shows each on its own. */
-async function mergedParts(openHome: LocalHome, isCommand: boolean | undefined): Promise<MergedParts> {
-  if (isCommand) return new Map();
+/** Returns the deletions that the owner sees as one: those of a dataset's versions and of their offer parts. */
+async function mergedParts(openHome: LocalHome): Promise<MergedParts> {
   const merged: MergedParts = new Map(await knownParts(openHome));
   const historyOf = await histories(openHome);
   const byHistory = Map.groupBy(await allDeletions(openHome), ({ datasetId }) => historyOf(datasetId).firstId);
@@ -86,13 +87,22 @@ async function mergedParts(openHome: LocalHome, isCommand: boolean | undefined):
   return merged;
 }
 
-/** Returns the versions whose deletion begins, or is retried. The given one comes first. A command takes only that one. */
-async function deletedVersions(openHome: LocalHome, request: RequestOf<'dataset.delete'>, { isCommand }: Caller): Promise<Hex[]> {
+/** Returns the versions whose deletion begins, or is retried. The given one comes first. @throws AppError `DATASET_HAS_VERSIONS` */
+async function deletedVersions(openHome: LocalHome, { versions, ...request }: RequestOf<'dataset.delete'>): Promise<Hex[]> {
   const datasetId = request.datasetId as Hex;
-  if (isCommand || request.onlyVersion) return [datasetId];
-  if (!(await isDeleted(openHome, datasetId))) return [datasetId, ...(await otherVersionsOf(openHome, datasetId))];
-  // A retry asks for no confirmation, so it must not delete a version that a command has kept.
-  const retried = new Set([datasetId]);
+  if (versions === 'only') return [datasetId];
+  const others = await otherVersionsOf(openHome, datasetId);
+  if (!(await isDeleted(openHome, datasetId))) {
+    if (versions === 'all' || others.length === 0) return [datasetId, ...others];
+    const { name } = await requireDataset(openHome, datasetId);
+    throw new AppError('DATASET_HAS_VERSIONS', {
+      what: say`The dataset "${name}" has ${others.length + 1} versions.`,
+      consequence: 'Nothing was deleted.',
+      remedy: 'Add --all-versions to delete them all, or --only-version to delete only this one.',
+    });
+  }
+  // A retry asks for no confirmation, so by itself it must not delete a version that the first deletion has kept.
+  const retried = new Set([datasetId, ...(versions === 'all' ? others : [])]);
   for (const { datasetId: id } of (await histories(openHome))(datasetId).all) if (await isDeleted(openHome, id)) retried.add(id);
   return [...retried];
 }
@@ -102,39 +112,28 @@ async function isDeleted({ documents }: LocalHome, datasetId: Hex): Promise<bool
 }
 
 /** Returns the parts whose deletion begins, or is retried, together with that of their dataset. */
-async function deletedParts(openHome: LocalHome, datasetId: Hex, withParts: boolean | undefined, { isCommand }: Caller): Promise<Hex[]> {
+async function deletedParts(openHome: LocalHome, datasetId: Hex, withParts: boolean | undefined): Promise<Hex[]> {
   const existing = await partsOf(openHome, datasetId);
-  if (withParts) return existing;
-  if (isCommand) return [];
   const offerParts = await offerPartsOf(openHome, datasetId);
-  if (!(await isDeleted(openHome, datasetId))) return offerParts.filter((id) => existing.includes(id));
-  // A retry asks for no confirmation, so it must not delete a part that the first deletion has kept.
-  const retried: Hex[] = [];
-  for (const id of offerParts) if (await isDeleted(openHome, id)) retried.push(id);
-  return retried;
+  if (!(await isDeleted(openHome, datasetId))) return withParts ? existing : offerParts.filter((id) => existing.includes(id));
+  // A retry asks for no confirmation, so by itself it must not delete a part that the first deletion has kept.
+  const retried = new Set(withParts ? existing : []);
+  for (const id of offerParts) if (await isDeleted(openHome, id)) retried.add(id);
+  return [...retried];
 }
 
 /** Lists all that a request deletes: each version, followed by its parts. The requested dataset comes first. */
-async function deletedDatasets(openHome: LocalHome, request: RequestOf<'dataset.delete'>, caller: Caller): Promise<Hex[]> {
+async function deletedDatasets(openHome: LocalHome, request: RequestOf<'dataset.delete'>): Promise<Hex[]> {
   const ids: Hex[] = [];
-  for (const versionId of await deletedVersions(openHome, request, caller))
-    ids.push(versionId, ...(await deletedParts(openHome, versionId, request.withParts, caller)));
+  for (const versionId of await deletedVersions(openHome, request))
+    ids.push(versionId, ...(await deletedParts(openHome, versionId, request.withParts)));
   return ids;
 }
 
 /** Previews a deletion: the dataset's parts, the number of open offers, and how long the storage nodes must keep the data for buyers. */
-async function planDeletion(
-  { openHome }: MemberContext,
-  request: RequestOf<'deletion.plan'>,
-  caller: Caller,
-): Promise<ResponseOf<'deletion.plan'>> {
-  const deletedIds = await deletedDatasets(openHome, request, caller);
-  const versionIds = await deletedVersions(openHome, request, caller);
-  const partIds = new Set((await Promise.all(versionIds.map((id) => partsOf(openHome, id)))).flat());
-  if (!caller.isCommand)
-    for (const id of [...versionIds, ...partIds]) for (const partId of await offerPartsOf(openHome, id)) partIds.delete(partId);
-  const works = (await datasets(openHome)).filter((work) => partIds.has(work.datasetId));
-  const parts = works.map((work) => ({ datasetId: work.datasetId, name: work.name }));
+async function planDeletion({ openHome }: MemberContext, request: RequestOf<'deletion.plan'>): Promise<ResponseOf<'deletion.plan'>> {
+  const deletedIds = await deletedDatasets(openHome, request);
+  const parts = await listedParts(openHome, await deletedVersions(openHome, request));
 
   const readOffers = async () => {
     const offers = [];
@@ -147,7 +146,7 @@ async function planDeletion(
   };
   const offers = openHome.isStandalone ? { open: 0, keptUntil: null } : await whileOnline(readOffers, null);
   // Once the newest version is deleted, the next one counts as a correction.
-  const undoesUpdate = request.onlyVersion && isNewest(await histories(openHome), request.datasetId as Hex);
+  const undoesUpdate = request.versions === 'only' && isNewest(await histories(openHome), request.datasetId as Hex);
   const exclusiveSale = undoesUpdate ? await exclusiveSaleOf(openHome, request.datasetId as Hex) : undefined;
   return { deletedIds, parts, offers, exclusiveSale };
 }
@@ -162,7 +161,7 @@ async function deleteDataset(
   // All decisions are saved before any slow step, so an interruption loses none of them.
   const deletedIds = await betweenCuts(openHome, async () => {
     if (!(await isDeleted(openHome, datasetId))) await requireDataset(openHome, datasetId);
-    const ids = await deletedDatasets(openHome, request, caller);
+    const ids = await deletedDatasets(openHome, request);
     // The dataset comes last, so after a crash it is still listed, and no part or version of it is left behind unnoticed.
     for (const id of ids.toReversed()) await beginDeletion(openHome, id);
     return ids;
@@ -179,6 +178,6 @@ async function deleteDataset(
   };
   // The deletions run side by side, so a slow storage node does not delay taking back the offers of a part.
   const views = await mapConcurrently(deletedIds, DELETIONS_AT_ONCE, runDeletion);
-  const [view, ...parts] = mergeOfferParts(views, await mergedParts(openHome, caller.isCommand));
-  return { ...(view as DeletionView), datasetId, parts, ...(await keptVersionsOf(openHome, deletedIds)) };
+  const [view, ...parts] = mergeOfferParts(views, await mergedParts(openHome));
+  return { ...(view as DeletionView), datasetId, parts, ...(await keptWithout(openHome, deletedIds)) };
 }

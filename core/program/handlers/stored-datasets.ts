@@ -30,7 +30,8 @@ export function storedHandlers(folders: HomeFolders, documents: Documents, datas
       const offerPartsOf = offerPartFinder(parts);
       for (const { item, depth } of underSources([...works.values()], (datasetId) => parts.get(datasetId)?.sourceId)) {
         const { datasetId, state, name, archived } = item;
-        const sourceId = parts.get(datasetId)?.sourceId;
+        const lineage = parts.get(datasetId);
+        const part = lineage && { part: { sourceId: lineage.sourceId, depth, forOffer: lineage.forOffer } };
         const overallState = furthestState([state, ...offerPartsOf(datasetId).flatMap((id) => works.get(id)?.state ?? [])]);
         const misreadUnits = await misreadUnitsIn(folders.ownFiles(datasetId));
         const { firstId, all: versions } = historyOf(datasetId);
@@ -38,7 +39,7 @@ export function storedHandlers(folders: HomeFolders, documents: Documents, datas
         const version = versions.length > 1 && { version: { number, firstId } };
         const tags = (await documents.load(tagsDocument(datasetId)))?.tags ?? [];
         const marks = { ...version, ...(archived && { archived }), ...(item.sealed && { sealed: true as const }) };
-        all.push({ datasetId, state, overallState, name, tags, misreadUnits, ...marks, ...(sourceId && { part: { sourceId, depth } }) });
+        all.push({ datasetId, state, overallState, name, tags, misreadUnits, ...marks, ...part });
       }
       return all;
     },

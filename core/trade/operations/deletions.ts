@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { vault } from '../../platform/operations/operation.ts';
 import { pageView, searchRequest } from '../../platform/operations/page.ts';
 import { datasetRef, done, errorView, id32, line, offerRef, seconds } from '../../platform/operations/shapes.ts';
-import { exclusiveSale, keptVersions } from './datasets.ts';
+import { exclusiveSale, keptView, namedParts } from './datasets.ts';
 
 /** One storage node's response to the deletion of a dataset. */
 export const nodeDeletionView = z.strictObject({
@@ -57,11 +57,10 @@ export function mergeDeletions(own: DeletionView, other: DeletionView): Deletion
 }
 
 /**
- * With `withParts`, all parts of the dataset are deleted too. Otherwise the app deletes the parts that the program has cut in order to
- * offer or sell them, and a command deletes none, because scripts rely on that. The app deletes all versions, unless `onlyVersion` is set.
- * A command deletes only one.
+ * The parts that the program has cut in order to offer or sell a dataset are deleted with it. `withParts` deletes the owner's parts too.
+ * `versions` says whether to delete all versions, or only the given one. A dataset with several versions is refused without it.
  */
-const deletionRequest = datasetRef.extend({ withParts: z.boolean().exactOptional(), onlyVersion: z.boolean().exactOptional() });
+const deletionRequest = datasetRef.extend({ withParts: z.boolean().exactOptional(), versions: z.enum(['all', 'only']).exactOptional() });
 
 export const deletionOperations = {
   'dataset.rename': vault.action(datasetRef.extend({ name: z.string() }), done),
@@ -72,20 +71,20 @@ export const deletionOperations = {
   'dataset.archive': vault.action(datasetRef.extend({ archived: z.boolean(), moreIds: z.array(id32).optional() }), done),
   /**
    * What deleting would affect. `offers` is null while the chain is unreachable. `deletedIds` lists all that this request deletes.
-   * `parts` lists those that only `withParts` deletes. For the app, it leaves out the parts that the program has cut from them.
+   * `parts` lists those that only `withParts` deletes. It leaves out the parts that the program has cut from them.
    */
   'deletion.plan': vault.query(
     deletionRequest,
     z.strictObject({
       offers: z.strictObject({ open: z.int(), keptUntil: seconds.nullable() }).nullable(),
       deletedIds: z.array(id32),
-      parts: z.array(datasetRef.extend({ name: line(200) })),
+      parts: namedParts,
       exclusiveSale,
     }),
     ['datasets', 'offers'],
   ),
-  /** Begins or retries a deletion. `parts` lists the deleted parts. For the app, a part that the program has cut counts as its dataset. */
-  'dataset.delete': vault.task(deletionRequest, deletionView.extend({ parts: z.array(deletionView), keptVersions }), {
+  /** Begins or retries a deletion. `parts` lists the deleted parts. A part that the program has cut counts as its dataset. */
+  'dataset.delete': vault.task(deletionRequest, deletionView.extend({ parts: z.array(deletionView), ...keptView.shape }), {
     cancellable: false,
   }),
   /** The unfinished deletions, then the finished ones, each newest first. This query needs no network. */

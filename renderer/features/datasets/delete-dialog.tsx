@@ -33,7 +33,7 @@ export function DeleteDialog({ datasets: chosen, version, onDeleted, onClose }: 
   const [withParts, setWithParts] = useState(false);
   const [deleted, setDeleted] = useState(0);
   const ids = (version ? [version] : datasets).map(({ datasetId }) => datasetId);
-  const scope = { withParts, ...(version && { onlyVersion: true }) };
+  const scope = { withParts, versions: version ? 'only' : 'all' } as const;
   const deleting = useMutation({
     mutationFn: async () => {
       for (const [index, datasetId] of ids.entries()) {

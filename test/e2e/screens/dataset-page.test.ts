@@ -160,7 +160,7 @@ test('one version is deleted after a question that says what stays, and the page
   await screen.check('dataset-delete-version');
   await screen.agree('Delete');
   await expect.poll(() => hash(screen)).toBe(`/datasets/${firstId}`);
-  expect(screen.calls('dataset.delete')).toEqual([{ datasetId: secondId, withParts: false, onlyVersion: true }]);
+  expect(screen.calls('dataset.delete')).toEqual([{ datasetId: secondId, withParts: false, versions: 'only' }]);
 });
 
 test('the menu saves the original file', async () => {
@@ -317,5 +317,5 @@ test('deletes several datasets with one question, and says how far it came if on
   await screen.respond({ 'dataset.delete': ({ datasetId }) => ({ ...deletion, datasetId }) });
   await screen.agree('Delete');
   await dialog.waitFor({ state: 'detached' });
-  expect(screen.calls('dataset.delete').slice(2)).toEqual(items.map(({ datasetId }) => ({ datasetId, withParts: false })));
+  expect(screen.calls('dataset.delete').slice(2)).toEqual(items.map(({ datasetId }) => ({ datasetId, withParts: false, versions: 'all' })));
 });
