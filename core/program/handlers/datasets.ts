@@ -24,7 +24,7 @@ import { similarFinder } from '../../trade/datasets/similar.ts';
 import { changeTags, tagsInUse } from '../../trade/datasets/tags.ts';
 import { copyWithUnits } from '../../trade/datasets/unit-copy.ts';
 import { requireNewest, updateRefusal } from '../../trade/datasets/updates.ts';
-import { changesIn, keptVersionsOf } from '../../trade/datasets/versions.ts';
+import { changesIn } from '../../trade/datasets/versions.ts';
 import { datasetView, describeDatasetById } from '../../trade/datasets/views.ts';
 import { requirePublishedRequest } from '../../trade/market/requests/published-requests.ts';
 import { type DatasetView, resumesAutomatically } from '../../trade/operations/datasets.ts';
@@ -32,6 +32,8 @@ import type { deletionOperations } from '../../trade/operations/deletions.ts';
 import type { qualityOperations } from '../../trade/operations/quality.ts';
 import { contentsView, lossesOf } from '../../trade/owner/contents.ts';
 import { tableOfDataset } from '../../trade/owner/converted-dataset.ts';
+import { withdrawCorrected } from '../../trade/owner/corrected-offers.ts';
+import { keptWithout } from '../../trade/owner/deletion/what-stays.ts';
 import { exclusiveSaleOf } from '../../trade/owner/exclusive-offers.ts';
 import { readKnownColumns } from '../../trade/owner/requested-part.ts';
 import type { UpdateMode } from '../../trade/rules/datasets/versions.ts';
@@ -68,7 +70,8 @@ export function datasetHandlers(
       const misreadUnits = await (await openHome.tables).misreadUnits(work.datasetId);
       return { datasetId: work.datasetId, state: work.state, name: work.name, misreadUnits };
     },
-    'dataset.import': async (request, { signal, onProgress }) => {
+    'dataset.import': async (request, caller) => {
+      const { signal, onProgress } = caller;
       const published = request.requestId === undefined ? undefined : await requirePublishedRequest(openHome, request.requestId as Hex);
       const watch = { signal, onTransfer: progressOf('import', onProgress) };
       const { work, ...imported } = await importDataset(openHome, request, watch, published?.requirement);
@@ -78,7 +81,8 @@ export function datasetHandlers(
       } finally {
         member.changed('datasets');
       }
-      return { ...(await datasetView(member, work)), ...imported };
+      const withdrawn = imported.changes && { withdrawnOffers: await withdrawCorrected(member, work.datasetId, imported.changes, caller) };
+      return { ...(await datasetView(member, work)), ...imported, ...withdrawn };
     },
     'dataset.previewUpdate': async (request, { signal, onProgress }) => {
       const { isCorrection, ...preview } = await previewImport(openHome, request, { signal, onTransfer: progressOf('read', onProgress) });
@@ -121,7 +125,7 @@ export function datasetHandlers(
     },
     'dataset.save': (request, { signal }) => saveOwnFile(member, request, signal),
     'dataset.remove': async ({ datasetId }) => {
-      const kept = await keptVersionsOf(openHome, [datasetId as Hex]);
+      const kept = await keptWithout(openHome, [datasetId as Hex]);
       await removeDataset(openHome, datasetId as Hex, () => member.agenda.remove(jobOf(datasetId as Hex)));
       member.changed('datasets', 'outbox');
       return kept;

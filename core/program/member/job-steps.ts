@@ -78,9 +78,9 @@ async function advanceJob(member: MemberContext, job: Job, caller: Attendant): P
     return done;
   }
 
-  const waitingOutcome = async (): Promise<Outcome> => ({ kind: 'waits', dueAt: caller.isCommand ? null : await deadlineOf(openHome, id) });
+  const waitingOutcome = async (): Promise<Outcome> => ({ kind: 'waits', dueAt: await deadlineOf(openHome, id) });
   const sale = kind === 'offer' ? await documents.load(saleDocument(id)) : undefined;
-  if (sale !== undefined && (await loadDeletion(documents, sale.datasetId)) !== undefined)
+  if (sale !== undefined && (sale.isCorrected || (await loadDeletion(documents, sale.datasetId)) !== undefined))
     return sale.state === 'ended' || (await withdrawSale(openHome, sale, caller.signal)) ? done : waitingOutcome();
   if (sale !== undefined && isDraft(sale) && (await breaksShare(openHome, sale))) {
     const hasEnded = await withdrawSale(openHome, sale, caller.signal);

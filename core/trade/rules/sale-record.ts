@@ -28,6 +28,8 @@ const commonFields = z.strictObject({
    * a trade, and the owner has confirmed that it does not. The confirmation applies only to this draft.
    */
   acceptsOverlap: z.literal(true).exactOptional(),
+  /** Set if a new version has corrected the offered readings. The offer's job then takes the offer back. */
+  isCorrected: z.literal(true).exactOptional(),
   /**
    * Set if the offer answers a request for a listing, which is data that the owner has put up at a fixed price.
    * The offer then has the terms of use of the listing's version that the request names.
@@ -82,6 +84,8 @@ export type GrantedWork = Extract<SaleWork, { state: 'granted' }>;
 export const saleDocument = documentFamily('sale-', saleWorkSchema);
 
 /** Returns the fields that an offer has in every state. */
-export function commonSaleFields({ version, offerId, requestId, datasetId, pseudonymIndex, positions, preview, listed }: SaleWork) {
-  return { version, offerId, requestId, datasetId, pseudonymIndex, positions, ...(preview && { preview }), ...(listed && { listed }) };
+export function commonSaleFields(sale: SaleWork) {
+  const { version, offerId, requestId, datasetId, pseudonymIndex, positions, preview, listed, isCorrected } = sale;
+  const optional = { ...(preview && { preview }), ...(listed && { listed }), ...(isCorrected && { isCorrected }) };
+  return { version, offerId, requestId, datasetId, pseudonymIndex, positions, ...optional };
 }

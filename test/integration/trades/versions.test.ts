@@ -2,7 +2,8 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { AppError } from '../../../core/base/app-error.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { createDelegateHome, grantDelegate } from '../../../core/features/delegates/creation.ts';
@@ -10,6 +11,7 @@ import type { Call } from '../../../core/platform/member/work/member-context.ts'
 import { reportCopies, takeCopy } from '../../../core/program/copies/delegate-copies.ts';
 import { grantCopy, noteCopies } from '../../../core/program/copies/member-copies.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
+import { advanceBuying } from '../../../core/program/policies/buyer.ts';
 import { advanceSale, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
@@ -53,16 +55,16 @@ async function asked(column: string, { exclusive = false } = {}): Promise<Hex> {
 }
 
 /** Offers only the requested column. Confirming that there is no overlap must not get past the rule. */
-const offerPart = (requestId: Hex, datasetId: Hex) =>
-  asCommand('offer.make', { requestId, datasetId, columns: null, part: {}, acceptOverlap: true });
+const offerPart = (requestId: Hex, datasetId: Hex) => asCommand('offer.make', { requestId, datasetId, columns: null, acceptOverlap: true });
 const exclusiveError = { code: 'OFFER_EXCLUSIVE' };
 
 describe('in the app', () => {
   let [first, second, third] = [] as unknown as [Hex, Hex, Hex];
 
-  test('an exclusive offer of an old version blocks a correction that renames its column', async () => {
+  test('an exclusive sale of an old version blocks a correction that renames its column', async () => {
     first = await imported(file('flow'));
-    await offerPart(await asked('flow', { exclusive: true }), first);
+    const { offerId } = await offerPart(await asked('flow', { exclusive: true }), first);
+    await advanceBuying(net.buyer, BigInt(offerId), { buy: true, confirm: false });
     second = await imported(file('throughput'), first);
     third = await imported(file('throughput', 10), first, 'add');
     const requestId = await asked('throughput');
@@ -74,7 +76,7 @@ describe('in the app', () => {
     expect(new Set(await matchesFor(asCommand))).toEqual(new Set([first, second, third]));
   });
 
-  test('all versions have one name, and are deleted together with their offers', async () => {
+  test('all versions have one name, and are deleted together only on request', async () => {
     await asApp('dataset.rename', { datasetId: second, name: 'Pump' });
     expect(await asApp('dataset.get', { datasetId: first })).toMatchObject({
       name: 'Pump',
@@ -86,17 +88,22 @@ describe('in the app', () => {
     });
     const { offerParts } = await asApp('dataset.get', { datasetId: first });
     const own = (await asApp('dataset.cut', { datasetId: second, cut: { columns: [2] } })).datasetId;
-    expect(await asCommand('deletion.plan', { datasetId: third })).toMatchObject({ deletedIds: [third], offers: { open: 0 } });
-    expect(await asApp('deletion.plan', { datasetId: third })).toMatchObject({
+    await expect(asApp('dataset.delete', { datasetId: third })).rejects.toMatchObject({ code: 'DATASET_HAS_VERSIONS' });
+    const all = { datasetId: third, versions: 'all' } as const;
+    expect(await asApp('deletion.plan', all)).toMatchObject({
       deletedIds: [third, first, ...offerParts, second],
       parts: [{ datasetId: own }],
-      offers: { open: 1 },
+      offers: { open: 0, keptUntil: expect.any(Number) },
     });
 
-    expect(await asApp('dataset.delete', { datasetId: third })).toMatchObject({ datasetId: third, name: 'Pump', parts: [] });
+    expect(await asApp('dataset.delete', all)).toMatchObject({
+      datasetId: third,
+      name: 'Pump',
+      parts: [],
+      keptParts: [{ datasetId: own }],
+    });
     expect((await asCommand('dataset.stored', {})).map(({ datasetId }) => datasetId)).toEqual([own]);
     expect((await asApp('deletion.list', {})).items).toMatchObject([{ name: 'Pump' }]);
-    expect((await asCommand('deletion.list', {})).total).toBe(4);
   });
 
   test('one version is deleted by itself, with a warning if that or an update extends an exclusive sale', async () => {
@@ -109,12 +116,49 @@ describe('in the app', () => {
     expect([await warningOf('add'), await warningOf('replace')]).toEqual([undefined, 'running']);
 
     const november = await imported(file('depth', 10), october, 'add');
-    const planFor = (datasetId: Hex) => asApp('deletion.plan', { datasetId, onlyVersion: true });
+    const planFor = (datasetId: Hex) => asApp('deletion.plan', { datasetId, versions: 'only' });
     expect((await planFor(october)).exclusiveSale).toBeUndefined();
     expect(await planFor(november)).toMatchObject({ deletedIds: [november], exclusiveSale: 'running' });
-    await asApp('dataset.delete', { datasetId: november, onlyVersion: true });
+    await asApp('dataset.delete', { datasetId: november, versions: 'only' });
     expect((await asApp('dataset.importSettings', { datasetId: november })).datasetId).toBe(october);
     expect(await warningOf('add')).toBe('running');
+  });
+
+  test('a correction takes back only the offers of the corrected readings, also after an outage', async () => {
+    const update = (datasetId: Hex, mode: 'add' | 'correct', path: string) =>
+      asApp('dataset.import', { path, columns: null, pseudonymIndex: 0, update: { datasetId, mode } });
+    const correct = (datasetId: Hex, name: string, row: string) => {
+      writeFileSync(join(net.folder, name), `time,load,speed\n${row}\n`);
+      return update(datasetId, 'correct', join(net.folder, name));
+    };
+    const stateOf = async ({ offerId }: { offerId: string }) => (await asCommand('offer.get', { offerId })).chainState;
+    const datasetId = await imported(file('load'));
+    const ofLoad = await asked('load');
+    const thinned = await asApp('dataset.cut', {
+      datasetId,
+      cut: { toMs: Date.UTC(2026, 0, 1, 4), every: { ms: 7_200_000, take: 'max' } },
+    });
+    const early = await offerPart(ofLoad, thinned.datasetId as Hex);
+    const load = await offerPart(ofLoad, datasetId);
+    const speed = await offerPart(await asked('speed'), datasetId);
+    expect((await update(datasetId, 'add', file('load', 10))).withdrawnOffers).toEqual([]);
+
+    const { withdrawnOffers } = await correct(datasetId, 'load-fix.csv', '2026-01-01T08:00:00.000Z,29,8');
+    expect(withdrawnOffers).toEqual([{ offerId: load.offerId, obstacle: null }]);
+    expect(await Promise.all([load, speed, early].map(stateOf))).toEqual(['unsold', 'open', 'open']);
+
+    const offline = new AppError('CHAIN_UNREACHABLE', {
+      what: 'The chain does not answer.',
+      consequence: 'Nothing was sent.',
+      remedy: 'Wait.',
+    });
+    const outage = vi.spyOn(net.owner.trade, 'offer').mockRejectedValue(offline);
+    const later = await correct(datasetId, 'speed-fix.csv', '2026-01-01T09:00:00.000Z,29,7').finally(() => outage.mockRestore());
+    expect(later.withdrawnOffers).toMatchObject([{ offerId: speed.offerId, obstacle: { code: 'CHAIN_UNREACHABLE' } }]);
+    expect(await asCommand('offer.continue', { offerId: speed.offerId })).toMatchObject({ chainState: 'unsold' });
+
+    // The owner may still decide to sell the earlier readings.
+    expect(await offerPart(ofLoad, datasetId)).toMatchObject({ offerId: load.offerId, chainState: 'open' });
   });
 
   test("an offer of a new version with shifted times, also a delegate's, blocks an exclusive offer of the old one", async () => {
@@ -130,8 +174,10 @@ describe('in the app', () => {
     await noteCopies(net.owner, await reportCopies(holder), []);
     await delegate.close();
 
-    // Asking the storage nodes again in the app does not delete the version that the command has kept.
-    expect(await asCommand('dataset.delete', { datasetId: shifted })).toMatchObject({ keptVersions: [{ datasetId: old, number: 1 }] });
+    // Asking the storage nodes again does not delete the version that was kept.
+    expect(await asCommand('dataset.delete', { datasetId: shifted, versions: 'only' })).toMatchObject({
+      keptVersions: [{ datasetId: old, number: 1 }],
+    });
     await asApp('dataset.delete', { datasetId: shifted });
     await expect(offerPart(await asked('level', { exclusive: true }), old)).rejects.toMatchObject(exclusiveError);
   });
@@ -179,8 +225,9 @@ describe('the commands', () => {
 
   test('keep the readings of a sealed share from being uploaded as a correction, also after a backup is restored', async () => {
     expect((await run('share', 'add', second, '--with', 'Maker', '--out', join(net.folder, 'invitation'))).code).toBe(0);
-    const deleted = await run('dataset', 'delete', second);
-    expect(deleted.output).toContain(`These versions of it are kept, with their offers, listings and shares:\n  ${first}  version 1`);
+    expect((await run('dataset', 'delete', second)).errors).toMatch(/has 2 versions.*--all-versions.*--only-version/s);
+    const deleted = await run('dataset', 'delete', second, '--only-version');
+    expect(deleted.output).toContain(`These datasets are kept, with their offers, listings and shares:\n  ${first}  version 1`);
     const replaced = await run('dataset', 'replace', first, file('power', 480), '--new-settings', '--no-original');
     expect(replaced.output).toMatch(/removed readings +20\n.*removed column "heat".*This is version 3 of "heat-0.csv"/s);
 
