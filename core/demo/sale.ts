@@ -87,7 +87,7 @@ export async function playSale(plan: StoryPlan, owner: OpenHome, buyer: OpenHome
   listener.stage(4, 'Proof');
   listener.done('Ada proves that the statistics in her root follow from every reading. These proofs serve all later buyers too.');
   await proveReadings(owner, datasetId, { onProgress: showProofs(listener) });
-  const trial = await tryRequest(owner, await requirePublishedRequest(owner, requestId), sourceId, undefined, {});
+  const trial = await tryRequest(owner, await requirePublishedRequest(owner, requestId), sourceId);
   if (!trial.holds) throw new DataNotFitting(trial, requestId, datasetId, positions);
   listener.check("on Ada's computer, the data meets every condition", true);
   const [known] = (await sales(owner)).filter((sale) => sale.requestId === requestId);
@@ -142,7 +142,7 @@ async function importAndMakePart(plan: StoryPlan, owner: OpenHome, requestId: He
   const source = known ?? (await importTable(owner, plan.data, { pseudonymIndex: 0, units: new Map() }));
   const { rows, columns } = await (await owner.tables).document(source.datasetId);
   listener.done(`Ada imports her file: ${formatCount(rows)} rows of ${columns.length} columns.`);
-  const { planned, positions } = await offeredData(owner, requestId, source, { part: {} });
+  const { planned, positions } = await offeredData(owner, requestId, source, {});
   const { work } = await makePart(owner, planned, { forOffer: true });
   const { columns: kept, firstRow, endRow } = planned.plan;
   const partRows = endRow - firstRow;

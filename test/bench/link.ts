@@ -46,7 +46,7 @@ async function measureCommands(network: RemoteNetwork, owner: RemoteMember): Pro
   const prepare = async (rows: number) => {
     const datasetId = await importTable(owner, rows);
     await owner.cli('dataset', 'publish', datasetId, '--no-proofs');
-    return ['offer', 'make', (await buyer.cli(...requestForTable)).requestId, datasetId];
+    return ['offer', 'make', (await buyer.cli(...requestForTable)).requestId, datasetId, '--whole'];
   };
   // A first offer fetches the keys.
   await owner.cli(...(await prepare(200)));
@@ -63,7 +63,7 @@ async function measureKeys(network: RemoteNetwork, owner: RemoteMember): Promise
   await owner.cli('dataset', 'publish', datasetId, '--no-proofs');
   const plain = requestForTable.filter((word) => word !== '--check-on-delivery');
   const offerFor = async (request: readonly string[]) => {
-    const { bytes, seconds } = await measure(owner, 'offer', 'make', (await buyer.cli(...request)).requestId, datasetId);
+    const { bytes, seconds } = await measure(owner, 'offer', 'make', (await buyer.cli(...request)).requestId, datasetId, '--whole');
     return `${megabytes(bytes)} of traffic, ${seconds} s`;
   };
   owner.hasOwnCache = true;
@@ -92,7 +92,7 @@ async function measureYear(network: RemoteNetwork): Promise<void> {
   const begunMs = performance.now();
   await measure(owner, ...joining);
   const { datasetId } = (await measure(owner, 'dataset', 'import', file)).result;
-  const { offerId } = (await measure(owner, 'offer', 'make', requestId, datasetId, '--only-asked')).result;
+  const { offerId } = (await measure(owner, 'offer', 'make', requestId, datasetId)).result;
   await buyer.cli('purchase', 'accept', offerId);
   await buyer.cli('purchase', 'confirm', offerId);
   const seconds = Math.round((performance.now() - begunMs) / 1000);

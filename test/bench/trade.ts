@@ -75,7 +75,7 @@ async function sellOnDelivery(what: string, importIt: typeof importLarge): Promi
   const imported = await step('dataset import', importIt());
   const { datasetId } = imported.result;
   const recorded = await command(owner, 'dataset publish --no-proofs', datasetId);
-  const offered = await command(owner, 'offer make', requestId, datasetId);
+  const offered = await command(owner, 'offer make --whole', requestId, datasetId);
   return together([imported, recorded, offered, ...(await buy(buyer, offered.result.offerId))]);
 }
 
@@ -86,7 +86,7 @@ async function part(): Promise<void> {
   const period = ['--time-from', timeOfRow(day), '--time-to', timeOfRow(2 * day - 1)];
   const sell = async (what: string, to: Member) => {
     heading(what);
-    const offered = await command(owner, 'offer make --only-asked', await ask(to, ...period), datasetId);
+    const offered = await command(owner, 'offer make', await ask(to, ...period), datasetId);
     const whole = together([offered, ...(await buy(to, offered.result.offerId))]);
     return { offered, text: `offered in ${seconds(offered.wall)}, paid after ${seconds(whole.wall)}` };
   };

@@ -31,7 +31,8 @@ import { printBeforeFirstTrade } from './trust-text.ts';
 
 interface OfferOptions extends HomeOptions, UnsealedOptions {
   readonly columns?: string;
-  readonly onlyAsked?: boolean;
+  readonly whole?: boolean;
+  readonly original?: boolean;
   readonly acceptUnits?: boolean;
   readonly acceptOverlap?: boolean;
   readonly preview?: PreviewLevel;
@@ -45,9 +46,9 @@ function chosenColumns(text: string | undefined): number[] | null {
 }
 
 /** Reads the arguments, and checks the dataset against the request. */
-async function tryOffer(call: Call, request: string, dataset: string, { columns, onlyAsked, home }: OfferOptions) {
+async function tryOffer(call: Call, request: string, dataset: string, { columns, whole, original, home }: OfferOptions) {
   const named = { requestId: id32(request, 'request'), datasetId: await currentId(call, dataset, home), columns: chosenColumns(columns) };
-  const asked = { ...named, ...(onlyAsked && { part: {} }) };
+  const asked = { ...named, part: { whole, original } };
   const dryRun = await call('offer.dryRun', asked);
   return { asked, dryRun, slots: triedSlots(dryRun) };
 }
@@ -82,15 +83,14 @@ export function check(requestId: string, datasetId: string, options: OfferOption
     else if (slots.some(({ doubt }) => doubt !== null))
       print('The data cannot be offered yet, because it is unclear whether its units match the request.');
     else print('The data does not meet the request, so no proof can be made.');
-    // Do not advise publishing a dataset that fails the request.
-    const obstacles = (await call('offer.blockingErrors', asked)).filter(({ code }) => holds || code !== 'DATASET_NOT_READY');
+    const obstacles = await call('offer.blockingErrors', asked);
     addResult('offer check', { obstacles });
     if (obstacles.length > 0)
       print('An offer would be refused now:', ...obstacles.map(({ what, remedy }) => `  ${english(what)} ${english(remedy)}`));
-    if (!holds) return addResult('offer check', { passingPart: await hintAtPart(call, asked, dryRun, options.home) });
+    if (!holds) return addResult('offer check', { passingPart: hintAtPart(asked.datasetId, dryRun, options.home) });
     const contents = await call('offer.contents', asked);
     addResult('offer check', { provingSeconds: contents.provingSeconds });
-    printContents(contents, asked.part !== undefined);
+    printContents(contents);
     printProving(contents.provingSeconds, dryRun.words);
     if (options.preview !== undefined) await showPlanned(call, asked, options.preview);
     await printBeforeFirstTrade(call);
@@ -108,12 +108,12 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
       printTrial(slots, acceptUnits);
       print('The data does not meet the request; nothing was offered.');
       setExitCode(1);
-      await hintAtPart(call, asked, dryRun, home);
+      hintAtPart(asked.datasetId, dryRun, home);
       return;
     }
 
     const contents = await call('offer.contents', asked);
-    printContents(contents, asked.part !== undefined);
+    printContents(contents);
     await printBeforeFirstTrade(call);
     const onProgress = (progress: Progress) => {
       const drafted = progress.note?.drafted as Pick<OfferView, 'offerId' | 'deposit'> | undefined;
@@ -133,7 +133,7 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
       { ...asked, acceptUnits, acceptOverlap, acceptUnsealed, ...(preview && { preview }) },
       { onProgress },
     );
-    if (asked.part !== undefined) print(`The offer holds the dataset ${offer.datasetId}.`);
+    if (offer.datasetId !== asked.datasetId) print(`The offer holds the part ${offer.datasetId}.`);
     await printOffer(call, offer, home);
     if (preview !== undefined) print(previewLine(offer.offerId, preview, home));
   });
@@ -169,15 +169,13 @@ async function listOffers(call: Call, home: string): Promise<void> {
       const names = await partyNames(call, failure === null ? offers.flatMap(partiesOf) : []);
       if (offers.length === 0) print('No offer yet.');
       const entries = offers.map((offer) => {
-        const { offerId, workState, datasetId, sale } = offer;
+        const { offerId, workState, datasetId, datasetName, sale } = offer;
+        const dataset = `dataset ${datasetId}${datasetName === null ? '' : `  from "${datasetName}"`}`;
         if (failure !== null) {
-          print(`${offerId}  ${workState} (last known state)  dataset ${datasetId}`, `  ${describeUnknownStep(failure)}`);
+          print(`${offerId}  ${workState} (last known state)  ${dataset}`, `  ${describeUnknownStep(failure)}`);
           return { offerId, datasetId, error: failure };
         }
-        print(
-          `${offerId}  ${stateLabel(sale?.state ?? 'none')}  dataset ${datasetId}`,
-          `  ${describeNextStep(offer, 'owner', trust, home)}`,
-        );
+        print(`${offerId}  ${stateLabel(sale?.state ?? 'none')}  ${dataset}`, `  ${describeNextStep(offer, 'owner', trust, home)}`);
         if (sale !== undefined) print(`  Requested by ${names.label(offer.consumer)}`);
         return { ...offerFields(offer), ...partyNameFields(offer, names), datasetId };
       });

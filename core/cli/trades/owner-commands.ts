@@ -18,16 +18,14 @@ export function offerCommand(): Command {
     homeCommand(offer, name, description)
       .argument('<request>', 'id of the request')
       .argument('<dataset>', 'id of the dataset')
-      .option('--columns <numbers>', 'the columns to offer, such as 3,1 (default: those with the requested names)');
+      .option('--columns <numbers>', 'your column for each requested one, such as 3,1 (default: those with the requested names)')
+      .addOption(new Option('--only-asked', 'offer only the requested columns and period; this is the default').conflicts('whole'))
+      .option('--whole', 'offer all columns and rows of the table')
+      .option('--original', 'add the original file, with all that it holds beyond the table; `offer check --original` lists that');
   answering('check', 'dry run: show which conditions of a request your data meets; nothing is sent')
-    .option('--only-asked', 'check only the requested columns and period')
     .addOption(previewOption('also show the preview that the buyer would see'))
     .action(offerActions.check);
-  answering('make', 'prove that a dataset meets a request, and offer it with a deposit')
-    .option(
-      '--only-asked',
-      'offer only the requested columns and period, without the original file; they are published as a new dataset (a part)',
-    )
+  answering('make', 'offer the requested columns and period of a dataset, with a proof and a deposit')
     .option(
       '--accept-overlap',
       'make the offer even if some of its readings may also be part of an exclusive trade, which allows only one buyer',

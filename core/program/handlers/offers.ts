@@ -23,6 +23,7 @@ import { offeredData, partForOffer } from '../../trade/owner/offered-data.ts';
 import { loadActiveSale, passingPart, requireDraftPossible, requireSale, tryRequest } from '../../trade/owner/offers.ts';
 import { openRequests, requestMatches, wantedCounts } from '../../trade/owner/open-requests.ts';
 import { trialView } from '../../trade/owner/trial-view.ts';
+import { requirePlainDataset } from '../../trade/rules/datasets/dataset-record.ts';
 import { requireOfferView } from '../history/trades/offer-views.ts';
 import { draftSale } from '../policies/owner-steps.ts';
 
@@ -82,21 +83,11 @@ async function makeOffer(member: MemberContext, query: RequestOf<'offer.make'>, 
   if (caller.isCommand) openHome.prover.engine().catch(() => undefined); // the proof reports a prover that does not start
   openHome.prepareToSign();
   const source = await tableOfDataset(openHome, datasetId as Hex, { signal: caller.signal });
-  const choices = { ...accepted, columns: columns ?? undefined };
-  // Whether the offer may record the dataset on the chain. The app has already told the user that this will happen.
-  // A script must request the recording explicitly, with `dataset publish` or `--only-asked`.
-  const records = !caller.isCommand || part !== undefined;
-  const hasPreview = query.preview !== undefined;
-  const { upload } = member.ownerPolicy;
-  if (part !== undefined) {
-    const plan = () => offeredData(openHome, requestId as Hex, source, { ...choices, part }, { signal: caller.signal });
-    await upload.requirePartAgreed(member, acceptUnsealed, plan, hasPreview);
-  } else if (records || hasPreview) await upload.requireAgreed(member, acceptUnsealed, source, hasPreview);
-
-  const { work, positions } =
-    part === undefined
-      ? { work: source, positions: choices.columns }
-      : await partForOffer(openHome, requestId as Hex, source, { ...choices, part }, watchFor(caller, 'cut'));
+  requirePlainDataset(source);
+  const choices = { ...accepted, columns: columns ?? undefined, part };
+  const plan = () => offeredData(openHome, requestId as Hex, source, choices, { signal: caller.signal });
+  await member.ownerPolicy.upload.requirePartAgreed(member, acceptUnsealed, plan, query.preview !== undefined);
+  const { work, positions } = await partForOffer(openHome, requestId as Hex, source, choices, watchFor(caller, 'cut'));
   if (work !== source) member.changed('datasets');
 
   // Refuse to change the preview while the offer's job is running.
@@ -111,7 +102,7 @@ async function makeOffer(member: MemberContext, query: RequestOf<'offer.make'>, 
 
   // These checks share one read of the chain. The offer's job repeats them.
   const { offerId, deposit } = await openHome.index.reading(async () => {
-    const drafting = { ...choices, columns: positions, records };
+    const drafting = { ...accepted, columns: positions };
     const sale = await draftSale(openHome, requestId as Hex, work.datasetId, drafting, { signal: caller.signal });
     // An earlier draft was reused without checks. Refuse it before the caller announces its proofs.
     if (existingOffer) await requireDraftPossible(openHome, member.ownerPolicy, sale);

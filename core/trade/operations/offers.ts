@@ -199,7 +199,7 @@ export const offerOperations = {
     ['offers'],
   ),
   /**
-   * Makes an offer. With `part`, only chosen columns and rows are offered, and that part is first created and recorded if needed.
+   * Makes an offer. The offered data is first cut, uploaded and recorded, if that is needed.
    * `acceptOverlap` confirms that no exclusive trade has the same readings.
    */
   'offer.make': vault.task(

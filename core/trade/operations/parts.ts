@@ -13,8 +13,9 @@ import { columnView, datasetView, importReport } from './datasets.ts';
 /**
  * Chooses the part to offer. An empty choice includes only what the request asks for.
  * `columns` adds columns, a time range narrows the request's range, and `original` adds the imported file.
+ * `whole` offers all columns and rows instead, and can be combined only with `original`.
  */
-export const partChoice = cutChoice.extend({ original: z.boolean().optional() });
+export const partChoice = cutChoice.extend({ whole: z.boolean().optional(), original: z.boolean().optional() });
 export type PartChoice = z.infer<typeof partChoice>;
 
 /** What a part holds. The `source` of a column is its position in the dataset that is cut. */
@@ -36,7 +37,7 @@ export const offeredData = z.strictObject({
   requestId: id32,
   datasetId: id32,
   columns: z.array(z.int().min(0)).nullable(),
-  /** If omitted, the whole dataset is offered, with its original file. */
+  /** The default is the empty choice: only the requested columns and period, without the original file. */
   part: partChoice.optional(),
 });
 

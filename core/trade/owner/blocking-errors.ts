@@ -8,7 +8,6 @@ import { requireOwnName } from '../../platform/member/membership/names/demands.t
 import type { RequestOf } from '../../platform/operations/table.ts';
 import { whileOnline } from '../../platform/rules/chain/while-online.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
-import { requireReadyDataset } from '../datasets/tables.ts';
 import { requirePublishedRequest } from '../market/requests/published-requests.ts';
 import { requirePlainDataset } from '../rules/datasets/dataset-record.ts';
 import { tableOfDataset } from './converted-dataset.ts';
@@ -32,11 +31,10 @@ export async function blockingErrors(
   const datasetId = data?.existing?.datasetId ?? null;
   if (await whileOnline(() => isOfferSent(openHome, requestId, datasetId), false)) return [];
 
-  // The checks that work offline come first. The offer of a part records that part itself, so its source need not be recorded.
+  // The checks that work offline come first.
   const checks = [
     () => requireOpenRequest(openHome, request),
     () => requirePlainDataset(source),
-    () => part === undefined && requireReadyDataset(openHome, source.datasetId),
     () => requireNotRevoked(openHome, source.owner),
     () => requirement.named && requireOwnName(openHome, source.owner),
     () => data && requireNoLastingConflict(openHome, request, { datasetId, footprint: data.planned.footprint }),

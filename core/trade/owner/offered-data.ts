@@ -1,6 +1,6 @@
 /**
- * Determines which dataset an offer will sell. The owner can offer a whole dataset, or a part, which is a new dataset with only some of its
- * columns and a time range. If an equal part already exists, it is reused. Otherwise this file creates it.
+ * Determines which dataset an offer will sell. By default, that is a part: a new dataset with only the requested columns and time range.
+ * The dataset itself serves if it sends exactly the same data, and so does an equal part that exists. Otherwise this file creates the part.
  */
 
 import type { Hex } from '../../base/bytes.ts';
@@ -17,7 +17,7 @@ import { notMetError, type OfferChoices, requireOfferable } from './offers.ts';
 import { plainSale } from './policy.ts';
 import { askedCut } from './requested-part.ts';
 
-/** The owner's choice. Without `part`, the whole source dataset is offered. `columns` holds positions in the source dataset. */
+/** The owner's choice. `columns` holds positions in the source dataset. */
 interface OfferedChoice {
   readonly columns?: readonly number[] | undefined;
   readonly part?: PartChoice | undefined;
@@ -41,7 +41,7 @@ export async function offeredData(
   openHome: ReadingHome,
   requestId: Hex,
   source: DatasetWork,
-  { columns: chosen, part }: OfferedChoice,
+  { columns: chosen, part = {} }: OfferedChoice,
   options: TransferOptions = {},
 ): Promise<OfferedData> {
   const { requirement } = await requirePublishedRequest(openHome, requestId);
@@ -49,8 +49,7 @@ export async function offeredData(
   const found = chosen ?? columnsAsked(requirement, columns);
   const asked = requirement.slots.map((_, slot) => found[slot] ?? columns.length);
   if (asked.some((position) => position >= columns.length)) throw notMetError();
-  const cut = part === undefined ? {} : askedCut(requirement, columns, asked, part);
-  const planned = await planPart(openHome, source, cut, part === undefined || part.original, options);
+  const planned = await planPart(openHome, source, askedCut(requirement, columns, asked, part), part.original, options);
   return {
     planned,
     existing: planned.isWhole ? source : await existingPart(openHome, planned),
@@ -61,7 +60,7 @@ export async function offeredData(
 
 /**
  * Returns the part for an offer, and creates it if needed.
- * It first checks that the offer is possible, because the part will be recorded on the chain permanently.
+ * Before it cuts a part, it checks that the offer is possible, so a refusal leaves no part behind.
  * @throws the errors of {@link offeredData} and {@link requireOfferable}
  */
 export async function partForOffer(
@@ -73,8 +72,8 @@ export async function partForOffer(
 ): Promise<{ readonly work: DatasetWork; readonly positions: readonly number[] }> {
   const options = watch.signal ? { signal: watch.signal } : {};
   const { planned, existing, positions } = await offeredData(openHome, requestId, source, choices, options);
-  const offered = { datasetId: existing?.datasetId ?? null, footprint: planned.footprint };
-  if (existing?.state !== 'ready')
-    await requireOfferable(openHome, plainSale({}), await requirePublishedRequest(openHome, requestId), source, choices, offered, options);
-  return { work: existing ?? (await makePart(openHome, planned, { forOffer: true }, watch)).work, positions };
+  if (existing !== undefined) return { work: existing, positions };
+  const offered = { datasetId: null, footprint: planned.footprint };
+  await requireOfferable(openHome, plainSale({}), await requirePublishedRequest(openHome, requestId), source, choices, offered, options);
+  return { work: (await makePart(openHome, planned, { forOffer: true }, watch)).work, positions };
 }

@@ -62,7 +62,7 @@ export interface Trial {
 /**
  * Checks on this machine whether the owner's dataset meets a request.
  * `chosen` has the position of the dataset's column for each requested column. By default, columns are matched by their titles.
- * With `part`, it checks only the columns and the time range that the request asks for.
+ * It checks the data that an offer with the choice `part` would hold.
  * @throws AppError `OFFER_TESTS_UNKNOWN`, `PART_INVALID`, `PART_EMPTY`
  */
 export async function tryRequest(
@@ -70,7 +70,7 @@ export async function tryRequest(
   { requirement }: KnownRequest,
   datasetId: Hex,
   chosen?: readonly (number | null)[],
-  part?: PartChoice,
+  part: PartChoice = {},
   options: TransferOptions = {},
 ): Promise<Trial> {
   const dataset = await requireDataset(openHome, datasetId);
@@ -78,8 +78,8 @@ export async function tryRequest(
   const tables = await openHome.tables;
   const { columns } = await tables.document(datasetId);
   const positions = chosen ?? columnsAsked(requirement, columns);
-  const cut = part ? triedCut(requirement, columns, positions, part) : null;
-  const known = await (part ? askedFacts(openHome, datasetId, cut, options) : readKnownColumns(openHome, dataset, options));
+  const cut = part.whole ? null : triedCut(requirement, columns, positions, part);
+  const known = await (part.whole ? readKnownColumns(openHome, dataset, options) : askedFacts(openHome, datasetId, cut, options));
   const tests = testsAsked(requirement).length > 0 ? await tables.tryTests(datasetId, requirement, positions, cut, options) : undefined;
   const slots = tryColumns(requirement, known, positions, tests?.slots);
   return { holds: isMet(slots), slots, columns, passing: tests?.passing ?? null };
@@ -99,7 +99,7 @@ export async function passingPart(
 ): Promise<PassingPartView | null> {
   if (passing === null) return null;
   const { rows, ...period } = passing;
-  const shorter = { ...part, ...period };
+  const shorter = { ...part, ...period, whole: false };
   const positions = slots.map(({ position }) => position);
   const wanted = { ...published, requirement: withEnoughReadings(published.requirement) };
   const trial = await tryRequest(openHome, wanted, datasetId, positions, shorter, options).catch((error: unknown) => {
@@ -117,8 +117,6 @@ export interface OfferChoices {
   /** Offers the data even if it is unknown whether the same readings are in an exclusive trade, which promises them to one buyer only. */
   readonly acceptOverlap?: boolean | undefined;
   readonly preview?: PreviewLevel | undefined;
-  /** Accepts a dataset that is not recorded yet. The offer's job then records it. */
-  readonly records?: boolean;
   /** Skips the check for exclusive trades, to show that the market refuses the offer too. */
   readonly breaksExclusive?: boolean;
 }
@@ -168,7 +166,10 @@ export async function loadActiveSale({ documents }: LocalHome, offerId: string):
   return existingOffer?.state === 'ended' && existingOffer.outcome === 'unsold' ? undefined : existingOffer;
 }
 
-/** Drafts the offer of a dataset for a request. @throws AppError `DATASET_NOT_READY`, and the errors of {@link requireOfferable} */
+/**
+ * Drafts the offer of exactly this dataset, and cuts nothing. If the dataset is not recorded yet, the offer's job records it.
+ * @throws the errors of {@link requireOfferable}
+ */
 export async function draftSale(
   openHome: OpenHome,
   ownerPolicy: OwnerPolicy,
@@ -178,7 +179,7 @@ export async function draftSale(
   options: TransferOptions = {},
 ): Promise<SaleWork> {
   const { documents } = openHome;
-  const dataset = await (choices.records ? requireDataset : requireReadyDataset)(openHome, datasetId);
+  const dataset = await requireDataset(openHome, datasetId);
   const offerId = tradeOfferId(requestId, datasetId).toString();
   const { preview, listed, acceptOverlap } = choices;
   const existingOffer = await loadActiveSale(openHome, offerId);
@@ -194,7 +195,8 @@ export async function draftSale(
   const policy = await ownerPolicy.ofSale({ listed });
   policy.requireMayOffer(dataset, request);
   const footprint = await lineageOf(openHome, datasetId);
-  const positions = await requireOfferable(openHome, policy, published, dataset, choices, { datasetId, footprint }, options);
+  const uncut = { ...choices, part: { whole: true } };
+  const positions = await requireOfferable(openHome, policy, published, dataset, uncut, { datasetId, footprint }, options);
   // A proof compares texts by their short hashes, so we refuse a dataset in which a different text has the same hash as a requested one.
   // The proof would be valid, but a judge who checks the data in a dispute would blame the owner.
   if (await (await openHome.tables).hasTextOfSameNumber(datasetId, requirement, positions, options))

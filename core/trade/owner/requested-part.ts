@@ -54,7 +54,8 @@ export function askedCut(
   requestedPositions: readonly number[],
   part: PartChoice,
 ): CutChoice {
-  const { original: _, ...ownerChoice } = part;
+  const { original: _, whole, ...ownerChoice } = part;
+  if (whole) return {};
   // A table without a time column cannot be cut by time. It simply fails such a request, and the dry run reports that.
   const period = columns.some(({ kind }) => kind === 'time') ? askedPeriod(requirement) : {};
   return {

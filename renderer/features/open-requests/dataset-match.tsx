@@ -183,7 +183,7 @@ function PartTrial({ match, dataset, onConfirmed, ...asked }: TrialProps & { rea
   // If the part has no rows or values, the conditions are shown for the whole dataset, and the owner can still choose other columns.
   const refusal = trial.error && errorViewOf(trial.error);
   const noPart = refusal?.code.startsWith('PART_') ? refusal : null;
-  const whole = useCall('offer.dryRun', tried, { enabled: noPart !== null });
+  const whole = useCall('offer.dryRun', { ...tried, part: { whole: true } }, { enabled: noPart !== null });
   const holds = trial.data?.holds === true && trial.data.slots.every(({ doubt }) => doubt === null);
   const fits = holds && chosen !== null;
   const fitsAsPart = holds && match.verdict === 'fails' && draft !== emptyPartDraft;

@@ -153,7 +153,7 @@ test('the owner proves offers, which are queued, and cancels one', async () => {
   const offer = await ask(window, 'offer.make', whole);
   expect(offer).toMatchObject({ workState: 'granted', chainState: 'none' });
   offers.queued = offer.offerId;
-  offers.ofPart = (await ask(window, 'offer.make', { ...whole, datasetId: datasets.uploaded, part: {} })).offerId;
+  offers.ofPart = (await ask(window, 'offer.make', { ...whole, datasetId: datasets.uploaded, part: { original: true } })).offerId;
   const unwanted = await ask(window, 'offer.make', { requestId: requests.answered, datasetId: datasets.uploaded, columns: null });
 
   await visit(`/grants/${unwanted.offerId}`);

@@ -50,7 +50,7 @@ try {
   await window.getByRole('button', { name: /^Import [\d,]+ rows/ }).waitFor();
   await take('import');
 
-  const { offerId } = await ask(window, 'offer.make', { requestId, datasetId, columns: null, part: {} });
+  const { offerId } = await ask(window, 'offer.make', { requestId, datasetId, columns: null });
   await until(
     'the offer',
     () => ask(window, 'offer.get', { offerId }),

@@ -2,7 +2,6 @@
  * Two people trade a file using only the command line. They start with just the network file, and download circuits and proving keys
  * from the proxies. During the trade, the test corrupts the stored data of two proxies and restarts all services.
  */
-import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -27,8 +26,6 @@ describe('two people with two homes', () => {
     await services?.stop();
     rmSync(folder, { recursive: true, force: true });
   });
-
-  const moreThanAsked = /^The buyer gets more than was asked for:\n(?: {2}.*\n)+To offer only .*\n$/;
 
   /** Simulates a person's computer, with its own cache and passphrase. An environment variable names the cache, so people take turns. */
   function person(name: string, passphrase: string) {
@@ -113,18 +110,17 @@ describe('two people with two homes', () => {
 
     const imported = await ada.does(`dataset import ${at('data.csv')} --for ${requirement} --pseudonym 0`);
     const dataset = /^dataset (0x[0-9a-f]{64})$/m.exec(imported)?.[1] as string;
-    await ada.isRefused(`offer make ${requirement} ${dataset}`, 'DATASET_NOT_READY');
     expect(await ada.does(`dataset publish ${dataset}`)).toContain('Every reading is proved');
     await ada.does(`listing add ${dataset} --accept-unsealed`, /^--accept-unsealed has no effect: the command did not need it.*\n$/);
     await ada.does(`listing remove ${dataset}`);
-    const checked = await ada.does(`offer check ${requirement.slice(0, 8)} ${dataset.slice(2, 8)}`, moreThanAsked);
+    const checked = await ada.does(`offer check ${requirement.slice(0, 8)} ${dataset.slice(2, 8)}`);
     expect(checked).toContain('The data meets the request.');
-    const made = await ada.does(`offer make ${requirement} ${dataset}`, moreThanAsked);
+    const made = await ada.does(`offer make ${requirement} ${dataset} --whole`);
     const offer = /^offer (\d+)$/m.exec(made)?.[1] as string;
     expect(made).toContain('Verified by the contract.');
     await ada.isRefused(`offer expire ${offer}`, 'OFFER_TOO_EARLY');
     expect(await ada.does(`offer revoke ${offer}`)).toMatch(/^revoke: final in block \d+\n$/);
-    expect(await ada.does(`offer make ${requirement} ${dataset}`, moreThanAsked)).toContain(`offer ${offer}\n`);
+    expect(await ada.does(`offer make ${requirement} ${dataset} --whole`)).toContain(`offer ${offer}\n`);
     // Neither person has access to the operator's cache, so these proving keys came from the proxies.
     for (const name of ['ada', 'carl']) expect(readdirSync(at(`${name}-cache`, 'vouchsafe', 'artifacts')).length).toBeGreaterThan(0);
 
@@ -144,13 +140,13 @@ describe('two people with two homes', () => {
     await carl.isRefused(`purchase refund ${offer}`, 'OFFER_TOO_EARLY');
     expect(await carl.does(`purchase receive ${offer}`)).toContain(`vouchsafe purchase confirm ${offer}`);
     expect(await carl.does(`purchase confirm ${offer}`)).toContain('The trade is over: paid.');
-    const saved = await carl.does(`purchase save ${offer} ${at('received.csv')}`);
-    expect(saved).toContain(createHash('sha256').update(data).digest('hex'));
-    expect(readFileSync(at('received.csv'), 'utf8')).toBe(data);
+    await carl.does(`purchase save ${offer} ${at('received.csv')}`);
+    const lastCells = (text: string) => text.match(/\d+$/gm);
+    expect(lastCells(readFileSync(at('received.csv'), 'utf8'))).toEqual(lastCells(data));
     await carl.isRefused(`purchase save ${offer} ${at('received.csv')}`, 'FILE_EXISTS');
 
     const claimed = await ada.does(`offer claim ${offer}`);
-    expect(await ada.does('offer list')).toContain(`${offer}  paid  dataset ${dataset}\n  Paid.`);
+    expect(await ada.does('offer list')).toContain(`${offer}  paid  dataset ${dataset}  from "data.csv"\n  Paid.`);
     expect(await carl.does('purchase list')).toContain(`${offer}  ended  dataset ${dataset}\n`);
     expect(await ada.does(`identity withdraw --to ${addresses[0]}`)).toContain('5.5 coins paid');
     expect(await ada.does(`identity withdraw --to ${addresses[0]}`)).toContain('There are no coins to withdraw');
@@ -165,7 +161,7 @@ describe('two people with two homes', () => {
     const doubted = await ada.run(`offer make ${plain} ${dataset}`);
     expect(doubted.output).toContain('DOUBT  CO2: the greatest value at most 1000 (1000000000 ppm); found: 2400 ppm');
     expect(doubted.code).toBe(1);
-    expect(await ada.does(`offer make ${plain} ${dataset} --accept-units`, moreThanAsked)).toContain('Verified by the contract.');
+    expect(await ada.does(`offer make ${plain} ${dataset} --accept-units`)).toContain('Verified by the contract.');
 
     const settlement = `network settlement --home ${at('network')}`;
     const [, month, debtor] = /^(\d{4}-\d\d)[\s\S]*(0x[0-9a-f]{32}) +5 +0 +0 +-5 +0 +-5 +Carl$/m.exec(await network(settlement)) ?? [];

@@ -80,7 +80,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('every command of the manual succeeds, and the buyer gets the file', async () => {
+test('every command of the manual succeeds, and the buyer gets the table', async () => {
   mkdirSync(join(folder, 'bin'));
   writeFileSync(join(folder, 'bin', 'vouchsafe'), command, { mode: 0o755 });
   writeFileSync(join(folder, 'passphrase'), 'the passphrase of every home\n');
@@ -91,7 +91,8 @@ test('every command of the manual succeeds, and the buyer gets the file', async 
     .filter((page) => page !== 'machines.md')
     .toSorted();
   await typeLines(pages.flatMap((page) => shellLines(`docs/manual/${page}`)));
-  expect(readFileSync(join(folder, 'received.csv'))).toEqual(readFileSync(join(project, sample)));
+  const linesIn = (path: string) => readFileSync(path, 'utf8').trim().split('\n').length;
+  expect(linesIn(join(folder, 'table.csv'))).toBe(linesIn(join(project, sample)));
 });
 
 test("the README's share delivers the readings", async () => {

@@ -29,7 +29,7 @@ const entryOf = async (member: CliMember, list: string, id: string) =>
 async function offered(datasetId: string): Promise<string> {
   const request = ['--title', 'Cooling', '--column', 'temperature', '--between', '0', '40', '--price', '1'];
   const { requestId } = await buyer.cli('request', 'publish', ...request);
-  return (await owner.cli('offer', 'make', requestId, datasetId, '--columns', '2')).offerId;
+  return (await owner.cli('offer', 'make', requestId, datasetId, '--columns', '2', '--whole')).offerId;
 }
 
 beforeAll(async () => {

@@ -54,7 +54,8 @@ async function asked(exclusiveDays = 0): Promise<Hex> {
   return (await carl('requirement.publish', { words: { version: 2, slots, keywords: [] }, ...terms })).requestId as Hex;
 }
 
-const offered = async (requestId: Hex, datasetId: Hex) => (await ada('offer.make', { requestId, datasetId, columns: null })).offerId;
+const offered = async (requestId: Hex, datasetId: Hex) =>
+  (await ada('offer.make', { requestId, datasetId, columns: null, part: { whole: true } })).offerId;
 
 beforeAll(async () => {
   net = await startTradeNetwork();

@@ -50,7 +50,7 @@ async function publishRequest(...flags: string[]): Promise<Hex> {
 }
 
 async function makeOffer(datasetId: Hex, ...flags: string[]): Promise<string> {
-  return (await ada.cli('offer', 'make', await publishRequest(...flags), datasetId)).offerId;
+  return (await ada.cli('offer', 'make', await publishRequest(...flags), datasetId, '--whole')).offerId;
 }
 
 /** Makes an offer with a program that promises the request's tests without evaluating them. */

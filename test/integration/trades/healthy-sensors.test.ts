@@ -105,7 +105,7 @@ test('healthy sensors are paid for, and only the marked test and eight columns a
   const requestId = await publish(nineColumns(gated, { test: 'flat', readings: 10, proved: true }), false);
   expect((await owner.call('requirement.matches', { requestId })).items).toMatchObject([{ verdict: 'meets' }]);
   const prove = vi.spyOn(net.owner.prover, 'prove');
-  const { offerId } = await owner.call('offer.make', { requestId, datasetId, columns: null });
+  const { offerId } = await owner.call('offer.make', { requestId, datasetId, columns: null, part: { whole: true } });
   expect(prove.mock.calls.map(([circuit]) => circuit).sort()).toEqual(['quality', ...new Array(8).fill('readings'), 'requirement']);
   await expect.poll(() => net.buyer.trade.offer(BigInt(offerId))).not.toBeNull();
   expect(await buyer.call('market.stated', { offerId })).toMatchObject({ tests: 'partly-proved' });
@@ -125,7 +125,7 @@ test('an honest owner is paid by the judge, and offers no column twice', async (
   const requestId = await publish(nineColumns());
   const repeated = { requestId, datasetId, columns: [1, 2, 3, 4, 5, 6, 7, 8, 1] };
   await expect(owner.call('offer.make', repeated)).rejects.toMatchObject({ code: 'OFFER_NOT_MET' });
-  const { offerId } = await owner.call('offer.make', { requestId, datasetId, columns: null });
+  const { offerId } = await owner.call('offer.make', { requestId, datasetId, columns: null, part: { whole: true } });
   await advanceBuying(net.buyer, BigInt(offerId), { buy: true, confirm: false });
   expect(await judge(offerId)).toEqual({ ok: true });
 });

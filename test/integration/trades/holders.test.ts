@@ -35,7 +35,7 @@ async function offerFlow(datasetId: string, title: string): Promise<string> {
   const slots = [{ asks: 'flow', kind: 'number' as const, unit: '', claims: [{ fact: 'values', atLeast: '5' }] }];
   const terms = { price: String(10n ** 18n), days: 7, exclusiveDays: 0, pseudonymIndex: 0, checkOnDelivery: true };
   const { requestId } = await buyer.call('requirement.publish', { ...terms, words: { version: 2, title, slots, keywords: [] } });
-  return (await owner.call('offer.make', { requestId, datasetId, columns: null, part: {} })).offerId;
+  return (await owner.call('offer.make', { requestId, datasetId, columns: null })).offerId;
 }
 
 beforeAll(async () => {
@@ -111,7 +111,7 @@ test('a share is on offer until its partner has the data, and the partner’s hi
 });
 
 test('the command prints the same, also for a deleted version and without the network', async () => {
-  await owner.call('dataset.delete', { datasetId: ids.first }, { isCommand: true });
+  await owner.call('dataset.delete', { datasetId: ids.first, versions: 'only' });
   await Promise.all([owner.close(), buyer.close()]);
   await net.anvil.stop();
   const show = (...flags: string[]) => vouchsafe(['dataset', 'show', ids.second, '--home', net.owner.home, ...flags], net.lock);

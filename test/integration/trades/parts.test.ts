@@ -30,6 +30,7 @@ import { makePart, planPart } from '../../../core/trade/datasets/parts.ts';
 import { datasetDocument } from '../../../core/trade/rules/datasets/dataset-record.ts';
 import { lineageDocument } from '../../../core/trade/rules/datasets/lineage.ts';
 import { saleDocument } from '../../../core/trade/rules/sale-record.ts';
+import { memberAt } from '../../kit/commands/cli-member.ts';
 import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
 import { takeBack as takeBackSale } from '../../kit/networks/owner-steps.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
@@ -120,11 +121,9 @@ describe('an offer of only the requested data', () => {
       { verdict: 'meets', onlyAsPart: true, columns: [2, 0] },
     ]);
     const offered = { requestId, datasetId, columns: null };
-    expect([(await call('offer.dryRun', offered)).holds, (await call('offer.dryRun', { ...offered, part: {} })).holds]).toEqual([
-      false,
-      true,
-    ]);
-    const contents = await call('offer.contents', { ...offered, part: {} });
+    expect(await call('offer.dryRun', { ...offered, part: { whole: true } })).toMatchObject({ holds: false });
+    expect(await call('offer.dryRun', offered)).toMatchObject({ holds: true });
+    const contents = await call('offer.contents', offered);
     expect(contents).toMatchObject({
       columns: [{ name: 'time' }, { name: 'level' }],
       rows: 40,
@@ -138,14 +137,12 @@ describe('an offer of only the requested data', () => {
       others[1],
       'Rows outside the time range: 20.',
     ]);
-    expect(await codeOf(call('offer.make', { ...offered, requestId: await asked('level', 9, 49, { claims }), part: {} }))).toBe(
-      'OFFER_NOT_MET',
-    );
+    expect(await codeOf(call('offer.make', { ...offered, requestId: await asked('level', 9, 49, { claims }) }))).toBe('OFFER_NOT_MET');
     expect((await call('dataset.list', {})).total).toBe(1);
   });
 
   test('reveals nothing from other columns, rows, sheets, title lines, tags or the file name', async () => {
-    const offer = await call('offer.make', { requestId, datasetId, columns: null, part: {}, preview: 'rows' });
+    const offer = await call('offer.make', { requestId, datasetId, columns: null, preview: 'rows' });
     const { offerId } = offer;
     partId = offer.datasetId as Hex;
     await call('catalogue.add', {
@@ -187,7 +184,7 @@ describe('an offer of only the requested data', () => {
 
   test('uses the same part for a second buyer, and lists it under its source with the terms of that source', async () => {
     const second = await asked('level', 10, 49);
-    expect(await call('offer.contents', { requestId: second, datasetId, columns: null, part: {} })).toMatchObject({
+    expect(await call('offer.contents', { requestId: second, datasetId, columns: null })).toMatchObject({
       offeredId: partId,
       isRecorded: true,
     });
@@ -245,7 +242,8 @@ describe('exclusivity', () => {
     const evening = await cut(datasetId, hours(23, 24));
     const apart = [await cut(datasetId, hours(24, 48)), await cut(datasetId, { columns: [2] })];
     apart.push((await imported('mill.csv', csv(100), { original: false, columns: ['speed'] })).datasetId as Hex);
-    const withFile = await imported('mill.csv', csv(100), { columns: ['speed'] });
+    const speed = await requireDataset(owner, (await imported('mill.csv', csv(100), { columns: ['speed'] })).datasetId as Hex);
+    const { work: withFile } = await makePart(owner, await planPart(owner, speed, {}, true), { forOffer: true });
     const readOtherwise = await imported('mill.csv', csv(100), { original: false, answers: { time: [] } });
     const { yes, unknown } = (await overlapFinder(owner))(await lineageOf(owner, firstDay));
     expect(new Set(yes)).toEqual(new Set([datasetId, daily, firstDay, evening, withFile.datasetId]));
@@ -274,8 +272,8 @@ describe('exclusivity', () => {
     expect(await codeOf(advanceSale(owner, draft.offerId))).toBe('OFFER_EXCLUSIVE');
 
     expect([
+      await conflictOf(other, datasetId, { whole: true }),
       await conflictOf(other, datasetId),
-      await conflictOf(other, datasetId, {}),
       await conflictOf(other, datasetId, { columns: [1] }),
     ]).toEqual(['reserved', null, 'reserved']);
     expect((await call('requirement.matches', { requestId: other, datasetId })).items).toMatchObject([
@@ -289,11 +287,11 @@ describe('exclusivity', () => {
     await call('dataset.remove', { datasetId });
     expect(await call('dataset.get', { datasetId: reserved })).toMatchObject({ part: { sourceName: null, depth: 0 } });
     const again = (await imported('pump.csv', csv(200), { original: false })).datasetId;
-    expect([await conflictOf(later, again, {}), await conflictOf(other, again, {})]).toEqual(['reserved', null]);
+    expect([await conflictOf(later, again), await conflictOf(other, again)]).toEqual(['reserved', null]);
 
     // A home from an older backup knows neither the part nor its offer.
     for (const name of [lineageDocument(reserved), datasetDocument(reserved), saleDocument(offerId)]) await owner.documents.remove(name);
-    const unsure = { requestId: other, datasetId: again, columns: null, part: {} };
+    const unsure = { requestId: other, datasetId: again, columns: null };
     expect(await codeOf(call('offer.make', unsure))).toBe('OFFER_OVERLAP_UNKNOWN');
     const confirmed = await call('offer.make', { ...unsure, acceptOverlap: true });
     expect(confirmed).toMatchObject({ chainState: 'open' });
@@ -385,9 +383,9 @@ describe('a part that the program has cut', () => {
   const inApp: Call = (name, request) => program.call(name, request);
   const stateOf = async (offerId: string) => (await net.buyer.trade.offer(BigInt(offerId)))?.state;
   const offer = async (datasetId: string, from: number, to: number) =>
-    call('offer.make', { requestId: await asked('flow', from, to), datasetId, columns: null, part: {} });
+    call('offer.make', { requestId: await asked('flow', from, to), datasetId, columns: null });
 
-  test('counts for its dataset in every view, and the app deletes it with the dataset', async () => {
+  test('counts for its dataset in every view, and is deleted with the dataset', async () => {
     const { datasetId } = await imported('boiler.csv', csv(600));
     const [sold, open] = [await offer(datasetId, 0, 9), await offer(datasetId, 10, 19)];
     await advanceBuying(net.buyer, BigInt(sold.offerId), { buy: true, confirm: true });
@@ -436,13 +434,10 @@ describe('a part that the program has cut', () => {
     expect(await call('offer.get', { offerId: made.offerId })).toMatchObject({ datasetName: 'Morning', chainState: 'open' });
   });
 
-  test('stays after a command’s deletion, also when the app asks the storage nodes again', async () => {
-    const { datasetId } = await imported('mixer.csv', csv(800));
-    const made = await offer(datasetId, 0, 9);
-    await call('dataset.delete', { datasetId });
-    await inApp('dataset.delete', { datasetId });
-    const { name } = await inApp('dataset.get', { datasetId: made.datasetId });
-    expect(await call('offer.get', { offerId: made.offerId })).toMatchObject({ datasetName: name, chainState: 'open' });
+  test('is not needed if the request asks for the whole table', async () => {
+    const { datasetId } = await imported('mixer.csv', csv(800), { columns: ['flow'] });
+    expect(await offer(datasetId, 0, 47)).toMatchObject({ datasetId, chainState: 'open' });
+    expect(await lineageOf(owner, datasetId as Hex)).toMatchObject({ hasOriginal: false });
   });
 
   test('is not left behind if it is cut while its dataset is deleted', async () => {
@@ -468,7 +463,7 @@ describe('the commands', () => {
     await program.close();
   });
 
-  test('say what the buyer gets beyond the choice, and offer only what was asked', async () => {
+  test('offer only what was asked, and say what the original file adds', async () => {
     const path = join(net.folder, 'fan.csv');
     writeFileSync(
       path,
@@ -477,31 +472,61 @@ describe('the commands', () => {
         .replaceAll(/(\d)\n/g, '$1,7\n'),
     );
     const first = await run('dataset', 'import', path, '--columns', 'flow', 'speed', '--json');
-    expect(first.errors).toMatch(/Other columns: "secret".*--no-original/s);
     const { datasetId } = JSON.parse(first.output);
-    expect(await run('offer', 'make', requestId, datasetId)).toMatchObject({ code: 1, errors: expect.stringContaining('--only-asked') });
-    const offer = await run('offer', 'make', requestId, datasetId, '--only-asked', '--json');
+    expect((await run('offer', 'check', requestId, datasetId)).output).toMatch(/gets 4 rows of "time", "flow", .*no original file/);
+    const offer = await run('offer', 'make', requestId, datasetId, '--json');
     expect(JSON.parse(offer.output)).toMatchObject({ holds: true, state: 'open' });
     const listed = JSON.parse((await run('dataset', 'list', '--json')).output) as { datasetId: string }[];
     expect(listed[listed.findIndex((each) => each.datasetId === datasetId) + 1]).toMatchObject({
       datasetId: JSON.parse(offer.output).datasetId,
       partOf: datasetId,
     });
-    const whole = await run('offer', 'make', wide, datasetId);
-    expect(whole.errors).toMatch(/not requested: "speed".*"fan.csv".*"secret".*--only-asked/s);
+    const whole = await run('offer', 'check', wide, datasetId, '--whole', '--original');
+    expect(whole.output).toMatch(/gets 48 rows of "time", "flow", "speed", .*the original file "fan.csv"/);
+    expect(whole.errors).toMatch(/also gets:\s+Other columns: "secret"/);
 
     const { offerId, datasetId: partId } = JSON.parse(offer.output);
     const shown = JSON.parse((await run('dataset', 'show', datasetId, '--json')).output);
     expect(shown).toMatchObject({ state: 'imported', offers: 0, overallState: 'ready', overallOffers: 1, offerParts: [partId] });
-    expect((await run('dataset', 'discard', datasetId)).output).toMatch(new RegExp(`kept:\\s+${partId}.*\\s+open offer ${offerId}`));
+    expect((await run('dataset', 'list')).output).toMatch(new RegExp(`${partId} +ready +part for an offer: flow`));
+    expect((await run('offer', 'list')).output).toContain(`${offerId}  open  dataset ${partId}  from "fan.csv"`);
+    expect((await run('dataset', 'discard', datasetId)).errors).toContain('DATASET_ON_CHAIN');
   });
 
-  test('keep the parts of a deleted dataset, and name their open offers', async () => {
-    const offer = JSON.parse((await run('offer', 'make', requestId, small, '--only-asked', '--json')).output);
-    expect(JSON.parse((await run('dataset', 'delete', small, '--json')).output)).toMatchObject({
-      keptParts: [{ datasetId: offer.datasetId }],
-      keptOffers: [{ offerId: offer.offerId, datasetId: offer.datasetId }],
+  test('take back the offers of a deleted dataset, and name those of the parts that the owner made', async () => {
+    const json = async (...args: string[]) => JSON.parse((await run(...args, '--json')).output);
+    const ended = await json('offer', 'make', requestId, small, '--only-asked');
+    const own = await json('dataset', 'cut', small, '--columns', 'flow', 'speed', '--round', 'flow=1');
+    const kept = await json('offer', 'make', wide, own.datasetId);
+    expect(await json('dataset', 'delete', small)).toMatchObject({
+      keptParts: [{ datasetId: own.datasetId }],
+      keptOffers: [{ offerId: kept.offerId, datasetId: kept.datasetId }],
     });
+    expect(await net.buyer.trade.offer(BigInt(ended.offerId))).toMatchObject({ state: 'unsold' });
+    const deleted = await json('dataset', 'list', '--deleted');
+    expect(deleted).not.toContainEqual(expect.objectContaining({ datasetId: ended.datasetId }));
+  });
+
+  test('run the first trade as the manual of 0.7.0 has it', async () => {
+    await net.buyer.close();
+    const [ada, carl] = [memberAt(owner.home, net.lock).cli, memberAt(net.buyer.home, net.lock).cli];
+    const [sample, table, received] = ['sample.csv', 'table.csv', 'received.csv'].map((name) => join(net.folder, name)) as [
+      string,
+      string,
+      string,
+    ];
+    const lines = readFileSync(new URL('../../../resources/sample/machine-temperature.csv', import.meta.url), 'utf8').split('\n');
+    writeFileSync(sample, lines.slice(0, 1001).join('\n'));
+    const request = await carl(...'request publish --column temperature --between 0 110 --min-rows 1000 --price 5'.split(' '));
+    const { datasetId } = await ada('dataset', 'import', sample);
+    await ada('dataset', 'publish', datasetId);
+    const offer = await ada('offer', 'make', request.requestId, datasetId, '--columns', '2');
+    expect(offer.datasetId).toBe(datasetId);
+    await carl('purchase', 'accept', offer.offerId);
+    await carl('purchase', 'confirm', offer.offerId);
+    await carl('purchase', 'export', offer.offerId, table);
+    await carl('purchase', 'save', offer.offerId, received);
+    for (const file of [table, received]) expect(readFileSync(file, 'utf8').trim().split('\n')).toHaveLength(1001);
   });
 
   test('say that sold data is kept on purpose, and advise no repetition', async () => {

@@ -104,7 +104,7 @@ describe('a live sensor', () => {
     const requests = [await published(asking([flat, jumps, flat])), await published(asking([jumps]), second)] as const;
     const proofs = watchProofs();
     const sell = async (requestId: Hex, buyer: OpenHome) => {
-      const offered = { requestId, datasetId, columns: null, part: {} };
+      const offered = { requestId, datasetId, columns: null };
       const { provingSeconds, becomesPublic } = await program.call('offer.contents', offered);
       expect(becomesPublic.map(english).join()).toContain('Each quality test that you prove');
       const { offerId } = await program.call('offer.make', offered);
@@ -176,7 +176,7 @@ describe('a stuck sensor', () => {
     const notMet = { code: 'OFFER_NOT_MET' };
     const offered = { requestId, datasetId, columns: null };
     await expect(program.call('offer.make', offered)).rejects.toMatchObject(notMet);
-    await expect(program.call('offer.make', { ...offered, part: {} })).rejects.toMatchObject(notMet);
+    await expect(program.call('offer.make', { ...offered, part: { whole: true } })).rejects.toMatchObject(notMet);
     // Version 0.5.0 ignores the tests, so it can leave such drafts behind.
     for (const id of [datasetId, recorded]) {
       const offerId = tradeOfferId(requestId, id).toString();
@@ -241,7 +241,7 @@ describe('a stuck sensor', () => {
 });
 
 describe('an offer that cannot succeed', () => {
-  const blockingCodes = async (offered: { requestId: Hex; datasetId: Hex }) =>
+  const blockingCodes = async (offered: { requestId: Hex; datasetId: Hex; part?: { whole: true } }) =>
     (await program.call('offer.blockingErrors', { ...offered, columns: null })).map(({ code }) => code);
 
   test.for([
@@ -255,7 +255,7 @@ describe('an offer that cannot succeed', () => {
     const proofs = watchProofs();
     const offered = { requestId, datasetId, columns: null };
     await expect(program.call('offer.make', offered)).rejects.toMatchObject({ code });
-    await expect(program.call('offer.make', { ...offered, part: {} })).rejects.toMatchObject({ code });
+    await expect(program.call('offer.make', { ...offered, part: { whole: true } })).rejects.toMatchObject({ code });
     // An offer that was drafted offline has not been checked.
     const offerId = tradeOfferId(requestId, datasetId).toString();
     const draft: SaleWork = { version: 2, state: 'drafted', offerId, requestId, datasetId, pseudonymIndex: 0, positions: [1] };
@@ -267,9 +267,9 @@ describe('an offer that cannot succeed', () => {
   test('names only what this computer knows while offline', async () => {
     const datasetId = await imported(46, { 'oven (°F)': alive });
     const requestId = await published(asking([flat]), net.buyer, { price: 10n ** 30n });
-    expect(await blockingCodes({ requestId, datasetId })).toEqual(['DATASET_NOT_READY', 'CHAIN_INSUFFICIENT_FUNDS']);
+    expect(await blockingCodes({ requestId, datasetId })).toEqual(['CHAIN_INSUFFICIENT_FUNDS']);
     vi.spyOn(owner, 'coins').mockRejectedValue(offline);
-    expect(await blockingCodes({ requestId, datasetId })).toEqual(['DATASET_NOT_READY']);
+    expect(await blockingCodes({ requestId, datasetId })).toEqual([]);
   });
 
   test('stops after the current batch of proofs when its request is closed, and publishes none of them', async () => {
@@ -307,12 +307,12 @@ describe('an offer that cannot succeed', () => {
     const requestId = await published(asking([flat]));
     const { offerId } = await draftSale(owner, requestId, datasetId);
     const exclusive = await published(asking([jumps]), net.buyer, { exclusiveDays: 30 });
-    await program.call('offer.make', { requestId: exclusive, datasetId, columns: null, acceptOverlap: true });
+    await program.call('offer.make', { requestId: exclusive, datasetId, columns: null, part: { whole: true }, acceptOverlap: true });
     const proofs = watchProofs();
     await expect(advanceSale(owner, offerId)).rejects.toMatchObject({ code: 'OFFER_EXCLUSIVE' });
     expect(proofs()).toEqual(['requirement']);
     expect(await blockingCodes({ requestId, datasetId })).toEqual(['OFFER_EXCLUSIVE']);
-    expect(await blockingCodes({ requestId: exclusive, datasetId })).toEqual([]);
+    expect(await blockingCodes({ requestId: exclusive, datasetId, part: { whole: true } })).toEqual([]);
     await program.call('dataset.delete', { datasetId });
   });
 });
@@ -326,8 +326,8 @@ test('a buyer who saves the original is told that only the table was checked', a
     await advanceBuying(buyer, BigInt(offerId), { buy: true, confirm: true });
     return offerId;
   };
-  const whole = await bought({});
-  const part = await bought({ part: {} });
+  const whole = await bought({ part: { original: true } });
+  const part = await bought({});
   await buyers.get(buyer)?.close();
   buyers.delete(buyer);
   const run = async (...args: string[]) => (await vouchsafe([...args, '--home', buyer.home], net.lock)).output;
@@ -377,12 +377,11 @@ test('`offer check` says where a test fails, prints the command that cuts a part
   await close(closed);
   await program.close();
   const run = (...args: string[]) => vouchsafe([...args, '--home', owner.home], net.lock);
-  const { code, output } = await run('offer', 'check', requestId, datasetId);
+  const { code, output } = await run('offer', 'check', '--whole', requestId, datasetId);
   expect(code).toBe(1);
-  expect(output).not.toContain('Publish the dataset');
   expect(output).toContain('FAILS  oven: never flat for more than 10 readings; found: flat for 20 readings');
   expect(output).toContain('1 January 2026, 00:20:00 UTC to 1 January 2026, 00:39:00 UTC: 70 °C');
-  expect(JSON.parse((await run('offer', 'check', requestId, datasetId, '--json')).output)).toMatchObject({
+  expect(JSON.parse((await run('offer', 'check', '--whole', requestId, datasetId, '--json')).output)).toMatchObject({
     trial: [{ tests: [{ ...flat, holds: false, found: '20', faults: [{ firstRow: 21, from: at(20), to: at(39), least: '70' }] }] }, {}],
     passingPart: { rows: 60, from: at(40), to: null },
   });
@@ -392,12 +391,9 @@ test('`offer check` says where a test fails, prints the command that cuts a part
   expect(part).toMatchObject({ rows: 60, columns: [{ title: 'time' }, { title: 'oven (°F)' }] });
   const checked = await run('offer', 'check', requestId, part.datasetId);
   expect(checked).toMatchObject({ code: 0, output: expect.stringMatching(/proofs take about \d+ second.*recorded in public/s) });
-  expect(checked.output).toMatch(/would be refused now:\n.*Publish the dataset first/);
-  const unpublished = await run('offer', 'make', requestId, part.datasetId);
-  expect(unpublished).toMatchObject({ code: 1, errors: expect.stringContaining('DATASET_NOT_READY') });
-  expect(unpublished.output).not.toContain('proofs take');
+  expect(checked.output).not.toContain('would be refused');
 
-  const blocked = await run('offer', 'check', closed, part.datasetId, '--only-asked', '--json');
+  const blocked = await run('offer', 'check', closed, part.datasetId, '--json');
   expect([blocked.code, JSON.parse(blocked.output)]).toMatchObject([
     0,
     { holds: true, obstacles: [{ code: 'REQUIREMENT_CLOSED' }, { code: 'CHAIN_INSUFFICIENT_FUNDS' }] },

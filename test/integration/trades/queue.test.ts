@@ -82,7 +82,7 @@ test('cancelling during signing fails if the transaction is sent, and succeeds o
   const datasetId = await importReadings('Kiln');
   await owner.call('dataset.publish', { datasetId, acceptUnsealed: true });
   const offerHeld = holdBeforeSigning(owner);
-  const offering = Promise.allSettled([owner.call('offer.make', { requestId, datasetId, columns: null })]);
+  const offering = Promise.allSettled([owner.call('offer.make', { requestId, datasetId, columns: null, part: { whole: true } })]);
   expect(await Promise.race([offerHeld, offering])).toBeUndefined();
   await expect(cancel(owner, 'offer')).rejects.toMatchObject({ code: 'QUEUE_NOT_CANCELLABLE' });
   await offering;

@@ -42,7 +42,12 @@ export async function draft({ home, cli }: CliMember): Promise<{ datasetId: stri
   return { datasetId: (await cli('dataset', 'import', file)).datasetId, file };
 }
 
-/** Records a draft with terms of use, and sells it through the catalogue and a request. The buyer must get the owner's file. */
+function temperaturesIn(file: string): number[] {
+  const [, ...rows] = readFileSync(file, 'utf8').trim().split('\n');
+  return rows.map((row) => Number(row.split(',')[1]));
+}
+
+/** Records a draft with terms of use, and sells it through the catalogue and a request. The buyer must get the owner's readings. */
 export async function sell(
   owner: CliMember,
   buyer: CliMember,
@@ -67,6 +72,6 @@ export async function sell(
   await buyer.cli('purchase', 'accept', offerId, '--terms', terms);
   expect(await buyer.cli('purchase', 'confirm', offerId)).toMatchObject({ state: 'ended', outcome: 'paid' });
   await buyer.cli('purchase', 'save', offerId, `${file}.copy`);
-  expect(readFileSync(`${file}.copy`, 'utf8')).toBe(readFileSync(file, 'utf8'));
+  expect(temperaturesIn(`${file}.copy`)).toEqual(temperaturesIn(file).map((value) => expect.closeTo(value, 5)));
   expect(await owner.cli('offer', 'list')).toContainEqual(expect.objectContaining({ offerId, state: 'paid' }));
 }

@@ -15,7 +15,7 @@ import { matches, pageOf, type SearchRequest } from '../../../platform/operation
 import type { RequestOf, ResponseOf } from '../../../platform/operations/table.ts';
 import type { IndexedOffer } from '../../../platform/rules/chain/chain-index.ts';
 import { partsOf } from '../../../trade/datasets/lineage.ts';
-import { offerPartsOf } from '../../../trade/datasets/offer-parts.ts';
+import { datasetNameOf, offerPartsOf } from '../../../trade/datasets/offer-parts.ts';
 import { isMyTurn, isOver, offerFilters } from '../../../trade/operations/offer-states.ts';
 import type { OfferView } from '../../../trade/operations/offers.ts';
 import { listedFirstTrades } from '../../first-market/views.ts';
@@ -262,6 +262,10 @@ async function listRecords(member: MemberContext, query: RequestOf<'offer.list'>
   const older = (await listedFirstTrades(member.openHome)).filter(({ side }) => side === (query.side ?? side));
   const entries = [...trades.map((trade) => listEntry(member, trade, now)), ...older.map(olderEntry)];
   const { items, total } = pageOf(entries, query);
-  const views = await Promise.all(items.map(({ view }) => (view.workState === 'ended' ? view : withSeal(member, view))));
+  const views: OfferView[] = [];
+  for (const view of await Promise.all(items.map(({ view }) => (view.workState === 'ended' ? view : withSeal(member, view))))) {
+    const datasetName = view.side === 'owner' ? await datasetNameOf(member.openHome, view.datasetId as Hex) : undefined;
+    views.push({ ...view, datasetName: datasetName ?? null });
+  }
   return { items: views, total, wei: String(totalPrice(entries)) };
 }
