@@ -1,4 +1,4 @@
-/** Implements the commands that act on one dataset: `vouchsafe dataset show|history|publish|pause|copy|save|confirm-units|confirm-gaps|remove`. */
+/** Implements the commands that act on one dataset: `vouchsafe dataset show|history|publish|pause|copy|save|confirm-units|confirm-gaps`. */
 
 import { resolve } from 'node:path';
 import { isAppError } from '../../base/app-error.ts';
@@ -17,7 +17,6 @@ import { addEntries, addResult, formatMs, formatSeconds, print, printFields, pri
 import { printProgress } from '../output/progress.ts';
 import { warnIfStale } from '../output/stale-index.ts';
 import { loadHolders } from './holders-text.ts';
-import { findKept, keptLines, keptVersionLines } from './kept-parts.ts';
 import { warnOfMisreadUnits } from './misread-units.ts';
 import { printPublishingCosts } from './publishing-costs.ts';
 import type { UnsealedOptions } from './unsealed-option.ts';
@@ -196,16 +195,4 @@ export async function save(text: string, file: string, options: HomeOptions): Pr
   const { name, bytes, sha256 } = await withMember(options, (call) => call('dataset.save', request));
   addResult('dataset save', { file, name, bytes, sha256 });
   print(`Saved ${bytes} bytes to ${file}. The file was imported as "${name}".`);
-}
-
-/** Deletes a dataset. This is possible only if the dataset is not recorded on the chain. */
-export async function remove(text: string, options: HomeOptions): Promise<void> {
-  const datasetId = id32(text, 'dataset');
-  const kept = await withMember(options, async (call) => {
-    const versions = await call('dataset.remove', { datasetId });
-    return { ...versions, ...(await findKept(call, datasetId)) };
-  });
-  addResult('dataset discard', { datasetId, removed: true, ...kept });
-  print('The dataset was removed from this home.', ...keptVersionLines(kept), ...keptLines(kept));
-  if (kept.keptParts.length > 0) print(`To delete a part and take back its offers, run: ${command('dataset delete PART', options.home)}`);
 }

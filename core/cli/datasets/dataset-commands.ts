@@ -184,7 +184,7 @@ export function datasetCommand(): Command {
     .requiredOption('--for <request>', 'id of the request')
     .action(datasetActions.copy);
   onDataset(dataset, 'discard', 'delete a dataset that is not recorded on the chain; the file that you imported stays').action(
-    datasetActions.remove,
+    deletionActions.discard,
   );
   addTidyingCommands(dataset);
   onDataset(
@@ -234,9 +234,11 @@ function addTidyingCommands(dataset: Command): void {
   onDataset(
     dataset,
     'delete',
-    'delete a dataset permanently from this home and from the storage nodes, and take back its offers; its other versions stay',
+    'delete a dataset permanently from this home and from the storage nodes, and end its offers, listings and shares',
   )
-    .option('--with-parts', 'also delete the parts that were cut from it')
+    .option('--with-parts', 'also delete the parts that you have cut from it')
+    .option('--all-versions', 'delete all its versions; a dataset with several versions needs this option or --only-version')
+    .addOption(new Option('--only-version', 'delete only this version, and keep the others').conflicts('allVersions'))
     .action(deletionActions.deleteDataset);
   onDataset(dataset, 'rename', 'give a dataset and all its versions another name in this home')
     .argument('<name>', 'the new name')

@@ -1,6 +1,7 @@
 /** Implements `vouchsafe dataset list`. The command has its own file, so that it starts without loading the chain and proof modules. */
 
 import { backlogWarning } from '../../trade/datasets/restore-backlog.ts';
+import type { StoredDataset } from '../../trade/operations/datasets.ts';
 import { withStored } from '../homes/stored-handlers.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
 import { command } from '../output/command-hints.ts';
@@ -8,7 +9,8 @@ import { addEntries, print, warn } from '../output/output.ts';
 import { continuationLines, nodeLines } from './deletion-text.ts';
 import { warnOfMisreadUnits } from './misread-units.ts';
 
-const marker = (depth: number) => (depth === 0 ? '' : `${'  '.repeat(depth)}part: `);
+const marker = (part: StoredDataset['part']) =>
+  part?.depth ? `${'  '.repeat(part.depth)}${part.forOffer ? 'part for an offer' : 'part'}: ` : '';
 
 /**
  * Lists the datasets in this home, followed by any unfinished deletions.
@@ -38,9 +40,7 @@ export async function listDatasets(options: HomeOptions & { readonly archived?: 
     const seal = dataset.sealed ? '  (sealed for a share)' : '';
     const version = dataset.version ? `  (version ${dataset.version.number})` : '';
     const tags = dataset.tags.length === 0 ? '' : `  [${dataset.tags.join(', ')}]`;
-    print(
-      `${dataset.datasetId}  ${dataset.overallState.padEnd(9)}  ${marker(dataset.part?.depth ?? 0)}${dataset.name}${version}${seal}${tags}`,
-    );
+    print(`${dataset.datasetId}  ${dataset.overallState.padEnd(9)}  ${marker(dataset.part)}${dataset.name}${version}${seal}${tags}`);
     warnOfMisreadUnits(home, dataset);
   }
   for (const each of deletions) print(`${each.datasetId}  ${each.state.padEnd(9)}  ${each.name}`, ...nodeLines(each));

@@ -1,5 +1,6 @@
 /** Implements `vouchsafe dataset add|correct|replace`, which make a new version of a dataset, or only show what it would change. */
 
+import { english } from '../../base/sentence.ts';
 import type { Changes } from '../../dataset/table/changes.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { errorOf } from '../../platform/hosting/link.ts';
@@ -8,7 +9,7 @@ import type { UpdateMode } from '../../trade/rules/datasets/versions.ts';
 import { withMember } from '../homes/unlock.ts';
 import { id32 } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
-import { addResult, formatMs, print, printFields, printMessage, warnUnlessJson } from '../output/output.ts';
+import { addResult, formatMs, print, printFields, printMessage, warn, warnUnlessJson } from '../output/output.ts';
 import { buildImportRequest, type ImportCommandOptions, warnOfOriginal, withImportFiles } from './import-actions.ts';
 import { readingLines } from './import-flags.ts';
 
@@ -41,7 +42,8 @@ export async function update(mode: UpdateMode, text: string, paths: readonly str
   });
 
   const version = made?.versions.at(-1)?.number ?? null;
-  addResult(`dataset ${mode}`, { datasetId: made?.datasetId ?? null, version, rows: changes.after.rows, changes, report });
+  const withdrawnOffers = made?.withdrawnOffers ?? [];
+  addResult(`dataset ${mode}`, { datasetId: made?.datasetId ?? null, version, rows: changes.after.rows, changes, report, withdrawnOffers });
   if (made !== undefined) print(`dataset ${made.datasetId}`);
   printChanges(changes);
   printMessage(...readingLines(report));
@@ -54,7 +56,15 @@ export async function update(mode: UpdateMode, text: string, paths: readonly str
     const needsFlag = mode !== 'replace' && needsConsent(mode, changes);
     return print(`Nothing was imported. To import, repeat the command without --dry-run${needsFlag ? ', and with --accept-changes' : ''}.`);
   }
-  print(`This is version ${version} of "${made.name}". Offers, listings and shares stay with the version for which they were made.`);
+  print(`This is version ${version} of "${made.name}".`);
+  for (const { offerId, obstacle } of withdrawnOffers) {
+    if (obstacle === null) print(`The offer ${offerId} is taken back, because this version corrects its readings.`);
+    else
+      warn(
+        `This version corrects readings of the offer ${offerId}, which can still be bought. ${english(obstacle.what)}`,
+        `The app and "vouchsafe run" take it back automatically. To try again now, run: ${command(`offer continue ${offerId}`, home)}`,
+      );
+  }
   print(`Publish it with: ${command(`dataset publish ${made.datasetId}`, home)}`);
 }
 

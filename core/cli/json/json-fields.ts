@@ -195,9 +195,10 @@ const questions = list(pick(importReport.shape.questions.unwrap().element, 'abou
 const reading = { decisions: messages, questions, losses: messages };
 const importedColumns = list(pick(importReport.shape.columns.element, 'title', 'kind', 'unit', 'rounded'));
 const imported = { datasetId, rows, report: flat(object({ columns: importedColumns, ...reading })) };
+const withdrawnOffers = list({ offerId, obstacle: errorView.nullable() });
 const updated = object(
-  { ...imported, datasetId: datasetId.nullable(), version: int.nullable(), changes: changesShape },
-  '`datasetId` and `version` are those of the new version, and null with `--dry-run`. `readings` counts cells, and `overlapping` those of the added ones that are within the earlier period.',
+  { ...imported, datasetId: datasetId.nullable(), version: int.nullable(), changes: changesShape, withdrawnOffers },
+  '`datasetId` and `version` are those of the new version, and null with `--dry-run`. `readings` counts cells, and `overlapping` those of the added ones that are within the earlier period. `withdrawnOffers` lists the open offers of readings that the new version corrects. One with an `obstacle` can still be bought.',
 );
 const inspectedColumns = list({ name, unit: textOrNull, kind: text, missing: int, min: textOrNull, max: textOrNull, sum: textOrNull });
 const inspectedTime = object({ columns: texts, first: time.nullable(), last: time.nullable(), duplicates: int, order: text }).nullable();
@@ -222,7 +223,7 @@ const deletionProgress = {
 const deletion = { ...pick(deletionView, 'datasetId', 'state', 'name'), ...deletionProgress };
 const kept = { keptParts: list({ datasetId, name }), keptOffers: list({ offerId, datasetId, buyer: textOrNull }), keptVersions };
 const keptNote =
-  '`keptOffers` lists the offers of the kept parts that can still be bought. `keptVersions` appears if the dataset has other versions.';
+  '`keptParts` lists the parts that you made, which stay. `keptOffers` lists their offers that can still be bought. `keptVersions` appears if the dataset has other versions.';
 const watchedFolder = renamed(watchedFolderView.shape.folder.unwrap(), { path: 'folder', quietSeconds: 'waitSeconds', error: 'obstacle' });
 const watchedFile = pick(watchedFolderView.shape.files.element, 'name', 'state', 'datasetId', 'repeats');
 const watched = object(
@@ -728,7 +729,7 @@ const declarations = {
   ),
   'offer make': object(
     { holds: flag, trial, ...optional({ deposit: coins, ...namedOffer }) },
-    `The fields after \`trial\` appear if the data meets the request. With \`--only-asked\`, \`datasetId\` is the part. ${offerStates}`,
+    `The fields after \`trial\` appear if the data meets the request. \`datasetId\` is the part that was cut for the offer, unless the dataset itself serves. ${offerStates}`,
   ),
   'offer preview': object(
     // `outdated` is always empty. It stays because scripts read it.
@@ -782,7 +783,7 @@ const declarations = {
   'request past': list({ ...pick(pastRequestView, 'requestId', 'price', 'paid'), words }, 'The newest request comes first.'),
   'request matches': list(
     match,
-    'The best match comes first. The verdict `meets` means that the dataset can be offered as it is, or with `--only-asked` if `onlyAsPart` is set.',
+    'The best match comes first. The verdict `meets` means that the dataset can be offered. If `onlyAsPart` is set, `offer make --whole` would fail.',
   ),
   'request wanted': list({ datasetId, requests: int }, '`requests` counts the open requests that the dataset can be offered for.'),
 

@@ -53,10 +53,9 @@ function printRequest({ requestId, publisher, terms, words }: RequirementView, n
   if (checkOnDelivery) print(`  ${describeReadingCheck(true)}`);
 }
 
-function matchLine({ datasetId, datasetName, verdict, ready, onlyAsPart }: MatchView): string {
+function matchLine({ datasetId, datasetName, verdict, onlyAsPart }: MatchView): string {
   const line = `${datasetId}  "${datasetName}" ${verdictLabels[verdict]}`;
-  if (onlyAsPart) return `${line} (only as a part: use --only-asked)`;
-  return ready || verdict === 'unchecked' ? line : `${line} (not published yet)`;
+  return onlyAsPart ? `${line} (only as a part, which an offer cuts by itself)` : line;
 }
 
 export async function listOpen(options: HomeOptions & { readonly canMeet?: boolean }): Promise<void> {

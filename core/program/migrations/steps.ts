@@ -19,6 +19,7 @@ export const migrations: readonly Migration[] = [
       () => import('./obsolete-documents.ts'),
       () => import('./ended-transactions.ts'),
       () => import('./listed-tests.ts'),
+      () => import('./whole-offers.ts'),
       // The steps that work on tables must come after this one.
       () => import('./encrypt-folders.ts'),
       () => import('./first-format/migrate.ts'),

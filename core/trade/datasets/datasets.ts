@@ -89,10 +89,15 @@ export async function eraseDataset(openHome: LocalHome, datasetId: Hex, { isUnus
   await removeRecord(openHome.documents, datasetDocument(datasetId), { isUnused });
 }
 
-/** A dataset cannot be removed if it is recorded on the chain, or if a pending transaction or an offer is about to record it. */
+/**
+ * A dataset cannot be removed if it is recorded on the chain, or if a pending transaction or an offer is about to record it.
+ * The same holds while it has a part that the program has cut, because that part would stay on sale.
+ */
 export async function isRemovable(openHome: TradingHome, { state, datasetId }: DatasetWork): Promise<boolean> {
   if (openHome.isStandalone) return true;
   if (state === 'recorded' || state === 'ready' || (await openHome.outbox.has(`record-${datasetId.slice(2)}`))) return false;
+  for (const { part, datasetId: partId } of await openHome.records(lineageDocument))
+    if (part?.forOffer && part.sourceId === datasetId && (await hasDocument(openHome.documents, datasetDocument(partId)))) return false;
   return (await openHome.records(saleDocument)).every((sale) => sale.datasetId !== datasetId);
 }
 

@@ -40,7 +40,7 @@ export async function datasetNameOf(openHome: LocalHome, datasetId: Hex): Promis
   const name = (work ?? (await loadDeletion(documents, ownId)))?.name;
   const part = name === undefined ? undefined : (await documents.load(lineageDocument(ownId)))?.part;
   if (!part?.forOffer) return name;
-  // A command can delete a dataset and keep its offer part. The list then shows that part under its own name.
+  // Version 0.7.0 could delete a dataset and keep its offer part. The list then shows that part under its own name.
   if (work !== undefined && !(await hasDocument(documents, datasetDocument(part.sourceId)))) return name;
   return (await datasetNameOf(openHome, part.sourceId)) ?? name;
 }

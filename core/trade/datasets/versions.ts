@@ -32,10 +32,3 @@ export async function changesIn(openHome: LocalHome, datasetId: Hex, options: Tr
   const { changes } = await (await openHome.tables).compare(earlier.datasetId, datasetId, options);
   return { since: earlier.number, changes };
 }
-
-/** Returns the field of a deletion's response that names the versions that stay. */
-export async function keptVersionsOf(openHome: LocalHome, deletedIds: readonly Hex[]): Promise<ResponseOf<'dataset.remove'>> {
-  const { existing } = (await histories(openHome))(deletedIds[0] as Hex);
-  const kept = existing.filter(({ datasetId }) => !deletedIds.includes(datasetId));
-  return kept.length === 0 ? {} : { keptVersions: kept.map(({ datasetId, number }) => ({ datasetId, number })) };
-}

@@ -102,8 +102,13 @@ const versionView = z.strictObject({
   mode: updateMode.nullable(),
 });
 
+export const namedParts = z.array(datasetRef.extend({ name: line(200) }));
+
 /** The other versions of a dataset that has been deleted. Absent if there are none. */
 export const keptVersions = z.array(versionView.pick({ datasetId: true, number: true })).exactOptional();
+/** What stays after a deletion. `keptParts` is absent if it would be empty. */
+export const keptView = z.strictObject({ keptVersions, keptParts: namedParts.exactOptional() });
+export type KeptView = z.infer<typeof keptView>;
 
 export const datasetView = z.strictObject({
   datasetId: id32,
@@ -201,7 +206,7 @@ const storedDataset = datasetView.pick({ datasetId: true, state: true, name: tru
   /** Set if the dataset has, or has had, several versions. */
   version: z.strictObject({ number: z.int(), firstId: id32 }).exactOptional(),
   /** Set for a part. */
-  part: z.strictObject({ sourceId: id32, depth: z.int() }).exactOptional(),
+  part: z.strictObject({ sourceId: id32, depth: z.int(), forOffer: z.boolean() }).exactOptional(),
 });
 const listedDataset = storedDataset.extend({ overallState: datasetStateName, tags: datasetView.shape.tags });
 export type StoredDataset = z.infer<typeof listedDataset>;
@@ -270,10 +275,14 @@ export const importReport = z.strictObject({
   ),
 });
 
-/** `changes` is set for a new version, and `similar` for a new dataset. */
+/** The open offers of the readings that a new version corrects. An offer with an `obstacle` is taken back once that is possible. */
+const withdrawnOffers = z.array(z.strictObject({ offerId: offerIdText, obstacle: errorView.nullable() })).exactOptional();
+
+/** `changes` and `withdrawnOffers` are set for a new version, and `similar` for a new dataset. */
 const importedView = datasetView.extend({
   report: importReport,
   changes: changesShape.exactOptional(),
+  withdrawnOffers,
   similar: z.array(similarDataset).exactOptional(),
 });
 
@@ -327,7 +336,7 @@ export const datasetOperations = {
         .pick({ columns: true, answers: true, original: true, pseudonymIndex: true, update: true })
         .extend({ file: fileToken, more: moreFiles, name: typedName, savePreset: savePreset.extend({ name: typedName }).optional() }),
     // The app has already shown how the files are read, so its response omits the report.
-    windowResponse: () => z.object(datasetView.shape),
+    windowResponse: () => z.object({ ...datasetView.shape, withdrawnOffers }),
   }),
   /** Says what `dataset.import` would add and change with this `update`. Stores nothing. */
   'dataset.previewUpdate': vault.task(
@@ -404,7 +413,7 @@ export const datasetOperations = {
     }),
     { saveAs: 'original.csv', windowRequest: (request) => request.omit({ path: true }) },
   ),
-  'dataset.remove': noWindow.action(datasetRef, z.strictObject({ keptVersions })),
+  'dataset.remove': noWindow.action(datasetRef, keptView),
 } as const;
 
 /** Returns the field of a dataset's view that says whether the dataset is sealed. */

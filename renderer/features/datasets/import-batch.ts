@@ -1,5 +1,4 @@
-/** The state of an unfinished import: the chosen files, how they form datasets, and what the user has chosen so far. It is a draft. */
-import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
+import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { useDraft } from '../../app/drafts.tsx';
 import type { ColumnChoice, SeenColumn } from './column-choices.ts';
@@ -39,7 +38,7 @@ export interface GroupProps {
   readonly update?: Update | undefined;
   /** Stores what the user has chosen. */
   readonly onChange: (choices: Pick<FileGroup, 'reading' | 'entries'>) => void;
-  readonly onDone: (dataset: DatasetView) => void;
+  readonly onDone: (dataset: ResponseOf<'dataset.import'>) => void;
 }
 
 export interface Batch {

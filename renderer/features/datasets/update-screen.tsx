@@ -1,8 +1,7 @@
 /** The screen of Update, which makes a new version of a dataset from files. */
 import { useLocation } from 'wouter';
 import type { ErrorView } from '../../../core/platform/operations/shapes.ts';
-import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
-
+import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useDraft } from '../../app/drafts.tsx';
@@ -31,12 +30,16 @@ export function UpdateScreen({ datasetId }: { readonly datasetId: string }) {
     discard();
     navigate('/datasets/import', { replace: true });
   };
-  const done = ({ datasetId, name, rows, versions }: DatasetView) => {
+  const done = ({ datasetId, name, rows, versions, withdrawnOffers = [] }: ResponseOf<'dataset.import'>) => {
     discard();
     toast({
       kind: 'success',
       text: t('update.done', { name, number: versions.at(-1)?.number, count: rows, rows: formatCount(rows, language) }),
     });
+    if (withdrawnOffers.length > 0) {
+      const isPending = withdrawnOffers.some(({ obstacle }) => obstacle !== null);
+      toast({ kind: 'info', text: t(isPending ? 'update.withdrawing' : 'update.withdrawn', { count: withdrawnOffers.length }) });
+    }
     openNext(batch.groups.length > 0 ? '/datasets/import' : `/datasets/${datasetId}`, { replace: true });
   };
   const name = newest.data?.name ?? '…';

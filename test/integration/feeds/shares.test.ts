@@ -110,7 +110,7 @@ test('only the confirmed partner gets the chosen rows, without any coins', async
   const sold = (await eve.cli('catalogue', 'show', link)).datasetId;
   expect(await plant.tries('offer', 'make', requestId, sold)).toMatchObject(failure('DATASET_SEALED'));
   await plant.cli('dataset', 'publish', datasetId, '--accept-unsealed');
-  expect(await plant.tries('offer', 'make', requestId, datasetId)).toMatchObject(failure('OFFER_FOR_SHARE'));
+  expect(await plant.tries('offer', 'make', requestId, datasetId, '--whole')).toMatchObject(failure('OFFER_FOR_SHARE'));
   expect(await eve.cli('request', 'offers', requestId)).toEqual([]);
 });
 

@@ -82,6 +82,7 @@ test('no step uploads the readings of an ended sealed share before the owner agr
 test("a watched folder waits for the owner's consent before it uploads readings of a sealed share", async () => {
   const datasetId = await importNew('oven.csv', '--save-preset', 'Oven');
   await plant.cli(...sharing(datasetId));
+  await plant.cli('dataset', 'delete', (await plant.cli('dataset', 'show', datasetId)).offerParts[0]);
   await plant.cli('dataset', 'discard', datasetId);
   mkdirSync(scene.at('watched'));
   await plant.cli('dataset', 'watch', 'start', scene.at('watched'), '--wait', '1');

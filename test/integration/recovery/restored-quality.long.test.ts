@@ -69,7 +69,7 @@ test('an owner records a lost test again with its next offer, and the buyer pays
   const { datasetId } = await owner.call('dataset.import', { path, columns: null, pseudonymIndex: 0 });
   await owner.call('dataset.publish', { datasetId });
   const requestId = await publish();
-  const offer = () => owner.call('offer.make', { requestId, datasetId, columns: null });
+  const offer = () => owner.call('offer.make', { requestId, datasetId, columns: null, part: { whole: true } });
   await net.backUp();
   await offer();
   await net.restore();

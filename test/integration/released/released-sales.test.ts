@@ -73,7 +73,7 @@ test('the open offer is bought', async () => {
 });
 
 test('the uploaded dataset is offered and sold', async () => {
-  const { offerId } = await homes.json('ada', 'offer', 'make', homes.contents.request, homes.contents.unsold);
+  const { offerId } = await homes.json('ada', 'offer', 'make', homes.contents.request, homes.contents.unsold, '--whole', '--original');
   await homes.run('carl', 'purchase', 'accept', offerId);
   await confirm(offerId, 'unsold.csv');
 });

@@ -71,6 +71,16 @@ test("the request that Bea's app has saved is published, and Ada proves its qual
   expect(items).toMatchObject([{ state: 'drafted', words: { title: 'Boiler readings' } }]);
   const { requestId, state } = await call('requirement.continue', { requestId: items[0]?.requestId ?? '' });
   expect(state).toBe('open');
-  const offer = await homes.json('ada', 'offer', 'make', requestId, homes.contents.datasets.third, '--columns', '2');
+  const offer = await homes.json(
+    'ada',
+    'offer',
+    'make',
+    requestId,
+    homes.contents.datasets.third,
+    '--columns',
+    '2',
+    '--whole',
+    '--original',
+  );
   expect(offer).toMatchObject({ holds: true, state: 'open' });
 });

@@ -295,7 +295,7 @@ export class Responder {
     if (columns === null) throw notMetError();
 
     // The owner has promised these conditions, so their units are not in doubt.
-    const choices = { listed, columns, records: true, acceptUnits: true, preview: delivery === null ? listing.preview?.level : undefined };
+    const choices = { listed, columns, acceptUnits: true, preview: delivery === null ? listing.preview?.level : undefined };
     const { offerId } = await draftSale(openHome, this.#member.ownerPolicy, requestId, datasetId, choices, {
       signal: this.#member.closing,
     });

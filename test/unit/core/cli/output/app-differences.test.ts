@@ -69,7 +69,6 @@ const share = 'share add hall --with Acme --out nowhere.vouchsafe-share';
 const ownFeed = `${feed} --period 1d --columns press.temp`;
 
 test.each([
-  ['offer.make', `offer make ${id} ${id}`, 'The original file "pump.csv".', '--only-asked'],
   ['listing.add', `listing add ${id} --price 1`, 'Buyers also get the original file "pump.csv".', '--no-original'],
   ['listing.add', `listing add ${id} --price 1`, 'shows buyers no chart', '--preview chart'],
   ['dataset.publish', `dataset publish ${id}`, 'also proves every reading now', '--no-proofs'],

@@ -70,6 +70,17 @@ test('splits the list of jobs, and removes obsolete documents', async () => {
   expect(await loadJobs(documents, () => expect.unreachable())).toEqual(entries);
 });
 
+test('pauses an unsent offer of a whole dataset, but not one of a listing or one that is sent', async () => {
+  const sale = { version: 2, state: 'drafted', requestId: id, datasetId: id, pseudonymIndex: 0, positions: [1] };
+  const sales = [sale, { ...sale, listed: { listingId: id, terms: null } }, { ...sale, state: 'offered' }];
+  const job = { kind: 'offer', paused: false, decided: { accept: false, confirm: false } };
+  const { documents } = await migrated({
+    agenda: { version: 1, entries: sales.map((_, index) => ({ ...job, id: `${index}`, sinceMs: index })) },
+    ...Object.fromEntries(sales.map((each, index) => [`sale-${index}`, { ...each, offerId: `${index}` }])),
+  });
+  expect((await loadJobs(documents, () => expect.unreachable())).map(({ paused }) => paused)).toEqual([true, false, false]);
+});
+
 test('clears ended transactions, and remembers the latest steps and those that a workflow awaits', async () => {
   const signed = { raw: '0x01', hash: '0x02', from: '0x03', nonce: 0 };
   const ended = (blockNumber: number) => ({ ...signed, final: { hash: '0x02', blockNumber, gasUsed: '1' } });
