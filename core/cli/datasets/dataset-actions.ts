@@ -10,7 +10,6 @@ import type { Progress } from '../../platform/member/work/progress.ts';
 import type { DatasetView } from '../../trade/operations/datasets.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { id32 } from '../input/arguments.ts';
-import { printDifferences } from '../output/app-differences.ts';
 import { command } from '../output/command-hints.ts';
 import { counted } from '../output/formats.ts';
 import { addEntries, addResult, formatMs, formatSeconds, print, printFields, printMessage, warn } from '../output/output.ts';
@@ -19,7 +18,6 @@ import { warnIfStale } from '../output/stale-index.ts';
 import { loadHolders } from './holders-text.ts';
 import { findKept, keptLines, keptVersionLines } from './kept-parts.ts';
 import { warnOfMisreadUnits } from './misread-units.ts';
-import { printPublishingCosts } from './publishing-costs.ts';
 import type { UnsealedOptions } from './unsealed-option.ts';
 
 /** Shows what a dataset holds, how far it is published, and who has its data. */
@@ -48,7 +46,7 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
     imported: formatMs(dataset.createdAtMs),
     ...(part === null ? {} : { 'part of': `${part.sourceId} (${part.sourceName ?? 'deleted'})` }),
     ...(dataset.sealed && { sealed: 'for the partners of one share, so it cannot be offered, priced or proved' }),
-    ...(rows === 0 ? {} : { file: hasOriginal ? `${file.name}, ${file.bytes} bytes` : 'none; buyers get only the table', rows }),
+    ...(rows === 0 ? {} : { file: hasOriginal ? `${file.name}, ${file.bytes} bytes` : 'none; this home has only the table', rows }),
     ...(block === null ? {} : { recorded: `in block ${block}` }),
     offers: overallOffers,
   });
@@ -65,6 +63,12 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
       'These readings are missing from the dataset, so proofs do not cover them and buyers do not get them. A new import keeps them, or asks you.',
       `Import the file again, and take back any open offers. To get the file, run: ${command(`dataset save ${datasetId} FILE`, options.home)}`,
       `If these readings should stay out of the dataset, run: ${command(`dataset confirm-gaps ${datasetId}`, options.home)}`,
+    );
+  if (dataset.uploadedBeyond !== undefined)
+    print(
+      '! This dataset was uploaded with its original file. Besides the table, that file holds:',
+      ...dataset.uploadedBeyond.map((description) => `  ${english(description)}`),
+      `New offers and listings leave the file out. To remove the upload from the storage nodes, save the file, and run: ${command(`dataset delete ${datasetId}`, options.home)}`,
     );
   if (dataset.obstacle !== null) print(`! ${english(dataset.obstacle.what)} ${english(dataset.obstacle.remedy)}`);
   if (state === 'ready' || dataset.sealed) return;
@@ -120,14 +124,12 @@ const proverLabels = {
   snarkjs: 'This processor cannot run the fast prover. snarkjs made the proofs, which takes about ten times as long.',
 } as const;
 
-/** Encrypts and uploads a dataset, records it on the chain, and makes the proofs for its readings. */
-export async function publish(text: string, options: HomeOptions & UnsealedOptions & { readonly proofs: boolean }): Promise<void> {
+/** Encrypts and uploads a dataset's table, and records it on the chain. With `--proofs`, it also proves the readings. */
+export async function publish(text: string, options: HomeOptions & UnsealedOptions & { readonly proofs?: boolean }): Promise<void> {
   const dataset = await withMember(options, async (call) => {
     const datasetId = await currentId(call, text, options.home);
     const { proofs: prove, acceptUnsealed } = options;
-    printDifferences({ datasetProofs: prove });
-    printPublishingCosts(await call('dataset.get', { datasetId }), prove);
-    return call('dataset.publish', { datasetId, prove, acceptUnsealed }, { onProgress: printPublishing });
+    return call('dataset.publish', { datasetId, ...(prove !== undefined && { prove }), acceptUnsealed }, { onProgress: printPublishing });
   });
   addResult('dataset publish', dataset);
   if (dataset.engine === undefined)

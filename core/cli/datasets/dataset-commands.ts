@@ -146,10 +146,7 @@ export function datasetCommand(): Command {
       'import only these columns and the time column; if several columns have the same name, pick one with its number, as in "(column 5)"',
     )
     .option('--rename <column=name...>', 'give a column or sensor another name; if names are equal, use the number of the column')
-    .option(
-      '--no-original',
-      'store only the table of readings; by default the original file is stored too, and buyers of the whole dataset get it',
-    )
+    .option('--no-original', 'keep only the table in your home, without the original file, which `dataset add`, `correct` and `save` need')
     .option('--preset <name>', 'take the file settings, units and columns from a preset; other options override the preset')
     .option('--save-preset <name>', 'save the file settings, units and columns as a preset for files with the same header')
     .option('--for <request>', "id of a buyer's request; columns that have no unit in the file get their units from that request")
@@ -165,18 +162,12 @@ export function datasetCommand(): Command {
     'correct even if that removes readings or changes units',
   );
   updateCommand(dataset, 'replace', 'make a new version of a dataset that holds only the new files')
-    .option('--original', 'store the original file too (default: as in the version before)')
-    .option('--no-original', 'store only the table of readings');
+    .option('--original', 'keep the original file in your home (default: as in the version before)')
+    .option('--no-original', 'keep only the table in your home');
   addCut(dataset);
-  onDataset(
-    dataset,
-    'publish',
-    'prepare a dataset for sale: encrypt and upload it, record its fingerprint on the blockchain, and compute proofs about its readings',
-  )
-    .option(
-      '--no-proofs',
-      'publish the dataset without computing proofs now; they are computed when you make an offer, for the columns that it needs',
-    )
+  onDataset(dataset, 'publish', 'prepare a dataset for sale: encrypt and upload its table, and record its fingerprint on the blockchain')
+    .option('--proofs', 'also prove the readings of all columns now, so that later offers are faster')
+    .option('--no-proofs', 'prove readings only when an offer needs them, which is the default')
     .addOption(acceptUnsealedOption())
     .action(datasetActions.publish);
   onDataset(dataset, 'pause', 'pause a dataset that is being published; run `dataset publish` to continue').action(datasetActions.pause);
@@ -208,10 +199,12 @@ export function datasetCommand(): Command {
     .option('--purchase <offer>', 'check the data that you bought with this offer instead')
     .action(async (datasetId, options) => (await import('./quality-action.ts')).quality(datasetId, options));
   onDataset(dataset, 'history', 'list the recorded events of a dataset and its offers, oldest first').action(datasetActions.history);
-  const watch = dataset.command('watch').description('watch a folder, so that "vouchsafe run" imports and publishes its new files');
+  const watch = dataset.command('watch').description('watch a folder, so that "vouchsafe run" imports its new files');
   homeCommand(watch, 'start', 'choose the folder; files that are in it already are left alone until they change')
     .argument('<folder>', 'the folder to watch')
     .option('--wait <seconds>', 'how long a file must stay unchanged before it is imported (initially 60)')
+    .option('--upload', 'also publish each new dataset: upload its encrypted table, and record it on the blockchain')
+    .option('--no-upload', 'only import the files, which is how a new folder starts')
     .action(watchActions.start);
   homeCommand(watch, 'show', 'show the folder and what became of its files').action(watchActions.show);
   homeCommand(watch, 'stop', 'stop watching the folder; its datasets are kept').action(watchActions.stop);

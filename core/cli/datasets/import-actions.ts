@@ -4,7 +4,6 @@
  */
 
 import { resolve } from 'node:path';
-import { english } from '../../base/sentence.ts';
 import { type ImportOptions, withExpectedUnits, withExplicit, withOptions } from '../../dataset/import/options.ts';
 import { optionsOfPreset, type Preset } from '../../dataset/import/preset.ts';
 import { decimalText } from '../../dataset/table/facts.ts';
@@ -20,7 +19,7 @@ import { type HomeOptions, type PassphraseOptions, withMember } from '../homes/u
 import { argumentInvalid, id32, wholeNumber } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
 import { counted } from '../output/formats.ts';
-import { addResult, print, printFields, printMessage, warn, warnUnlessJson } from '../output/output.ts';
+import { addResult, print, printFields, printMessage, warnUnlessJson } from '../output/output.ts';
 import { describePrecision } from '../output/precision-text.ts';
 import { type ImportFlags, parseImportOptions, readingLines, warnOfRepeatedColumns } from './import-flags.ts';
 import { withFiles } from './input-files.ts';
@@ -90,7 +89,6 @@ export async function importFiles(paths: readonly string[], options: ImportComma
   );
   const { datasetId, report, similar = [] } = dataset;
   printNew(dataset);
-  warnOfOriginal(report);
   if (similar[0] !== undefined) warnUnlessJson(...similarLines(similar[0], datasetId, options.home));
   if (report.questions.length + report.losses.length > 0)
     print(
@@ -117,15 +115,6 @@ export function withImportFiles<Result>(
         },
       }),
     home,
-  );
-}
-
-export function warnOfOriginal({ beyond }: ResponseOf<'dataset.import'>['report']): void {
-  if (beyond.length === 0) return;
-  warn(
-    'Buyers of this dataset also get the original file, which holds more than the table:',
-    ...beyond.map((description) => `  ${english(description)}`),
-    'To prevent that, import the file with --no-original, or make your offers with --only-asked.',
   );
 }
 

@@ -9,7 +9,7 @@ import { withMember } from '../homes/unlock.ts';
 import { id32 } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
 import { addResult, formatMs, print, printFields, printMessage, warnUnlessJson } from '../output/output.ts';
-import { buildImportRequest, type ImportCommandOptions, warnOfOriginal, withImportFiles } from './import-actions.ts';
+import { buildImportRequest, type ImportCommandOptions, withImportFiles } from './import-actions.ts';
 import { readingLines } from './import-flags.ts';
 
 interface UpdateOptions extends Omit<ImportCommandOptions, 'pseudonym'> {
@@ -45,7 +45,6 @@ export async function update(mode: UpdateMode, text: string, paths: readonly str
   if (made !== undefined) print(`dataset ${made.datasetId}`);
   printChanges(changes);
   printMessage(...readingLines(report));
-  warnOfOriginal(report);
   if (changes.addedColumns.length > 0) printMessage('If a new column was only renamed, match it with --match NEW=OLD.');
   if (mode === 'replace' && changes.readings.removed > 0)
     warnUnlessJson('The new version lacks readings of the one before. To correct only one period, use dataset correct.');

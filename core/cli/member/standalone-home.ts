@@ -12,7 +12,7 @@ import { ensureCurrentFormat } from '../../program/home/current-format.ts';
 import { showMigration } from '../homes/migration-progress.ts';
 import { type HomeOptions, newLockOf } from '../homes/unlock.ts';
 import { command } from '../output/command-hints.ts';
-import { addResult, print, printError, warn } from '../output/output.ts';
+import { addResult, print, printError } from '../output/output.ts';
 
 export async function init(options: HomeOptions): Promise<void> {
   const { home } = options;
@@ -56,12 +56,6 @@ export async function attachIfStandalone({ home, lock, networkFile, phrase }: Jo
     const identity = await documents.load(identityDocument);
     if (identity?.networkSigner !== null) return false;
     if (phrase !== undefined && parsePhrase(phrase) !== identity.phrase) throw homeExists(home);
-    const watched = await documents.load((await import('../../program/watched-folder/watched-folder.ts')).watchDocument);
-    if (watched?.folder)
-      warn(
-        `Once this home has joined, new files in ${watched.folder} are also encrypted, uploaded and recorded.`,
-        `To prevent that, stop watching before the next "vouchsafe run": ${command('dataset watch stop', home)}`,
-      );
     await (await import('../../platform/member/home/home-opening.ts')).attachNetwork({ home, documents }, networkFile);
     return true;
   } finally {

@@ -9,6 +9,7 @@ import type { Hex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { nameForPeople } from '../../dataset/table/exported.ts';
+import { receivedName } from '../../features/listings/rules/received-name.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
 import { recordedBy } from '../../platform/operations/confirmed-names.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
@@ -37,13 +38,15 @@ export function list(options: HomeOptions): Promise<void> {
     );
     const entries = items.map((item) => ({ ...item, title: item.title ?? null, tags: item.tags ?? [], sha256: item.fileSha256.slice(2) }));
     addEntries('purchase received', entries);
-    for (const { offerId, owner, fileName, title = fileName, tags = [], rows, columns } of items)
+    for (const item of items) {
+      const { offerId, owner, tags = [], rows, columns } = item;
       print(
-        `${offerId}  ${title}, ${describeExtent({ rows, period: null })}`,
+        `${offerId}  ${receivedName(item)}, ${describeExtent({ rows, period: null })}`,
         names.recordedBy(owner ?? ''),
         `  ${columns.map(({ name, unit }) => nameForPeople({ title: name, unit })).join(', ')}`,
         ...(tags.length > 0 ? [`  Tags: ${tags.join(', ')}`] : []),
       );
+    }
   });
 }
 
@@ -104,7 +107,7 @@ export function origin(offer: string, options: HomeOptions): Promise<void> {
   });
 }
 
-/** Copies the owner's original file, which the buyer has received, to the path `file`. */
+/** Writes the received table to the path `file`, or the owner's original file if the owner has added it. */
 export function save(offer: string, file: string, options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     const saved = await call('received.save', await buildSaveRequest(call, offer, file));
@@ -112,7 +115,8 @@ export function save(offer: string, file: string, options: HomeOptions): Promise
     const bytes = saved.bytes;
     const sha256 = saved.sha256?.slice(2);
     addResult('purchase save', { file, name, bytes, sha256, isUnchecked: saved.isUnchecked });
-    print(`File ${JSON.stringify(name)}: ${bytes} bytes, SHA-256 ${sha256}, saved as ${file}`);
+    const content = saved.isTable ? 'The checked table' : `File ${JSON.stringify(name)}`;
+    print(`${content}: ${bytes} bytes, SHA-256 ${sha256}, saved as ${file}`);
     if (saved.isUnchecked)
       printMessage(
         "This is the owner's original file. Only the table that came with it was checked, and this file can hold other readings.",

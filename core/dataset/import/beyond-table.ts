@@ -3,7 +3,7 @@
  * The owner needs to know this, because a buyer who gets the original file gets all of it.
  */
 import { z } from 'zod';
-import { type LocalizedText, type Sentence, say } from '../../base/sentence.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
 import { titleList } from '../table/cut-plan.ts';
 import type { ImportOptions } from './options.ts';
 import type { Reading } from './recipe.ts';
@@ -18,6 +18,10 @@ export const beyondShape = z.strictObject({
   lines: z.int().min(0),
   /** Whether only a range of cells, or one of several tables, was read. */
   isExcerpt: z.boolean(),
+  /** Set if a later file corrects an earlier one, and the original holds both. */
+  isCorrected: z.literal(true).exactOptional(),
+  /** Set if the owner has given columns other names. */
+  isRenamed: z.literal(true).exactOptional(),
 });
 export type BeyondTable = z.infer<typeof beyondShape>;
 
@@ -50,23 +54,16 @@ export function beyondTable(
 }
 
 /** Returns one sentence for each kind of content. */
-export function beyondSentences({ files = [], sheets, columns, lines, isExcerpt }: BeyondTable): Sentence[] {
+export function beyondSentences({ files = [], sheets, columns, lines, isExcerpt, isCorrected, isRenamed }: BeyondTable): Sentence[] {
   return [
     ...(files.length > 0 ? [say`Other files in the archive: ${titleList(files)}.`] : []),
     ...(sheets.length > 0 ? [say`Other sheets: ${titleList(sheets)}.`] : []),
     ...(columns.length > 0 ? [say`Other columns: ${titleList(columns)}.`] : []),
     ...(lines > 0 ? [say`Title lines, remarks and totals: ${lines}.`] : []),
     ...(isExcerpt ? [say`All cells outside the range or table that was read.`] : []),
+    ...(isCorrected ? [say`Readings that were corrected later, with their earlier values.`] : []),
+    ...(isRenamed ? [say`The earlier names of renamed columns.`] : []),
   ];
-}
-
-/** Rewords a note of the import that says what remains in the original file, for a dataset that does not keep that file. */
-export function withoutOriginal(decision: LocalizedText): LocalizedText {
-  if (typeof decision === 'string' || !decision.template.includes('the original file')) return decision;
-  const [first = '', second = ''] = decision.values;
-  if (decision.template.startsWith('These hidden sheets')) return say`These hidden sheets are not read: ${first}.`;
-  if (!decision.template.startsWith('Each sensor')) return decision;
-  return say`Each sensor in "${first}" becomes a column with its values from "${second}". The other columns are not imported.`;
 }
 
 /** These options may change values, but neither the titles nor the times of a table. */

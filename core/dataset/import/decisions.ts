@@ -156,9 +156,7 @@ export function columnDecisions({ layout, series }: Plan): Sentence[] {
     const keys = series.keys.map((column) => nameOf(layout, column)).join(', ');
     if (series.values !== undefined) return [say`Each machine or sensor in "${keys}" gets its own columns.`];
     const value = nameOf(layout, series.value);
-    return [
-      say`Each sensor in "${keys}" becomes a column with its values from "${value}". The other columns are not imported. They remain in the original file.`,
-    ];
+    return [say`Each sensor in "${keys}" becomes a column with its values from "${value}". The other columns are not imported.`];
   }
   const hours = layout.names.filter((name) => /^\d\d?:\d\d(?::00)?(?: ?[-–] ?\d\d?:\d\d)?$/.test(name));
   return hours.length < 24

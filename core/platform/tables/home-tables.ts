@@ -70,6 +70,7 @@ import { type ExpectedTable, openTable, type PayloadVerdict } from './received-t
 import { type CutContents, countEmptyCells, cutContentsOf, cutFactsOf, withPart, writeCut } from './table-cut.ts';
 import type { TableFile } from './table-file.ts';
 import {
+  commitmentName,
   holdsTable,
   openCells,
   pausing,
@@ -97,7 +98,6 @@ interface DatasetToEncrypt extends TableFacts {
   readonly seal?: Sealing | undefined;
 }
 
-const commitmentName = 'commitment.json';
 const notationName = 'notation.json';
 const notedShape = notationShape.extend({ header: z.array(z.string()) });
 const LARGE_PAYLOAD_BYTES = 10_000_000;
@@ -351,9 +351,9 @@ export class HomeTables extends HomeFolders {
     const original = holdsTable(folder.path) ? (await readTableDocument(folder)).original : null;
     if (original === null)
       throw new AppError('DATASET_WITHOUT_FILE', {
-        what: 'This dataset holds no original file that can be saved.',
+        what: 'This home has no original file of this dataset. A part, an import without the original, and a dataset that was restored from the recovery phrase have only their table.',
         consequence: 'Nothing was saved.',
-        remedy: 'Use the file that you imported.',
+        remedy: 'Use the file that you imported, or restore a backup that has the original files.',
       });
     const pieces = KeyedFile.pieces(fileIn(folder, 'original'));
     return { ...(await copyToNewFile(pieces, path, original.size, options)), name: original.name };

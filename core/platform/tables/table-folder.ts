@@ -6,7 +6,7 @@
 
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdir, rm } from 'node:fs/promises';
+import { chmod, mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
@@ -27,6 +27,8 @@ import { archivedFile, isArchived } from './received-files.ts';
 import { TableFile, type TableShape } from './table-file.ts';
 
 const documentName = 'table.json';
+/** The note with the table's commitment. */
+export const commitmentName = 'commitment.json';
 const tableName = 'table';
 const originalName = 'original';
 const scratchName = 'scratch';
@@ -140,6 +142,17 @@ export function writeOriginal(
 /** Writes the description. Call this function last, because the description marks the folder as complete. */
 export function writeTableDocument(folder: KeyedFolder, document: TableDocument): Promise<void> {
   return writeDescription(folder, documentName, JSON.stringify(documentShape.parse({ version: 2, ...document })));
+}
+
+/** Decides whether the commitment and the payload hold the original file. The dataset's root changes, so its record must be made to fit. */
+export async function setOriginalSent(folder: KeyedFolder, isSent: boolean): Promise<void> {
+  const { isOriginalPrivate: _, ...document } = await readTableDocument(folder);
+  await writing(folder.path, async () => {
+    await rm(join(folder.path, commitmentName), { force: true });
+    // A restore stores the description read-only, and Windows refuses to replace such a file.
+    await chmod(join(folder.path, documentName), 0o600);
+  });
+  await writeTableDocument(folder, isSent ? document : { ...document, isOriginalPrivate: true });
 }
 
 function truncateFileName(given: string): string {

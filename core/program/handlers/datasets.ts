@@ -188,7 +188,7 @@ async function cutDataset(member: MemberContext, request: RequestOf<'dataset.cut
   member.changed('datasets');
 
   const columns = (await tables.document(work.datasetId)).columns.map(({ zone: _, ...column }) => column);
-  const report = { decisions: [], questions: [], losses: lossesOf(planned.plan, columns, blankRows), beyond: [], columns };
+  const report = { decisions: [], questions: [], losses: lossesOf(planned.plan, columns, blankRows), columns };
   return { ...(await describeDatasetById(member, work.datasetId)), report, isNew };
 }
 

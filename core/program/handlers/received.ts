@@ -3,6 +3,7 @@
  * file, and showing where it came from. In the results, `words` is the description of the request for which the data was bought.
  */
 
+import { basename, extname } from 'node:path';
 import type { Hex } from '../../base/bytes.ts';
 import { commonDays } from '../../dataset/table/extent.ts';
 import { orderDocument, requestsOf } from '../../features/listings/orders/record.ts';
@@ -17,6 +18,7 @@ import type { Handlers, MemberContext } from '../../platform/member/work/member-
 import { watchFor } from '../../platform/member/work/progress.ts';
 import { matches, pageOf } from '../../platform/operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
+import { sha256OfFile } from '../../platform/proving/artifact-files.ts';
 import { replacing } from '../../platform/system/atomic-file.ts';
 import { isUnconverted } from '../../platform/tables/table-folder.ts';
 import { renamedColumns } from '../../proofs/conditions/as-requested.ts';
@@ -57,14 +59,23 @@ export function receivedHandlers(member: MemberContext): Omit<Handlers<'received
       await requireNotDeleted(openHome, offerId);
       const tables = await openHome.tables;
       const hasTable = !isUnconverted(tables.receivedFolder(offerId));
+      const table = hasTable ? await tables.received(offerId) : undefined;
+      const isTable = table?.original === null;
+      // A script may expect the owner's workbook, and CSV under that name could not be opened.
+      const format = extname(path).slice(1).toLowerCase();
+      if (isTable && (format === 'xlsx' || format === 'parquet')) {
+        const target = { path, format, replaces: !keepsExisting, forPeople: false, asRequested: false } as const;
+        const { bytes } = await exportReceived(openHome, offerId, target, watchFor(caller, 'copy'));
+        const sha256 = await sha256OfFile(path, caller.signal);
+        return withNote(member, request, { path, bytes, sha256, name: basename(path), isUnchecked: false, isTable });
+      }
       const save = (target: string) =>
         hasTable
           ? saveBought(openHome, offerId, target, watchFor(caller, 'copy'))
           : tables.saveUnconvertedReceived(offerId, target, { signal: caller.signal });
       const saved = await (keepsExisting ? save(path) : replacing(path, save));
-      const table = hasTable ? await tables.received(offerId) : undefined;
       // A converted table was made from the original file, so the two cannot differ.
-      return withNote(member, request, { path, ...saved, isUnchecked: table?.original != null && !table.isConverted });
+      return withNote(member, request, { path, ...saved, isUnchecked: table?.original != null && !table.isConverted, isTable });
     },
     'received.export': async (request, caller) => {
       const { offerId, path, format, asRequested = false, keepsExisting = false, forPrograms = false } = request;

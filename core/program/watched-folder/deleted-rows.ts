@@ -1,5 +1,5 @@
 /**
- * Keeps deleted data from being published again by accident. The files in a watched folder are imported and published automatically. If the
+ * Keeps deleted data from being imported again by accident. The files in a watched folder are imported automatically. If the
  * owner deletes such a dataset, and its file later grows or is copied or renamed, the same rows would otherwise be imported once more.
  */
 

@@ -1,7 +1,8 @@
 /**
- * Handles the operations on the watched folder, a folder whose new files are imported and published automatically.
+ * Handles the operations on the watched folder, a folder whose new files are imported automatically.
  * `WatchedFolder` does the scanning and importing.
- * This file polls it in the background, queues a publishing job for each new dataset, and shows each import as a task in the app.
+ * This file polls it in the background, and shows each import as a task in the app.
+ * If the owner has turned on uploading, it also queues a publishing job for each new dataset.
  */
 import { hash } from 'node:crypto';
 import { isCancelled } from '../../base/app-error.ts';
@@ -84,8 +85,8 @@ export async function openWatched(member: MemberContext, onFault: (error: unknow
         await watched.watch(path);
         return changed();
       },
-      'watch.change': async ({ quietSeconds }) => {
-        await watched.setQuiet(quietSeconds);
+      'watch.change': async (request) => {
+        await watched.change(request);
         return changed();
       },
       'watch.end': async () => {

@@ -13,6 +13,7 @@ import { say } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import { isNamedAsData } from '../../dataset/import/formats/file-names.ts';
 import type { OpenHome } from '../../platform/member/home/open-home.ts';
+import type { RequestOf } from '../../platform/operations/table.ts';
 import { singleDocument } from '../../platform/rules/documents/documents.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { hashesOfFile } from '../../platform/tables/import/file-hashes.ts';
@@ -41,6 +42,8 @@ const storedSchema = z.strictObject({
   folder: z.string().nullable(),
   /** How long a file must stay unchanged before it is imported. */
   quietSeconds: z.int().min(1),
+  /** Whether new datasets are published. Missing in a record of 0.7.0 or earlier, which publishes nothing until the owner decides. */
+  uploads: z.boolean().exactOptional(),
   /** The files that the watcher skips until their content changes, oldest first. */
   known: z.array(knownSchema),
   /**
@@ -52,7 +55,7 @@ const storedSchema = z.strictObject({
   /** The import that is in progress. Its result is not in `known` yet. */
   begun: z.strictObject({ name: z.string(), atMs: z.int() }).nullable(),
 });
-export const watchDocument = singleDocument('watched-folder', storedSchema);
+const watchDocument = singleDocument('watched-folder', storedSchema);
 type KnownFile = z.infer<typeof knownSchema>;
 type Stored = z.infer<typeof storedSchema>;
 
@@ -60,7 +63,7 @@ export const POLL_MS = 5000;
 
 export interface WatchPorts {
   readonly openHome: OpenHome;
-  /** Starts publishing an imported dataset. */
+  /** Starts publishing an imported dataset. Called only if the owner has turned on uploading. */
   publish(datasetId: Hex): Promise<void>;
   onChange(file: WatchedFile): void;
   /** Called when a file that was not imported is removed, or has its known content again. */
@@ -129,9 +132,15 @@ export class WatchedFolder {
   }
 
   /** Null while no folder is watched. */
-  get folder(): { readonly path: string; readonly quietSeconds: number; readonly error: AppError | null } | null {
-    const { folder, quietSeconds } = this.#stored;
-    return folder === null ? null : { path: folder, quietSeconds, error: this.#error };
+  get folder(): {
+    readonly path: string;
+    readonly quietSeconds: number;
+    readonly uploads: boolean | null;
+    readonly error: AppError | null;
+  } | null {
+    // A home without a network has never uploaded, so its owner has nothing to decide.
+    const { folder, quietSeconds, uploads = this.#ports.openHome.isStandalone ? false : null } = this.#stored;
+    return folder === null ? null : { path: folder, quietSeconds, uploads, error: this.#error };
   }
 
   /** The files that are not imported, then the imported files, each newest first. */
@@ -140,7 +149,7 @@ export class WatchedFolder {
     return [...imported.map((known) => this.#importedFile(known)), ...this.#pending.values()].toReversed();
   }
 
-  /** Sets the folder to watch, or null to stop. Its present files are ignored until they change. @throws AppError `FOLDER_UNREADABLE` */
+  /** Sets the folder to watch, or null to stop. Its present files are ignored until they change, and it only imports. @throws AppError `FOLDER_UNREADABLE` */
   async watch(folder: string | null): Promise<void> {
     const known = folder === null ? [] : (await filesIn(folder)).map(({ name, stamp }) => ({ name, datasetId: null, stamp }));
     // Choosing the same folder again must not make the watcher skip the files that have arrived meanwhile.
@@ -158,10 +167,18 @@ export class WatchedFolder {
     this.#hasPolled = true;
   }
 
-  /** Sets how long a file must stay unchanged before it is imported. */
-  async setQuiet(quietSeconds: number): Promise<void> {
-    await this.#save((stored) => ({ ...stored, quietSeconds }));
+  /** Sets how long a file must stay unchanged before it is imported, and whether new datasets are published. */
+  async change({ quietSeconds, uploads }: RequestOf<'watch.change'>): Promise<void> {
+    await this.#save((stored) => ({
+      ...stored,
+      quietSeconds: quietSeconds ?? stored.quietSeconds,
+      ...(uploads !== undefined && { uploads }),
+    }));
   }
+
+  readonly #publish = async (datasetId: Hex): Promise<void> => {
+    if (this.#stored.uploads) await this.#ports.publish(datasetId);
+  };
 
   /** Records that the user has imported a file by hand, so the watcher skips that file until it changes. */
   async note(path: string, datasetId: Hex, signal: AbortSignal): Promise<void> {
@@ -204,7 +221,7 @@ export class WatchedFolder {
 
   /**
    * Marks the archives and symbolic links that are already in the folder as known.
-   * Earlier releases ignored such files, so after an update they would otherwise look new and be published.
+   * Earlier releases ignored such files, so after an update they would otherwise look new and be imported.
    */
   async #skipIgnored(folder: string): Promise<void> {
     const names = new Set(this.#stored.known.map(({ name }) => name));
@@ -220,9 +237,9 @@ export class WatchedFolder {
   async #resume(folder: string, signal: AbortSignal): Promise<void> {
     const { begun } = this.#stored;
     if (begun === null) return;
-    const { openHome, publish } = this.#ports;
+    const { openHome } = this.#ports;
     try {
-      const datasetId = await resumeWatched(openHome, this.#folderFile(folder, begun.name), begun.atMs, publish, signal);
+      const datasetId = await resumeWatched(openHome, this.#folderFile(folder, begun.name), begun.atMs, this.#publish, signal);
       if (datasetId !== undefined) await this.#saveKnown({ name: begun.name, datasetId });
     } finally {
       await this.#save((stored) => ({ ...stored, begun: null }));
@@ -283,7 +300,7 @@ export class WatchedFolder {
   }
 
   async #importFile(folder: string, file: PendingFile, stopped: AbortSignal): Promise<void> {
-    const { openHome, publish } = this.#ports;
+    const { openHome } = this.#ports;
     const { name } = file;
     const triedWith = JSON.stringify(await importPresets(openHome.documents));
     if (file.triedWith === triedWith || !this.#pending.has(name)) return;
@@ -301,7 +318,7 @@ export class WatchedFolder {
       this.#setPending(importing);
       const onProgress = (done: number, total: number) =>
         this.#setPending({ ...importing, progress: total === 0 ? null : Math.min(1, done / total) });
-      const { datasetId, warning } = await importWatched(openHome, this.#folderFile(folder, name), publish, { signal, onProgress });
+      const { datasetId, warning } = await importWatched(openHome, this.#folderFile(folder, name), this.#publish, { signal, onProgress });
       this.#warnings.set(name, warning);
       await this.#saveKnown({ name, datasetId });
     } catch (error) {
@@ -360,7 +377,16 @@ export class WatchedFolder {
   }
 }
 
-const initialState: Stored = { version: 1, folder: null, quietSeconds: 60, known: [], knowsArchives: true, knowsLinks: true, begun: null };
+const initialState: Stored = {
+  version: 1,
+  folder: null,
+  quietSeconds: 60,
+  uploads: false,
+  known: [],
+  knowsArchives: true,
+  knowsLinks: true,
+  begun: null,
+};
 const newFile = { state: 'changing', datasetId: null, repeats: null, error: null, progress: null } as const;
 
 /** Returns a file's SHA-256, or undefined if `signal` aborts or the file cannot be read. A logger may have locked the file. */

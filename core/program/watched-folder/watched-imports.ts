@@ -1,7 +1,7 @@
 /**
- * Imports a file from the watched folder (a folder that the program scans for new files) as a dataset, and publishes it without asking the
- * owner. The import uses a *preset*, the settings that the owner has saved for files with the same columns. Recording a dataset on the
- * chain is permanent, so a doubtful file waits for the owner instead. That happens if no preset fits, the preset leaves a question open,
+ * Imports a file from the watched folder (a folder that the program scans for new files) as a dataset, without asking the
+ * owner. The import uses a *preset*, the settings that the owner has saved for files with the same columns. The dataset may be published
+ * at once, so a doubtful file waits for the owner instead. That happens if no preset fits, the preset leaves a question open,
  * the file repeats rows of an earlier dataset, or it writes dates or numbers differently.
  */
 

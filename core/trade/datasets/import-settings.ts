@@ -8,6 +8,7 @@ import { DETECTION_2, keyOf } from '../../dataset/import/topics.ts';
 import { type Documents, documentFamily } from '../../platform/rules/documents/documents.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { ImportChoices, ImportReport } from '../../platform/tables/home-tables.ts';
+import type { Lineage } from '../rules/datasets/lineage.ts';
 import { presetSchema } from './import-presets.ts';
 
 const storedSchema = z.strictObject({
@@ -42,6 +43,17 @@ export function settingsOf(choices: ImportChoices, report: ImportReport): z.inpu
 export async function hasFileForEachSensor(documents: Documents, datasetId: Hex): Promise<boolean> {
   const { answers, accepted = [] } = (await documents.load(importSettingsDocument(datasetId)))?.settings ?? {};
   return answers?.overlap === 'sensors' || accepted.includes(keyOf(['overlap', 'sensors']));
+}
+
+/** Adds what the settings of an import show about its original file: corrected readings, and the earlier names of columns. */
+export function withHiddenChanges(lineage: Lineage, { answers, accepted = [] }: Pick<Preset, 'answers' | 'accepted'>): Lineage {
+  if (lineage.beyond === null) return lineage;
+  const beyond = { ...lineage.beyond };
+  // A replacement inherits the option, but a correction needs several files, which are kept in a ZIP archive.
+  const corrects = answers.overlap === 'correction' || accepted.includes(keyOf(['overlap', 'correction']));
+  if (corrects && /\.zip$/i.test(lineage.file?.name ?? '')) beyond.isCorrected = true;
+  if (Object.keys({ ...answers.names, ...answers.matches }).length > 0) beyond.isRenamed = true;
+  return { ...lineage, beyond };
 }
 
 /** Returns the choices with the rules of detection by which a dataset was imported, so its original files keep their values. */

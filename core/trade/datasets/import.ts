@@ -5,7 +5,6 @@
  */
 
 import type { Hex } from '../../base/bytes.ts';
-import { beyondSentences, withoutOriginal } from '../../dataset/import/beyond-table.ts';
 import { acceptedBy, topicsOf } from '../../dataset/import/doubts.ts';
 import { keysForPreset } from '../../dataset/import/preset.ts';
 import { unambiguousSpelling } from '../../dataset/units/spelling.ts';
@@ -111,12 +110,11 @@ function choicesOf(request: FileChoices, requirement?: Requirement): ImportChoic
   return { answers, units, ...(original !== undefined && { original }), ...chosenColumns(columns) };
 }
 
-function describeImport({ report, columns, original }: ImportedTable): ImportResponse['report'] {
+function describeImport({ report, columns }: ImportedTable): ImportResponse['report'] {
   return {
-    decisions: original ? report.decisions : report.decisions.map(withoutOriginal),
+    decisions: report.decisions,
     questions: report.questions.map(({ topic: _, ...question }) => question),
     losses: report.losses.map(({ topic: _, ...loss }) => loss),
-    beyond: original ? beyondSentences(report.source.beyond) : [],
     columns: columns.map(({ zone: _, ...column }) => column),
   };
 }

@@ -6,7 +6,9 @@
 
 import { existsSync } from 'node:fs';
 import type { Hex } from '../../base/bytes.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
 import { mapConcurrently } from '../../base/task-queue.ts';
+import { beyondSentences } from '../../dataset/import/beyond-table.ts';
 import { memoized } from '../../platform/member/home/memo.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import { fileIn } from '../../platform/tables/keyed-folder.ts';
@@ -58,6 +60,15 @@ export async function lineageOf(openHome: LocalHome, datasetId: Hex): Promise<Li
   const work = await openHome.documents.load(datasetDocument(datasetId));
   if (work === undefined || !isPeriodDataset(work)) known.set(datasetId, lineage);
   return lineage;
+}
+
+/** Says what a dataset's original file holds beyond its table, or beyond a part that lacks the columns `omittedTitles`. */
+export function describeBeyond({ beyond }: Pick<Lineage, 'beyond'>, omittedTitles: readonly string[] = []): Sentence[] {
+  const known = beyond ?? { sheets: [], columns: [], lines: 0, isExcerpt: false };
+  return [
+    ...beyondSentences({ ...known, columns: [...omittedTitles, ...known.columns] }),
+    ...(beyond === null ? [say`Any sheets, columns, rows and digits of the file that this dataset lacks.`] : []),
+  ];
 }
 
 /** Whether the home has the dataset's original file. A lineage's `hasOriginal` says something else: whether buyers get that file. */

@@ -165,7 +165,7 @@ export async function countOutliers(
 const TITLES_IN_NAME = 3;
 
 /** Names a part by its columns and days. The name has no words, so it suits every language. */
-export function defaultPartName({ columns, period, every }: CutPlan): string {
+export function defaultPartName({ columns, period, every }: Pick<CutPlan, 'columns' | 'period' | 'every'>): string {
   const all = columns.map(({ column }) => column);
   const titles = all.filter(({ kind }) => kind !== 'time' || all.length === 1).map(({ title }) => title);
   const more = titles.length > TITLES_IN_NAME ? ` +${titles.length - TITLES_IN_NAME}` : '';

@@ -29,7 +29,7 @@ import { type DatasetPolicies, datasetMachine } from '../rules/datasets/dataset-
 import type { Lineage } from '../rules/datasets/lineage.ts';
 import type { Footprint } from '../rules/overlap.ts';
 import { requireDataset } from './datasets.ts';
-import { importSettingsDocument, settingsOf } from './import-settings.ts';
+import { importSettingsDocument, settingsOf, withHiddenChanges } from './import-settings.ts';
 import { lineageOfTable, saveLineage } from './lineage.ts';
 import { type ProofChain, proveChains } from './proof-chains.ts';
 
@@ -70,7 +70,8 @@ export async function addImported(
   const { datasetId } = work;
   const stored = { version: 1, datasetId, files: report.source.files, settings: settingsOf(choices, report) } as const;
   await openHome.documents.save(importSettingsDocument(datasetId), stored);
-  await addDataset(openHome, work, { ...lineageOfTable(datasetId, table), ...report.source, ...origin });
+  const lineage = { ...lineageOfTable(datasetId, table), ...report.source, ...origin };
+  await addDataset(openHome, work, withHiddenChanges(lineage, stored.settings));
 }
 
 /** Returns the document of a new dataset, with its id and a random seed. Stores nothing. @throws AppError `DATASET_NAME_TOO_LONG` */

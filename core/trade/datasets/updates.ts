@@ -44,6 +44,12 @@ export async function requireNewest(openHome: LocalHome, datasetId: Hex): Promis
 /** Returns why a dataset cannot get a new version in this way, or null if it can. */
 export async function updateRefusal(openHome: LocalHome, work: DatasetWork, mode: UpdateMode): Promise<AppError | null> {
   const lineage = work.version === 2 && isPlainDataset(work) ? await lineageOf(openHome, work.datasetId) : null;
+  if (lineage?.part === null && lineage.files.length === 0 && lineage.reading === null)
+    return new AppError('DATASET_NOT_UPDATABLE', {
+      what: say`The dataset "${work.name}" cannot have versions, because this home lacks its original file. The recovery phrase restores only the table.`,
+      consequence: 'Nothing was imported.',
+      remedy: 'Restore a backup, which has the original files. Or import the earlier files and the new one as a new dataset.',
+    });
   // Versions are connected through their files (originOf), so an exclusive sale of one could otherwise miss the others.
   if (lineage === null || lineage.part !== null || lineage.files.length === 0)
     return new AppError('DATASET_NOT_UPDATABLE', {

@@ -6,6 +6,7 @@
 
 import { existsSync } from 'node:fs';
 import type { Hex } from '../../base/bytes.ts';
+import type { Sentence } from '../../base/sentence.ts';
 import { zoneOf } from '../../dataset/table/exported.ts';
 import { describeMisreadUnit } from '../../dataset/units/misread.ts';
 import { viewOfError } from '../../platform/hosting/link.ts';
@@ -14,10 +15,11 @@ import { blockingErrorOf, isQueued, type MemberContext } from '../../platform/me
 import { isUnconverted, notConverted } from '../../platform/tables/table-folder.ts';
 import { type DatasetView, encryptionView, furthestState } from '../operations/datasets.ts';
 import { type DatasetWork, datasetDocument } from '../rules/datasets/dataset-record.ts';
+import { lineageDocument } from '../rules/datasets/lineage.ts';
 import { type SaleWork, saleDocument } from '../rules/sale-record.ts';
 import { tableColumnView } from './column-view.ts';
 import { isRemovable, requireDataset } from './datasets.ts';
-import { knownParts } from './lineage.ts';
+import { describeBeyond, knownParts, lineageOfTable } from './lineage.ts';
 import { offerPartsOf } from './offer-parts.ts';
 import { periodOf } from './table-facts.ts';
 import { tagsOf } from './tags.ts';
@@ -51,6 +53,7 @@ export async function datasetView(member: MemberContext, work: DatasetWork): Pro
   // A failure of that is not shown, because making an offer retries the download.
   const jobError = () => (work.state === 'ready' ? null : blockingErrorOf(member, { kind: 'dataset', id: datasetId }));
   const offers = await countOffers(openHome, [datasetId]);
+  const uploadedBeyond = file?.hasOriginal ? await beyondInUpload(openHome, work) : [];
 
   return {
     datasetId,
@@ -58,6 +61,7 @@ export async function datasetView(member: MemberContext, work: DatasetWork): Pro
     ...noFile,
     ...(work.version === 1 && { isOfVersion1: true }),
     ...file,
+    ...(uploadedBeyond.length > 0 && { uploadedBeyond }),
     part: await partView(member, datasetId),
     versions: await versionViews(member, datasetId, file?.rows ?? 0),
     tags: await tagsOf(openHome, datasetId),
@@ -80,6 +84,14 @@ export async function datasetView(member: MemberContext, work: DatasetWork): Pro
     offers,
     overallOffers: offers + (await countOffers(openHome, partIds)),
   };
+}
+
+/** Says what a dataset's upload holds beyond the table. A part is left out, because it has an original only by the owner's choice. */
+async function beyondInUpload(openHome: LocalHome, { datasetId, state }: DatasetWork): Promise<Sentence[]> {
+  if (state === 'imported') return [];
+  const lineage =
+    (await openHome.record(lineageDocument(datasetId))) ?? lineageOfTable(datasetId, await (await openHome.tables).document(datasetId));
+  return lineage.hasOriginal && lineage.part === null ? describeBeyond(lineage) : [];
 }
 
 async function versionViews(member: MemberContext, datasetId: Hex, ownRows: number): Promise<DatasetView['versions']> {

@@ -68,8 +68,13 @@ export const presetView = z.strictObject({
 export const quietSecondsMax = 604_800;
 /** The watched folder, whose new files are imported automatically as datasets (core/program/watched-folder/watched-folder.ts). */
 export const watchedFolderView = z.strictObject({
-  /** A file is imported once it has not changed for `quietSeconds`. */
-  folder: z.strictObject({ path: line(4096), quietSeconds: z.int(), error: errorView.nullable() }).nullable(),
+  /**
+   * A file is imported once it has not changed for `quietSeconds`. `uploads` says whether its table is then published too.
+   * It is null if an earlier release uploaded from this folder, and the owner has not decided yet. Nothing is uploaded until then.
+   */
+  folder: z
+    .strictObject({ path: line(4096), quietSeconds: z.int(), uploads: z.boolean().nullable(), error: errorView.nullable() })
+    .nullable(),
   files: z.array(
     z.strictObject({
       name: line(255),
@@ -111,8 +116,10 @@ export const datasetView = z.strictObject({
   fileName: line(255),
   fileBytes: z.int(),
   fileSha256: id32,
-  /** Whether the dataset includes the imported file. A buyer of the whole dataset then gets that file too. */
+  /** Whether the home has the imported file. */
   hasOriginal: z.boolean(),
+  /** Set if the dataset was uploaded with its original file, as 0.7.0 and earlier did. Lists what that file holds beyond the table. */
+  uploadedBeyond: z.array(localizedText).exactOptional(),
   /** Set if the dataset has the old data format. New trades and parts then use a second import of its file, whose columns may differ. */
   isOfVersion1: z.boolean().exactOptional(),
   /** The zone of the times. Null for UTC. */
@@ -233,7 +240,7 @@ const importRequest = z.strictObject({
    * The default is those of this import.
    */
   savePreset: savePreset.optional(),
-  /** Whether the dataset keeps the file, which its buyers then get too. The default is true, or as in the version before. */
+  /** Whether the home keeps the file, which adding and correcting need. The default is true, or as in the version before. */
   original: z.boolean().optional(),
   pseudonymIndex: z.int().min(0),
   /** A new version takes its name and its pseudonym from the version before. */
@@ -263,8 +270,6 @@ export const importReport = z.strictObject({
     )
     .readonly(),
   losses: z.array(localizedText).readonly(),
-  /** What buyers get with the original file, beyond the table. */
-  beyond: z.array(localizedText).readonly(),
   columns: z.array(
     z.strictObject({ title: z.string(), kind: columnView.shape.type, unit: z.string(), decimals: z.int(), rounded: z.boolean() }),
   ),
@@ -375,10 +380,13 @@ export const datasetOperations = {
   }),
   'watch.get': vault.query(nothing, watchedFolderView, ['datasets']),
   'watch.begin': vault.action(z.strictObject({ path }), watchedFolderView, { windowRequest: () => nothing }),
-  'watch.change': vault.action(z.strictObject({ quietSeconds: z.int().min(1).max(quietSecondsMax) }), watchedFolderView),
+  'watch.change': vault.action(
+    z.strictObject({ quietSeconds: z.int().min(1).max(quietSecondsMax).optional(), uploads: z.boolean().optional() }),
+    watchedFolderView,
+  ),
   'watch.end': vault.action(nothing, watchedFolderView),
   /**
-   * Encrypts the dataset, uploads it, records it on the chain, and fetches its key. While the app is offline, the remaining steps wait.
+   * Encrypts the dataset's table, uploads it, records it on the chain, and fetches its key. While the app is offline, the remaining steps wait.
    * With `prove`, it also proves the readings of all columns, and `engine` names the prover that was used.
    * Otherwise each later offer proves the columns that it needs.
    */

@@ -148,12 +148,18 @@ export const purchaseOperations = {
   ),
   'received.check': vault.task(offerRef, checksView),
   /**
-   * Copies the owner's original file, or the table as CSV if there is none. `name` is the owner's name for it.
+   * Copies the owner's original file, which the owner has named `name`. Without one, writes the table (`isTable`), as CSV unless the path
+   * ends in .xlsx or .parquet.
    * `isUnchecked` is true for an original, because conditions and tests cover only the table.
    */
   'received.save': vault.task(
     saving,
-    saved.extend({ name: z.string().exactOptional(), sha256: id32.exactOptional(), isUnchecked: z.boolean().exactOptional() }),
+    saved.extend({
+      name: z.string().exactOptional(),
+      sha256: id32.exactOptional(),
+      isUnchecked: z.boolean().exactOptional(),
+      isTable: z.boolean().exactOptional(),
+    }),
     {
       saveAs: 'received.csv',
       windowRequest: (request) => request.omit({ path: true }),

@@ -6,7 +6,6 @@
 
 import type { Hex } from '../../base/bytes.ts';
 import { type LocalizedText, say } from '../../base/sentence.ts';
-import { beyondSentences } from '../../dataset/import/beyond-table.ts';
 import { type CutPlan, titleList } from '../../dataset/table/cut-plan.ts';
 import { zoneOf } from '../../dataset/table/exported.ts';
 import { intervalStart } from '../../dataset/table/intervals.ts';
@@ -21,7 +20,7 @@ import type { CutContents } from '../../platform/tables/table-cut.ts';
 import { tradeOfferId } from '../../proofs/conditions/identifiers.ts';
 import { provedTests } from '../../proofs/conditions/requirement.ts';
 import { clipped, tableColumnView } from '../datasets/column-view.ts';
-import { lineageOf } from '../datasets/lineage.ts';
+import { describeBeyond, lineageOf } from '../datasets/lineage.ts';
 import type { PlannedPart } from '../datasets/parts.ts';
 import { termsOfDataset } from '../datasets/terms-of-use.ts';
 import { requirePublishedRequest } from '../market/requests/published-requests.ts';
@@ -124,18 +123,17 @@ export async function originalOf(openHome: LocalHome, { source, plan, footprint 
   const omittedTitles = columns
     .filter((_, position) => plan.columns.every((column) => column.source !== position))
     .map(({ title }) => title);
-  const fileExtras = beyond ?? { sheets: [], columns: [], lines: 0, isExcerpt: false };
   const otherRows = rows - (plan.endRow - plan.firstRow);
+  const isRenamed = plan.columns.some(({ source: at, column }) => column.title !== columns[at]?.title);
   const isCoarser = plan.every !== null || plan.columns.some(({ source: at, column }) => column.decimals !== columns[at]?.decimals);
   return {
     name: original.name,
     bytes: original.size,
     isIncluded: footprint.hasOriginal,
     beyond: [
-      ...beyondSentences({ ...fileExtras, columns: [...omittedTitles, ...fileExtras.columns] }),
+      ...describeBeyond({ beyond: beyond && isRenamed ? { ...beyond, isRenamed } : beyond }, omittedTitles),
       ...(otherRows > 0 ? [say`Rows outside the time range: ${otherRows}.`] : []),
       ...(isCoarser ? [say`The readings before they were rounded or thinned out.`] : []),
-      ...(beyond === null ? [say`Any sheets, columns, rows and digits of the file that this dataset lacks.`] : []),
     ],
   };
 }

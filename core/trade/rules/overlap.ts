@@ -46,15 +46,20 @@ export type Overlap = 'yes' | 'no' | 'unknown';
  */
 export function overlapOf(left: Footprint, right: Footprint, linkedTo: (file: Hex) => readonly Hex[]): Overlap {
   const hasOriginal = left.hasOriginal || right.hasOriginal;
-  if (left.root !== right.root) {
-    if (left.files.length === 0 || right.files.length === 0) return 'unknown';
-    const theirs = new Set(right.files);
-    if (!left.files.some((file) => [file, ...linkedTo(file)].some((each) => theirs.has(each)))) return 'no';
-    const isCorrected = [left, right].some(({ reading }) => reading?.startsWith(CORRECTION_MARK));
-    if (left.reading === null || left.reading !== right.reading) return hasOriginal || isCorrected ? 'yes' : 'unknown';
-  }
+  if (left.root === right.root) return haveCommonReadings(left, right) ? 'yes' : 'no';
+  if (left.files.length === 0 || right.files.length === 0) return 'unknown';
+  const theirs = new Set(right.files);
+  const hasCommonRows = left.files.some((file) => linkedTo(file).some((each) => theirs.has(each)));
+  if (!hasCommonRows && !left.files.some((file) => theirs.has(file))) return 'no';
+  if (left.reading !== null && left.reading === right.reading) return haveCommonReadings(left, right) ? 'yes' : 'no';
+  // Other settings can give other titles and times, so only rows that were found in both tables show that these can be compared.
+  const isCorrected = [left, right].some(({ reading }) => reading?.startsWith(CORRECTION_MARK));
+  return hasOriginal || isCorrected || (hasCommonRows && haveCommonReadings(left, right)) ? 'yes' : 'unknown';
+}
+
+function haveCommonReadings(left: Footprint, right: Footprint): boolean {
   const one = left.period;
   const other = right.period;
-  if (one !== null && other !== null && (one.lastMs < other.firstMs || other.lastMs < one.firstMs)) return 'no';
-  return hasOriginal || left.columns.some((title) => title !== null && right.columns.includes(title)) ? 'yes' : 'no';
+  if (one !== null && other !== null && (one.lastMs < other.firstMs || other.lastMs < one.firstMs)) return false;
+  return left.hasOriginal || right.hasOriginal || left.columns.some((title) => title !== null && right.columns.includes(title));
 }

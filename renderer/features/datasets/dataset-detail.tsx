@@ -12,6 +12,7 @@ import {
   Button,
   DetailPane,
   ErrorPanel,
+  LinesNotice,
   Notice,
   ProgressList,
   Query,
@@ -118,6 +119,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
         <EarlierVersionNotice dataset={dataset} />
         {state === 'ready' ? <ErrorPanel error={dataset.obstacle} compact /> : <Progress dataset={dataset} publish={publish} />}
         {sealed && <Notice>{t('sealed')}</Notice>}
+        <LinesNotice kind="warning" title={t('original.uploaded')} lines={dataset.uploadedBeyond ?? []} />
         <MisreadUnits dataset={dataset} />
         <RemovedReadings dataset={dataset} />
         {tab !== 'holders' && <AskingBuyers buyers={listed?.buyers ?? []} onShow={showHolders} />}
@@ -187,7 +189,7 @@ function Sale({ dataset, publish, isListed }: Recording & { readonly isListed: b
           <Button icon={<Lock />} busy={publish.running} onPress={() => publish.start({ datasetId: dataset.datasetId })}>
             {t('action.publish')}
           </Button>
-          <Text tone="quiet">{t(dataset.hasOriginal ? 'action.publish-file' : 'action.publish-help')}</Text>
+          <Text tone="quiet">{t('action.publish-help')}</Text>
         </Row>
       )}
     </Section>

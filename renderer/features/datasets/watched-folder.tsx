@@ -12,8 +12,10 @@ import { localDuration } from '../../model/figures.ts';
 import {
   Badge,
   Button,
+  Checkbox,
   EmptyState,
   ErrorPanel,
+  Notice,
   Page,
   PageHeader,
   Query,
@@ -40,11 +42,9 @@ const tones: Readonly<Record<WatchedFolderView['files'][number]['state'], Tone>>
 export function WatchedFolder() {
   const t = useTexts('watched-folder');
   const watched = useCall('watch.get', {});
-  const ofStandalone = useTexts('standalone');
-  const lead = useIsStandalone() ? ofStandalone('watched') : t('lead');
   return (
     <Page>
-      <PageHeader title={t('title')} lead={lead} back={{ to: '/datasets', label: t('back') }} />
+      <PageHeader title={t('title')} lead={t('lead')} back={{ to: '/datasets', label: t('back') }} />
       <Stack gap={8}>
         <Query result={watched}>
           {({ folder, files }) => (
@@ -66,6 +66,7 @@ function Folder({ folder }: Pick<WatchedFolderView, 'folder'>) {
   const change = useAction('watch.change');
   const end = useAction('watch.end');
   const language = useLanguage();
+  const isStandalone = useIsStandalone();
   const choose = (
     <Button kind={folder === null ? 'primary' : 'secondary'} busy={begin.running} onPress={() => begin.start({})}>
       {t(folder === null ? 'choose' : 'other')}
@@ -95,6 +96,24 @@ function Folder({ folder }: Pick<WatchedFolderView, 'folder'>) {
       <Stack gap={3}>
         {folder.error === null ? null : <ErrorPanel error={new CallError(folder.error)} compact />}
         {problems}
+        {folder.uploads === null && (
+          <Notice
+            kind="warning"
+            title={t('undecided')}
+            action={
+              <Button size="small" busy={change.running} onPress={() => change.start({ uploads: false })}>
+                {t('only-import')}
+              </Button>
+            }
+          >
+            {t('undecided-text')}
+          </Notice>
+        )}
+        {!isStandalone && (
+          <Checkbox isSelected={folder.uploads === true} onChange={(uploads) => change.start({ uploads })} help={t('uploads-help')}>
+            {t('uploads')}
+          </Checkbox>
+        )}
         <div className={styles.quiet}>
           <Select
             label={t('quiet')}

@@ -162,9 +162,7 @@ export function ProfileForm({ network, restore, opened, onDone }: ProfileFormPro
       {joining === null ? (
         <Notice>{t(restore ? 'profile.enter-phrase' : 'profile.new-phrase')}</Notice>
       ) : (
-        <Notice>
-          {t('profile.joining')} {joining.watchesFolder && t('profile.joining.watched')}
-        </Notice>
+        <Notice>{t('profile.joining')}</Notice>
       )}
       <ErrorPanel error={begin.error ?? task.error} />
       <div className={styles.end}>

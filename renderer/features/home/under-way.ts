@@ -42,7 +42,7 @@ export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: b
       moreOffers: Math.max(0, (offers.data?.total ?? 0) - TRADES_MAX),
       paidOfferId: paid.data?.items[0]?.offerId ?? sold.data?.items[0]?.offer.offerId ?? null,
       datasets: datasets.data ?? { total: 0, stopped: [] },
-      watched: watched.data?.files ?? [],
+      watched: watched.data ?? { folder: null, files: [] },
       open: open.data ?? { items: [], total: 0, open: 0 },
       mine: mine.data ?? { items: [], total: 0, all: 0, open: 0 },
       outbox: outbox.data ?? [],

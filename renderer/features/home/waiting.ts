@@ -38,7 +38,7 @@ export interface UnderWay {
   /** The latest trade that has been paid. */
   readonly paidOfferId: string | null;
   readonly datasets: ResponseOf<'dataset.summary'>;
-  readonly watched: WatchedFolderView['files'];
+  readonly watched: WatchedFolderView;
   /** The first page of other members' requests that the user can meet (`open`), and of the user's own waiting requests (`mine`). */
   readonly open: ResponseOf<'requirement.open'>;
   readonly mine: ResponseOf<'requirement.mine'>;
@@ -86,9 +86,18 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
     const to = kind === 'offer' ? '/grants' : '/requirements';
     forOthers.push({ id: 'more-trades', kind, text: home('more-trades', { count: world.moreOffers }), subject: null, to, dueAt: null });
   }
-  const count = world.watched.filter(({ state }) => state === 'waiting' || state === 'failed').length;
+  const count = world.watched.files.filter(({ state }) => state === 'waiting' || state === 'failed').length;
   if (count > 0)
     forMe.push({ id: 'folder', kind: 'folder', text: home('folder', { count }), subject: null, to: '/datasets/watched', dueAt: null });
+  if (world.watched.folder?.uploads === null)
+    forMe.push({
+      id: 'folder-uploads',
+      kind: 'folder',
+      text: { area: 'watched-folder', key: 'undecided' },
+      subject: null,
+      to: '/datasets/watched',
+      dueAt: null,
+    });
   addOwn(world, forMe, forOthers);
   const soonest = (first: WaitingItem, second: WaitingItem) =>
     (first.dueAt ?? Number.MAX_SAFE_INTEGER) - (second.dueAt ?? Number.MAX_SAFE_INTEGER);

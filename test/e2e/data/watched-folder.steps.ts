@@ -23,6 +23,7 @@ test('new files in a watched folder are imported and recorded, but only while th
   await willChoose(app, watched);
   await window.getByRole('button', { name: 'Choose a folder' }).click();
   await window.getByRole('heading', { name: watched }).waitFor();
+  await window.getByText('Also upload an encrypted copy of each new dataset').click();
   await ask(window, 'watch.change', { quietSeconds: 1 });
   const february = 'time,pressure\n2026-02-01 00:00,1.7\n2026-02-01 00:10,1.8\n';
   write('february.csv', february);

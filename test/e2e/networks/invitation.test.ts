@@ -158,12 +158,11 @@ test('a profile that began without a network joins with its phrase and dataset, 
   const { datasetId } = await ask(window, 'dataset.import', { file: token, ...settings });
   await willChoose(app, inbox);
   await ask(window, 'watch.begin', {});
-  await ask(window, 'watch.change', { quietSeconds: 1 });
+  await ask(window, 'watch.change', { quietSeconds: 1, uploads: true });
 
   await openOutside(running, (await invite('Cleo Boilers')).path);
   await agree('Join the network');
   await press('Join this network');
-  await says(running, /new files in your watched folder are also encrypted, uploaded and recorded/);
   await type({ 'How to reach you': 'cleo@example.org' });
   await press('Join');
   await says(running, 'Hello, Cleo');

@@ -110,6 +110,34 @@ test('one tab lists who has the data and what is on offer, and keeps the setting
   await expect.poll(() => hash(screen)).toBe(`/grants/${ids.paidOffer}`);
 });
 
+test('an earlier upload says what its original holds beyond the table', async () => {
+  const uploadedBeyond = ['The earlier names of renamed columns.'];
+  const screen = await show(page, {
+    responses: { 'dataset.get': (request) => ({ ...recorded('owner', 'dataset.get', request), uploadedBeyond }) },
+  });
+  await screen.sees('This dataset was uploaded with its original file');
+  await screen.sees('The earlier names of renamed columns.');
+  await screen.check('dataset-uploaded-original');
+});
+
+test('Home leads to a watched folder that has stopped uploading, where the owner decides', async () => {
+  const folder = { path: '/measured', quietSeconds: 60, uploads: null as boolean | null, error: null };
+  const decisions: unknown[] = [];
+  const watched = () => ({ folder, files: [] });
+  const change: Responses['watch.change'] = (request) => {
+    decisions.push(request);
+    return watched();
+  };
+  const screen = await show('/', { responses: { 'watch.get': watched, 'watch.change': change } });
+  await screen.sees('The watched folder has stopped uploading.');
+  await screen.window.locator('a[href$="/datasets/watched"]').first().click();
+  await screen.sees('New files are still imported');
+  await screen.check('watched-undecided');
+  await screen.press('Only import');
+  await screen.window.getByText('Also upload an encrypted copy of each new dataset').click();
+  await expect.poll(() => decisions).toEqual([{ uploads: false }, { uploads: true }]);
+});
+
 test('the newest version leads to the earlier one, which says that it is not the newest', async () => {
   const screen = await show(page, { responses: withVersions });
   await screen.sees('An earlier version is still on offer');

@@ -248,7 +248,7 @@ describe('a new version', () => {
       { effect: 'added', ...november },
     ],
   };
-  const report = { decisions: [], questions: [], losses: [], beyond: [], columns: [] };
+  const report = { decisions: [], questions: [], losses: [], columns: [] };
   const settings = {
     name: 'Boiler',
     header: ['time', 'heat', 'old'],

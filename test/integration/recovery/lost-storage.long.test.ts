@@ -22,6 +22,7 @@ import { saveBought } from '../../../core/trade/buyer/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
 import { createProxy } from '../../../core/trade/storage-node/creation.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
+import { tableCsvOf } from '../../kit/tables/table-csv.ts';
 
 const price = String(10n ** 18n);
 const patience = { timeout: 120_000, interval: 500 };
@@ -143,7 +144,7 @@ test('a new computer gets the data that its buyer has paid for, and the proving 
   try {
     expect(await advanceBuying(buyer, sold, { buy: false, confirm: true })).toMatchObject({ outcome: 'paid', received: true });
     await saveBought(buyer, String(sold), at('bought.csv'));
-    expect(readFileSync(at('bought.csv'))).toEqual(readFileSync(at('data.csv')));
+    expect(readFileSync(at('bought.csv'), 'utf8')).toBe(await tableCsvOf(at('data.csv')));
     const deadline = Number(await buyer.trade.timeSeconds()) + 86_400;
     const { requestId } = await saveRequestDraft(buyer, any, { price, deadline, exclusiveUntil: 0, everyReading: false }, 0);
     expect(await publishRequest(buyer, requestId)).toMatchObject({ state: 'published' });

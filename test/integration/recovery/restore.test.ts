@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { existsSync, globSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
@@ -16,20 +16,22 @@ import type { MemberContext, MemberEvents, MemberHost } from '../../../core/plat
 import { decisionsFor, kindOf, type MemberKind } from '../../../core/platform/rules/documents/document-kinds.ts';
 import { claimIn } from '../../../core/platform/rules/market/preview-claim.ts';
 import { termsHash } from '../../../core/platform/rules/market/terms-of-use.ts';
+import { setOriginalSent } from '../../../core/platform/tables/table-folder.ts';
 import { previewHandlers } from '../../../core/program/handlers/previews.ts';
 import { createMemberHome, unlockMemberHome } from '../../../core/program/home/home-opening.ts';
 import { openProgram } from '../../../core/program/member/program.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
 import { advanceSale, advanceTable, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import { writeOriginNote } from '../../../core/program/received/origin-note.ts';
-import { type RestoreProgress, type RestoreReport, restoreHome } from '../../../core/program/recovery/restore/restore.ts';
+import { type RestoreProgress, type RestoreReport, restoreHome, restoreMemberHome } from '../../../core/program/recovery/restore/restore.ts';
 import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
 import { loadAllPurchases, saveBought } from '../../../core/trade/buyer/purchases.ts';
 import { publishRequest, requests, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
-import { datasets } from '../../../core/trade/datasets/datasets.ts';
-import { lineageOf } from '../../../core/trade/datasets/lineage.ts';
-import { importTable } from '../../../core/trade/datasets/tables.ts';
+import { datasets, requireDataset } from '../../../core/trade/datasets/datasets.ts';
+import { lineageOf, lineageOf } from '../../../core/trade/datasets/lineage.ts';
+import { importTable, requireReadyDataset } from '../../../core/trade/datasets/tables.ts';
 import { agreeToTerms, attachTerms, termsOfDataset } from '../../../core/trade/datasets/terms-of-use.ts';
+import { updateRefusal } from '../../../core/trade/datasets/updates.ts';
 import { listDataset, ownEntryContent, unlistDataset } from '../../../core/trade/market/catalogue/entries.ts';
 import { claimOf, levelsSent } from '../../../core/trade/market/previews/previews.ts';
 import { requireNoExclusiveConflict } from '../../../core/trade/owner/exclusive-offers.ts';
@@ -37,9 +39,9 @@ import { sales } from '../../../core/trade/owner/offers.ts';
 import { datasetDocument } from '../../../core/trade/rules/datasets/dataset-record.ts';
 import { requirementOf } from '../../../core/trade/rules/request-workflow.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
-import { originalIn } from '../../kit/crypto/folder-keys.ts';
 import { takeBack } from '../../kit/networks/owner-steps.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
+import { tableCsvOf } from '../../kit/tables/table-csv.ts';
 
 const ETHER = 10n ** 18n;
 const onlyNeeded = { newest: 0, inBackground: true };
@@ -171,8 +173,11 @@ describe('restoring a lost home', () => {
       // Both keys decrypt the same data. The dataset's name was stored only in the lost home.
       const ignored = { identityKey: '', name: '', createdAtMs: 0, recordedInBlock: 0 };
       expect({ ...dataset, ...ignored }).toEqual({ ...before, ...ignored });
-      expect(dataset?.name).toBe('readings.csv');
-      expect(String(await originalIn(openHome.folders.ownFiles(datasetId)))).toBe(readFileSync(at('readings.csv'), 'utf8'));
+      expect(dataset?.name).toBe('temperature, state (2026-01-01)');
+      const saving = (await openHome.tables).saveOwn(datasetId, at('original.csv'), {});
+      await expect(saving).rejects.toThrow('restored from the recovery phrase');
+      const refusal = await updateRefusal(openHome, await requireDataset(openHome, datasetId), 'add');
+      expect(refusal?.message).toContain('The recovery phrase restores only the table');
       expect(await termsOfDataset(openHome, datasetId)).toBe(termsHash(TERMS));
       expect(await ownEntryContent(openHome, datasetId)).toMatchObject({ title: 'Oven' });
       await unlistDataset(openHome, datasetId);
@@ -194,7 +199,7 @@ describe('restoring a lost home', () => {
     const repeated = await restoreHome({ home: at('ada-again'), lock });
     await repeated.openHome.close();
     expect(repeated.report.restored.filter(({ known }) => !known)).toMatchObject([{ kind: 'dataset', id: datasetId, state: 'ready' }]);
-    expect(existsSync(join(folder, 'original'))).toBe(true);
+    expect(existsSync(join(folder, 'table'))).toBe(true);
     const again = await restoreHome({ home: at('ada-again'), lock });
     await again.openHome.close();
     expect(again.report.restored.every(({ known }) => known)).toBe(true);
@@ -216,7 +221,7 @@ describe('restoring a lost home', () => {
       await saveBought(openHome, paid, at('received.csv'));
       await writeOriginNote(openHome, paid, { path: at('received.csv') }, { spoken: english, conditions: '' }, {});
       expect(readFileSync(at('received.csv.about.txt'), 'utf8')).toContain(TERMS);
-      expect(readFileSync(at('received.csv'), 'utf8')).toBe(readFileSync(at('readings.csv'), 'utf8'));
+      expect(readFileSync(at('received.csv'), 'utf8')).toBe(await tableCsvOf(at('readings.csv')));
       expect(await advanceBuying(openHome, BigInt(sold), { buy: false, confirm: true })).toMatchObject({ outcome: 'paid' });
       expect(await loadAllPurchases(openHome)).toHaveLength(2);
     } finally {
@@ -350,6 +355,24 @@ describe('restoring a lost home', () => {
     } finally {
       await program.close();
     }
+  });
+
+  test('a draft from an old backup takes over the record with which it was published, together with its original', async () => {
+    const owner = await unlockMemberHome({ home: at('owner'), lock: net.lock });
+    onTestFinished(() => owner.close());
+    const draft = await importTable(owner, writeReadings(at('old.csv'), 7), { pseudonymIndex: 0, units: new Map() });
+    const folder = owner.folders.ownFiles(draft.datasetId);
+    await setOriginalSent(folder, true);
+    await advanceTable(owner, draft.datasetId);
+    const { datasetRoot } = await requireReadyDataset(owner, draft.datasetId);
+    // The migration leaves the backup's draft like this.
+    await setOriginalSent(folder, false);
+    await owner.documents.save(datasetDocument(draft.datasetId), draft);
+
+    await restoreMemberHome(owner);
+    const restored = await requireReadyDataset(owner, draft.datasetId);
+    expect(String((await (await owner.tables).commitment(restored, {})).root)).toBe(datasetRoot);
+    expect((await lineageOf(owner, draft.datasetId)).hasOriginal).toBe(true);
   });
 
   /** Runs a command with the home's passphrase on file descriptor 3 and the backup's passphrase on file descriptor 4. */

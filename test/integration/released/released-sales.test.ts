@@ -72,10 +72,23 @@ test('the open offer is bought', async () => {
   await confirm(homes.contents.offers.open, 'offered.csv');
 });
 
-test('the uploaded dataset is offered and sold', async () => {
-  const { offerId } = await homes.json('ada', 'offer', 'make', homes.contents.request, homes.contents.unsold);
+test('the uploaded dataset is offered and sold without its original, so the buyer saves the table', async () => {
+  const { offerId } = await homes.json('ada', 'offer', 'make', homes.contents.request, homes.contents.unsold, '--only-asked');
   await homes.run('carl', 'purchase', 'accept', offerId);
-  await confirm(offerId, 'unsold.csv');
+  expect(await homes.json('carl', 'purchase', 'confirm', offerId)).toMatchObject({ state: 'ended', outcome: 'paid' });
+  expect(await homes.run('carl', 'purchase', 'save', offerId, homes.at('table.csv'))).toContain('The checked table');
+  expect(readText('table.csv')).toMatch(/^time/);
+  expect(await homes.json('carl', 'purchase', 'save', offerId, homes.at('table.parquet'))).toMatchObject({ isUnchecked: false });
+  expect(readText('table.parquet')).toMatch(/^PAR1/);
+});
+
+test('only the corrected upload says that its original holds more than the table', async () => {
+  const listed: { datasetId: string }[] = await homes.json('ada', 'dataset', 'list');
+  const beyond = [];
+  for (const { datasetId } of listed) beyond.push((await homes.json('ada', 'dataset', 'show', datasetId)).uploadedBeyond);
+  expect(beyond.filter(Boolean)).toEqual([
+    ['Readings that were corrected later, with their earlier values.', 'The earlier names of renamed columns.'],
+  ]);
 });
 
 test('the preset reads a file', async () => {

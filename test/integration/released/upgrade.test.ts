@@ -25,6 +25,7 @@ import { datasetDocument } from '../../../core/trade/rules/datasets/dataset-reco
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { unpack } from '../../kit/released/archive.ts';
 import { type FirstNetwork, lock, startFirstNetwork } from '../../kit/released/first-network.ts';
+import { tableCsvOf } from '../../kit/tables/table-csv.ts';
 
 const DAY = 24 * 3600;
 const PRICE = 10n ** 18n;
@@ -178,7 +179,7 @@ describe('members who only run commands', () => {
       await advanceSale(owner, offerId);
       expect(await advanceBuying(buyer, BigInt(offerId), { buy: true, confirm: true })).toMatchObject({ outcome: 'paid' });
       await saveBought(buyer, offerId, at(`bought-${file}`));
-      expect(textOf(`bought-${file}`)).toBe(textOf(file));
+      expect(textOf(`bought-${file}`)).toBe(await tableCsvOf(at(file)));
     }
 
     // A backup from before the sale has only the draft, and its restore takes the record from the chain.

@@ -107,8 +107,7 @@ function describeSheets(
   const hidden = all.filter((sheet) => sheet.isHidden && sheet !== read);
   const choices = namesOf(all.filter((sheet) => !sheet.isHidden || sheet === read));
   if (choices.length > 1) decisions.push(say`Only the sheet "${name}" is read. Number of other sheets: ${choices.length - 1}.`);
-  if (hidden.length > 0)
-    decisions.push(say`These hidden sheets are not read, but buyers get them with the original file: ${namesOf(hidden).join(', ')}.`);
+  if (hidden.length > 0) decisions.push(say`These hidden sheets are not read: ${namesOf(hidden).join(', ')}.`);
   const answers = choices.map((sheet) => ({ sheet }));
   if (choices.length > 1 && importOptions.sheet === undefined)
     questions.push(ask(['sheet'], say`Which sheet holds the data?`, choices, answers, choices.indexOf(name)));

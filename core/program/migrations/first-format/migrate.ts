@@ -12,7 +12,7 @@ import { jobDocument } from '../../../platform/member/work/agenda/stored-jobs.ts
 import { hasDocument, hexIdsIn, idsIn, recordReader } from '../../../platform/rules/documents/documents.ts';
 import { datasetPaths } from '../../../platform/tables/home-folders.ts';
 import { holdsTable, isUnconverted } from '../../../platform/tables/table-folder.ts';
-import { datasetDocument, renewedDocument } from '../../../trade/rules/datasets/dataset-record.ts';
+import { asDraft, datasetDocument, renewedDocument } from '../../../trade/rules/datasets/dataset-record.ts';
 import { firstPurchaseDocument } from '../../first-market/views.ts';
 import type { MigrationContext } from '../step.ts';
 
@@ -52,9 +52,7 @@ async function releaseUnrecorded({ store, documents, warn }: MigrationContext, i
   const work = await recordReader(documents, warn).record(datasetDocument(id));
   if (work?.version !== 1 || !['imported', 'committed', 'encrypted'].includes(work.state)) return;
   if (!holdsTable(datasetPaths.own(store.folder, id)) || (await hasDocument(documents, renewedDocument(id)))) return;
-  const { datasetId, salt, name, pseudonymIndex, owner, seed, keywords, createdAtMs, archived } = work;
-  const facts = { datasetId, salt, name, pseudonymIndex, owner, seed, keywords, createdAtMs, ...(archived && { archived }) };
-  await documents.save(datasetDocument(id), { version: 2, state: 'imported', ...facts });
+  await documents.save(datasetDocument(id), { ...asDraft(work), version: 2 });
 }
 
 function conversionFailed(path: string, cause: unknown): AppError {

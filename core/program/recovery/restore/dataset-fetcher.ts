@@ -29,10 +29,13 @@ import type { CheckedSeal } from '../../../platform/rules/market/sealed-payload.
 import { downloadFromFastest } from '../../../platform/rules/messages/fastest-download.ts';
 import { everyProxy } from '../../../platform/rules/network/network-proxies.ts';
 import { isTransient } from '../../../platform/scheduler/retry-policy.ts';
-import { holdsTable, isUnconverted } from '../../../platform/tables/table-folder.ts';
+import { holdsTable, isUnconverted, payloadOf, setOriginalSent } from '../../../platform/tables/table-folder.ts';
 import { datasetIdOf } from '../../../proofs/identifiers.ts';
 import { loadDeletion, newDeletion, saveDeletion } from '../../../trade/datasets/deletion-records.ts';
+import { lineageOf, saveLineage } from '../../../trade/datasets/lineage.ts';
 import { deletionFinder } from '../../../trade/datasets/node-deletion.ts';
+import { defaultPartName } from '../../../trade/datasets/parts.ts';
+import { periodOf } from '../../../trade/datasets/table-facts.ts';
 import {
   type DatasetWork,
   datasetDocument,
@@ -46,7 +49,8 @@ import { datasetIdentity } from '../../../trade/rules/datasets/dataset-workflow.
 interface FolderDescription {
   readonly isConverted: boolean;
   readonly seed: Hex | null;
-  readonly fileName: string;
+  readonly fileName: string | undefined;
+  readonly isOriginalPrivate: boolean;
   readonly seal?: CheckedSeal | undefined;
 }
 
@@ -139,6 +143,8 @@ export class DatasetFetcher {
     if (found === undefined || seed == null)
       throw notRestorable(say`The import of this dataset was interrupted, so its folder lacks a secret that proofs need.`);
 
+    if (found.isOriginalPrivate) await this.#followRecord(datasetId, seed, Number(sourceContext.plaintextLength));
+
     // A converted table has the recorded root only if it was published after its conversion.
     const tables = await this.#openHome.tables;
     const { signal } = this.#options;
@@ -149,7 +155,7 @@ export class DatasetFetcher {
       state: 'ready',
       datasetId,
       salt,
-      name: (known?.name ?? found.fileName).slice(0, 200),
+      name: (known?.name ?? found.fileName ?? (await this.#nameOf(datasetId))).slice(0, 200),
       pseudonymIndex: keys.index,
       owner,
       seed,
@@ -180,8 +186,23 @@ export class DatasetFetcher {
   async #describeFolder(datasetId: Hex): Promise<FolderDescription | undefined> {
     const tables = await this.#openHome.tables;
     if (!holdsTable(tables.ownFolder(datasetId))) return undefined;
-    const { seed, original, seal, isConverted } = await tables.document(datasetId);
-    return { isConverted: isConverted === true, seed, fileName: original?.name ?? datasetId.slice(0, 10), seal };
+    const { seed, original, isOriginalPrivate, seal, isConverted } = await tables.document(datasetId);
+    return { isConverted: isConverted === true, seed, fileName: original?.name, isOriginalPrivate: isOriginalPrivate === true, seal };
+  }
+
+  /** A draft in a backup of 0.7.0 or earlier may have been published later with its original file. Its recorded payload is then longer. */
+  async #followRecord(datasetId: Hex, seed: Hex, payloadBytes: number): Promise<void> {
+    const folder = this.#openHome.folders.ownFiles(datasetId);
+    if ((await payloadOf(folder, seed)).bytes === payloadBytes) return;
+    await saveLineage(this.#openHome, { ...(await lineageOf(this.#openHome, datasetId)), hasOriginal: true });
+    await setOriginalSent(folder, true);
+  }
+
+  /** An upload holds neither the dataset's name nor that of its file, so the dataset is named by its columns and days. */
+  async #nameOf(datasetId: Hex): Promise<string> {
+    const { columns } = await (await this.#openHome.tables).document(datasetId);
+    const period = await periodOf(this.#openHome, datasetId);
+    return defaultPartName({ columns: columns.map((column, source) => ({ column, source })), period, every: null });
   }
 
   /**

@@ -91,6 +91,11 @@ export const datasetDocument = documentFamily('dataset-', datasetWorkSchema);
 /** Links a dataset with `version: 1` to the copy that is offered in its place. */
 export const renewedDocument = documentFamily('renewed-', z.strictObject({ version: z.literal(1), datasetId: hexOfLength(32) }));
 
+/** Returns the record of a dataset without the results of its publishing. */
+export function asDraft(work: DatasetWork): DatasetWork {
+  return { ...z.object(facts.shape).parse(work), state: 'imported' };
+}
+
 /** Whether a feed has made the dataset for one of its periods. */
 export const isPeriodDataset = ({ ofFeed }: DatasetWork): boolean => ofFeed === true;
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { english } from '../../../../../core/base/sentence.ts';
-import { beyondSentences, beyondTable, withoutOriginal } from '../../../../../core/dataset/import/beyond-table.ts';
+import { beyondSentences, beyondTable } from '../../../../../core/dataset/import/beyond-table.ts';
 import type { ImportOptions } from '../../../../../core/dataset/import/options.ts';
 import { inspectTable } from '../../../../../core/platform/tables/import/inspect.ts';
 
@@ -31,10 +31,4 @@ test.each<[string, string, ImportOptions, number[] | undefined, string[]]>([
   expect(beyondSentences(beyondTable(await read(text, importOptions), importOptions, kept && new Set(kept))).map(english)).toEqual(
     expected,
   );
-});
-
-test('does not mention the original file if that file is not kept', async () => {
-  const { decisions } = await read(long, { sensor: ['sensor'], value: 'value' });
-  expect(decisions.map(english).join()).toContain('original file');
-  expect(decisions.map(withoutOriginal).map(english).join()).not.toContain('original file');
 });

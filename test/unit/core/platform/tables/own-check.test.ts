@@ -8,6 +8,7 @@ import { fromHex } from '../../../../../core/base/bytes.ts';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
 import { KeyedFile, randomKey, sealBytes } from '../../../../../core/platform/system/keyed-file.ts';
 import { fileIn } from '../../../../../core/platform/tables/keyed-folder.ts';
+import { setOriginalSent } from '../../../../../core/platform/tables/table-folder.ts';
 import { TableDatasets } from '../../../../../core/program/table-worker/table-datasets.ts';
 import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 
@@ -23,6 +24,7 @@ async function committed(value: number) {
   writeFileSync(file, `time,P (bar)\n2026-07-01T12:00:00Z,2.5\n2026-07-01T12:10:00Z,${value}\n`);
   await tables.importTable(file, facts.datasetId, { units: new Map() }, {});
   await tables.finishImport(facts.datasetId);
+  await setOriginalSent(tables.ownFiles(facts.datasetId), true);
   const label = { chunkBytes: 65_536, plaintextBytes: (await tables.commit(facts, {})).payloadBytes, context: new Uint8Array(32) };
   hash.mockClear();
   return { facts, folder: tables.ownFiles(facts.datasetId), encrypt: () => tables.encrypt(facts, fromHex(randomKey()), label, {}) };

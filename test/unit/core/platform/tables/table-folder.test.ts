@@ -37,15 +37,10 @@ test('an unfinished import has no plaintext on disk', async () => {
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test('the table and the original file can be read from a complete folder', async () => {
+test.each([false, true])('the payload holds the original file only if that is sent: %s', async (isSent) => {
   const place = keyed(join(folder, 'whole'));
   const seed = `0x${'11'.repeat(32)}` as const;
-  await writeTableFolder(
-    place,
-    fill,
-    original(() => undefined),
-    undefined,
-  );
+  await writeTableFolder(place, fill, { ...original(() => undefined), isSent }, undefined);
   const states = await withTable(place, (table) => table.textBlock(1, 0));
   expect(states).toEqual(['confidential', 'off']);
   const { bytes, source } = await payloadOf(place, seed);
@@ -53,5 +48,6 @@ test('the table and the original file can be read from a complete folder', async
   for await (const piece of source()) pieces.push(piece);
   const payload = Buffer.concat(pieces);
   expect(payload.length).toBe(bytes);
-  expect(payload.toString('latin1').endsWith(text)).toBe(true);
+  expect(payload.toString('latin1').endsWith(text)).toBe(isSent);
+  expect(payload.includes('a.csv')).toBe(isSent);
 });

@@ -19,16 +19,23 @@ import { loadJobs } from '../../../../../core/platform/member/work/agenda/stored
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
 import { KeyedFile } from '../../../../../core/platform/system/keyed-file.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
+import { setOriginalSent } from '../../../../../core/platform/tables/table-folder.ts';
 import { ensureCurrentFormat } from '../../../../../core/program/home/current-format.ts';
 import { saveUnconverted } from '../../../../../core/program/migrations/first-format/folder.ts';
 import { runMigrations } from '../../../../../core/program/migrations/runner.ts';
 import { migrations } from '../../../../../core/program/migrations/steps.ts';
 import { FileWorker } from '../../../../../core/program/table-worker/files.ts';
+import { TableDatasets } from '../../../../../core/program/table-worker/table-datasets.ts';
+import { importSettingsDocument, settingsOf } from '../../../../../core/trade/datasets/import-settings.ts';
+import { lineageOfTable } from '../../../../../core/trade/datasets/lineage.ts';
+import { datasetDocument } from '../../../../../core/trade/rules/datasets/dataset-record.ts';
+import { lineageDocument } from '../../../../../core/trade/rules/datasets/lineage.ts';
 import { remoteWorkers } from '../../../../../electron/processes/vault/workers.ts';
+import { zipOf } from '../../../../kit/tables/zip.ts';
 
 const phrase = createPhrase(systemRandom);
 const identity = { version: 1, phrase, networkSigner: null, applicationId: null, roles: 0, pseudonyms: [] };
-const id: Hex = `0x${'aa'.repeat(32)}`;
+const id: Hex = `0x${'0a'.repeat(32)}`;
 
 /** Returns a home of format 1 with these documents. */
 async function homeWith(stored: Record<string, unknown>) {
@@ -103,6 +110,42 @@ test.each(['all', 'link'])('reads the lost tests of a listing for "%s" from its 
 
   const { documents } = await migrated({ [listingDocument(id).name]: stored });
   expect((await documents.load(listingDocument(id)))?.versions).toEqual([{ listing: { ...plain, tests }, signed }]);
+});
+
+test.each([
+  ['imported', false, 'imported'],
+  ['encrypted', false, 'imported'],
+  ['uploaded', false, 'uploaded'],
+  ['encrypted', true, 'encrypted'],
+])('only an upload or a part goes on sending its original: %s, part %s', async (state, isPart, stateAfter) => {
+  const store = await homeWith({});
+  const documents = homeDocuments(store);
+  const tables = new TableDatasets(store.folder, loadPoseidon, (name) => store.folderKey(name));
+  const path = join(store.folder, 'oven.zip');
+  writeFileSync(path, zipOf({ 'oven.csv': 'time,heat\n2026-01-10 08:00,1\n2026-01-11 08:00,2\n' }));
+  const { report, ...table } = await tables.importTable(path, id, { units: new Map() }, {});
+  await tables.finishImport(id);
+  const facts = { datasetId: id, seed: id };
+  const ofTable = await tables.commit(facts, {});
+  await setOriginalSent(tables.ownFiles(id), true);
+  const ofFile = await tables.commit(facts, {});
+  expect(ofFile.datasetRoot).not.toBe(ofTable.datasetRoot);
+
+  const draft = { ...facts, version: 2, salt: id, name: 'Oven', pseudonymIndex: 0, owner: id.slice(0, 42), keywords: [], createdAtMs: 1 };
+  const hashes = { context: id, header: id, headerHash: id, ciphertextHash: id, ciphertextBytes: 1, recordedAt: 1 };
+  const published = state === 'imported' ? {} : { ...hashes, datasetRoot: String(ofFile.datasetRoot), payloadBytes: ofFile.payloadBytes };
+  await store.write(datasetDocument(id).name, { ...draft, ...published, state });
+  const part = isPart ? { sourceId: id, cut: id, forOffer: true } : null;
+  await documents.save(lineageDocument(id), { ...lineageOfTable(id, table), ...report.source, hasOriginal: true, part });
+  const settings = settingsOf({ units: new Map() }, { ...report, answers: { overlap: 'correction' } });
+  await documents.save(importSettingsDocument(id), { version: 1, datasetId: id, files: [], settings });
+
+  await ensureCurrentFormat(store, { onUnreadable: (error) => expect.unreachable(error.message) });
+  const isSent = stateAfter !== 'imported';
+  expect(await documents.load(datasetDocument(id))).toMatchObject({ ...draft, state: stateAfter });
+  expect(await documents.load(lineageDocument(id))).toMatchObject({ hasOriginal: isSent, beyond: { isCorrected: true } });
+  expect(await tables.commit(facts, {})).toEqual(isSent ? ofFile : ofTable);
+  expect((await tables.document(id)).original).toEqual(table.original);
 });
 
 test('reports damaged documents, keeps them, and still migrates the home', async () => {

@@ -14,6 +14,7 @@ import { dataFilesIn } from '../../../../../core/features/sources/connectors/fol
 import type { OpenHome } from '../../../../../core/platform/member/home/open-home.ts';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
 import { recordReader } from '../../../../../core/platform/rules/documents/documents.ts';
+import { HomeFolders } from '../../../../../core/platform/tables/home-folders.ts';
 import { inspectTable } from '../../../../../core/platform/tables/import/inspect.ts';
 import { beginDeletion } from '../../../../../core/program/policies/owner-steps.ts';
 import { TableDatasets } from '../../../../../core/program/table-worker/table-datasets.ts';
@@ -48,6 +49,7 @@ beforeEach(async () => {
   published = [];
   openHome = {
     documents,
+    folders: new HomeFolders(home, testKeys),
     clock: { nowMs: () => nowMs++ },
     outbox: { has: async () => false },
     random: { bytes: randomBytes },
@@ -77,6 +79,7 @@ function open(more: Partial<WatchPorts> = {}): Promise<WatchedFolder> {
 async function watching(more: Partial<WatchPorts> = {}): Promise<WatchedFolder> {
   const watched = await open(more);
   await watched.watch(folder);
+  await watched.change({ uploads: true });
   return watched;
 }
 
@@ -111,6 +114,25 @@ test('imports new files once, and ignores files that existed before the folder w
   await watched.close();
   expect(await later(await open())).toContain('new.csv imported');
   expect(published).toEqual(['new']);
+});
+
+test.each([
+  ['a new folder', false],
+  ['a folder of 0.7.0', null],
+])('%s only imports, until the owner turns on uploading', async (_, uploads) => {
+  if (uploads === null)
+    documents.texts.set('watched-folder', JSON.stringify({ version: 1, folder, quietSeconds: 60, known: [], begun: null }));
+  const watched = await open();
+  await watched.watch(folder);
+  await write('a.csv');
+  expect(await later(watched)).toEqual(['a.csv imported']);
+  expect([watched.folder?.uploads, published]).toEqual([uploads, []]);
+  await watched.change({ uploads: true });
+  await write('b.csv', rows(3, 4));
+  await later(watched);
+  expect(published).toEqual(['b']);
+  await watched.watch(home);
+  expect(watched.folder?.uploads).toBe(false);
 });
 
 test('a file waits if its dates would be read in another order than those of the earlier files', async () => {
@@ -194,7 +216,7 @@ test('waits until a file has stopped growing', async () => {
   await appendFile(join(folder, 'log.csv'), rows(3));
   await touch('log.csv');
   expect(await later(watched, 40)).toEqual(['log.csv changing']);
-  await watched.setQuiet(10);
+  await watched.change({ quietSeconds: 10 });
   expect(await later(watched, 1)).toEqual(['log.csv imported']);
 });
 
@@ -323,7 +345,6 @@ test('opens a document without hashes, and imports only the files that differ fr
   await removeDataset(openHome, known.at(-1)?.datasetId as Hex);
   await Promise.all([touch('same.csv'), write('replaced.csv', rows(5, 6)), appendFile(join(folder, 'grown.csv'), rows(10))]);
   expect(await later(await open())).toEqual(['grown.csv waiting', 'replaced.csv imported', 'removed.csv imported', 'same.csv imported']);
-  expect(published).toEqual(['replaced']);
 });
 
 test('a dataset gets the terms of use of its predecessors before it is published', async () => {

@@ -51,6 +51,7 @@ beforeEach(() => {
     clock: { nowMs: () => nowMs++ },
     outbox: { has: async () => false },
     random: { bytes: randomBytes },
+    folders: tables,
     tables: Promise.resolve(tables),
     keysOf: (index: number) => ({ account: { address: `0x${`1${index}`.repeat(20)}` } }),
     ...recordReader(documents, (error) => expect.fail(error.code)),

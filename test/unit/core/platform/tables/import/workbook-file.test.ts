@@ -272,7 +272,7 @@ describe('the parts of a workbook', () => {
     );
     const book = zipOf({ ...hidden, 'xl/workbook.xml': (hidden['xl/workbook.xml'] as string).replace('"B"', '"B" state="veryHidden"') });
     expect((await cellsIn(book)).decisions).toEqual([
-      'These hidden sheets are not read, but buyers get them with the original file: B.',
+      'These hidden sheets are not read: B.',
       'Hidden rows are read too. The first is line 2.',
       'Hidden columns are read too. The first is column AA.',
     ]);
