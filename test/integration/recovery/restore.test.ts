@@ -28,7 +28,7 @@ import type { Requirement } from '../../../core/proofs/conditions/requirement.ts
 import { loadAllPurchases, saveBought } from '../../../core/trade/buyer/purchases.ts';
 import { publishRequest, requests, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
 import { datasets, requireDataset } from '../../../core/trade/datasets/datasets.ts';
-import { lineageOf, lineageOf } from '../../../core/trade/datasets/lineage.ts';
+import { lineageOf } from '../../../core/trade/datasets/lineage.ts';
 import { importTable, requireReadyDataset } from '../../../core/trade/datasets/tables.ts';
 import { agreeToTerms, attachTerms, termsOfDataset } from '../../../core/trade/datasets/terms-of-use.ts';
 import { updateRefusal } from '../../../core/trade/datasets/updates.ts';
@@ -275,7 +275,7 @@ describe('restoring a lost home', () => {
       expect(await sales(openHome)).toHaveLength(5);
       expect(await program.call('network.freshness', {})).toMatchObject({ restoredPercent: 0 });
       const twice = await Promise.all([named, named].map((id) => program.call('dataset.get', { datasetId: id })));
-      expect(twice).toMatchObject([{ name: '10.csv' }, { name: '10.csv' }]);
+      expect(twice).toMatchObject([{ rows: 10 }, { rows: 10 }]);
       expect(await datasets(openHome)).toHaveLength(2);
       const data = { datasetId: named, footprint: await lineageOf(openHome, named) };
       const offerExclusively = () => requireNoExclusiveConflict(program.member.openHome, { exclusiveUntil: 2n ** 40n }, data, true);
