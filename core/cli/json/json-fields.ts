@@ -223,11 +223,16 @@ const deletion = { ...pick(deletionView, 'datasetId', 'state', 'name'), ...delet
 const kept = { keptParts: list({ datasetId, name }), keptOffers: list({ offerId, datasetId, buyer: textOrNull }), keptVersions };
 const keptNote =
   '`keptOffers` lists the offers of the kept parts that can still be bought. `keptVersions` appears if the dataset has other versions.';
-const watchedFolder = renamed(watchedFolderView.shape.folder.unwrap(), { path: 'folder', quietSeconds: 'waitSeconds', error: 'obstacle' });
+const watchedFolder = renamed(watchedFolderView.shape.folder.unwrap(), {
+  path: 'folder',
+  quietSeconds: 'waitSeconds',
+  uploads: 'uploads',
+  error: 'obstacle',
+});
 const watchedFile = pick(watchedFolderView.shape.files.element, 'name', 'state', 'datasetId', 'repeats');
 const watched = object(
   { folder: flat(object(watchedFolder).nullable()), files: list({ ...watchedFile, error: named('obstacle', errorView.nullable()) }) },
-  '`folder` is null if none is watched.',
+  '`folder` is null if none is watched. `uploads` is null while a folder of an earlier release waits for your decision.',
 );
 
 const trade = { offerId, state: textOrNull, requestId: requestId.nullable(), datasetId: datasetId.nullable() };
@@ -698,7 +703,7 @@ const declarations = {
       file: object(original),
       columns: list(column),
       partOf: datasetId.optional(),
-      ...pick(datasetView, 'overallState', 'overallOffers', 'offerParts', 'tags', 'versions'),
+      ...pick(datasetView, 'overallState', 'overallOffers', 'offerParts', 'tags', 'versions', 'uploadedBeyond'),
       ...renamed(datasetView, { recordedInBlock: 'block', misreadUnits: 'warnings' }),
       removedReadings: messages,
       ...optional({ recipients: list(holderView.shape), onOffer: list(holderView.shape) }),

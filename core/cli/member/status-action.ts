@@ -7,6 +7,7 @@ import { english } from '../../base/sentence.ts';
 import { connectionParts, explainParts } from '../../platform/operations/connection.ts';
 import { networkNeeded } from '../../platform/rules/network/network-needed.ts';
 import { needsAttention } from '../../program/operations/reconciliation.ts';
+import { undecidedUploadLines } from '../datasets/watch-actions.ts';
 import { alarmLines } from '../fleets/alarm-text.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { reconciliationLabels } from '../network/reconcile-action.ts';
@@ -49,6 +50,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
       entries: await call('health.list', {}),
       reconciliation: await call('reconciliation.get', {}),
       alarms: await call('alarm.list', { onlyCurrent: true }),
+      watched: await call('watch.get', {}),
     };
   });
 
@@ -93,6 +95,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
   for (const { company, warning } of status.warnings) print(`Warning about ${company}: ${english(warning)}`);
   if (needsAttention(reconciliation))
     print(`${reconciliationLabels[reconciliation.state]} See: ${command('network reconcile', options.home)}`);
+  print(...undecidedUploadLines(answers.watched.folder, options.home));
   print(...alarmLines(answers.alarms));
   if (entries.length > 0)
     print('', ...entries.map((entry) => `${entry.machineState ? 'machine' : entry.about.kind} "${entry.name}": ${describeFlow(entry)}`));

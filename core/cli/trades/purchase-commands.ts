@@ -26,7 +26,7 @@ export function purchaseCommand(): Command {
     .option('--decimal-comma', 'CSV with a decimal comma and semicolons, for spreadsheets that expect them')
     .option('--as-requested', 'give the requested columns the names and units of your request')
     .action(receivedActions.exportTo);
-  onOffer(purchase, 'save', "save the owner's original file; only the table was checked, and `purchase export` writes it")
+  onOffer(purchase, 'save', "save the checked table, or the owner's original file if the owner has added it; that file is not checked")
     .argument('<file>', 'the file to write')
     .action(receivedActions.save);
   homeCommand(purchase, 'list', 'list your purchases and their next steps').action(purchaseActions.list);

@@ -22,6 +22,7 @@ export const migrations: readonly Migration[] = [
       // The steps that work on tables must come after this one.
       () => import('./encrypt-folders.ts'),
       () => import('./first-format/migrate.ts'),
+      () => import('./private-originals.ts'),
     ],
   },
 ];

@@ -22,6 +22,7 @@ import { cachedKnownPowers } from '../../kit/crypto/ceremony-files.ts';
 import { enableTinyCeremonies } from '../../kit/crypto/tiny-ceremony.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
+import { tableCsvOf } from '../../kit/tables/table-csv.ts';
 
 const isRealSize = process.env.CEREMONY_SIZE === 'real';
 if (isRealSize) disableQuickProofs();
@@ -118,7 +119,7 @@ test('a dataset from before the ceremony is proved again and sold, but only with
   expect(await onlyWithValidKeys(buyer, () => advanceBuying(buyer, BigInt(offerId), all))).toMatchObject(paid);
   expect((await buyer.trade.offer(BigInt(offerId)))?.market).toBe(buyer.network.markets[1]?.address);
   await saveBought(buyer, offerId, at('bought.csv'));
-  expect(readFileSync(at('bought.csv'))).toEqual(readFileSync(at('data.csv')));
+  expect(readFileSync(at('bought.csv'), 'utf8')).toBe(await tableCsvOf(at('data.csv')));
 });
 
 test('a request from before the ceremony is traded with the old proving keys', async () => {

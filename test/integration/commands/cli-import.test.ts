@@ -28,9 +28,7 @@ let home: string;
 
 async function does(...args: string[]): Promise<string> {
   const { code, output, errors } = await vouchsafe([...args, '--home', home], { passphrase });
-  expect(withoutSimilarNote(errors)).toMatch(
-    /^(?:Buyers of this dataset also get the original file.*\n(?: {2}.*\n)+To prevent that.*\n)?$/,
-  );
+  expect(withoutSimilarNote(errors)).toBe('');
   expect(code).toBe(0);
   return output;
 }
@@ -157,7 +155,13 @@ test('saves the original file of a dataset, but replaces no file', async () => {
 
 test('sets, shows and ends the watched folder', async () => {
   await does('dataset', 'watch', 'start', folder, '--wait', '5');
-  expect(JSON.parse(await does('dataset', 'watch', 'show', '--json'))).toEqual({ folder, waitSeconds: 5, obstacle: null, files: [] });
+  expect(JSON.parse(await does('dataset', 'watch', 'show', '--json'))).toEqual({
+    folder,
+    waitSeconds: 5,
+    uploads: false,
+    obstacle: null,
+    files: [],
+  });
   expect(await does('dataset', 'watch', 'stop')).toContain('No folder is watched');
 });
 

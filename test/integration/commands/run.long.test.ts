@@ -97,7 +97,7 @@ test('`run` publishes a watched file, buys only what the user decided, and ends 
   const watched = join(net.folder, 'watched');
   mkdirSync(watched);
   await owner.cli('dataset', 'import', join(net.folder, 'preset.csv'), '--save-preset', 'hall');
-  await owner.cli('dataset', 'watch', 'start', watched, '--wait', '5');
+  await owner.cli('dataset', 'watch', 'start', watched, '--wait', '5', '--upload');
   writeReadings(join(watched, 'hall.csv'), 10);
   await running.get(owner)?.says('"subject":"hall.csv","state":"done"');
   const [{ datasetId }] = (await owner.cli('dataset', 'watch', 'show')).files;

@@ -36,6 +36,7 @@ import { listDataset, readCatalogue } from '../../../core/trade/market/catalogue
 import { tableOfDataset } from '../../../core/trade/owner/converted-dataset.ts';
 import { originalIn } from '../../kit/crypto/folder-keys.ts';
 import { type FirstNetwork, lock, startFirstNetwork } from '../../kit/released/first-network.ts';
+import { tableCsvOf } from '../../kit/tables/table-csv.ts';
 
 const DAY = 24 * 3600;
 const PRICE = 10n ** 18n;
@@ -111,7 +112,7 @@ async function offer(datasetId: Hex): Promise<{ requestId: Hex; offerId: bigint 
 async function expectDelivery({ offerId }: { offerId: bigint }): Promise<void> {
   expect(await advanceBuying(buyer, offerId, { buy: true, confirm: true })).toMatchObject(paid);
   await saveBought(buyer, String(offerId), at(`${offerId}.csv`));
-  expect(textOf(`${offerId}.csv`)).toBe(textOf('unpublished.csv'));
+  expect(textOf(`${offerId}.csv`)).toBe(await tableCsvOf(at('unpublished.csv')));
 }
 
 async function expectEnrolment(member: OpenHome): Promise<void> {

@@ -84,7 +84,7 @@ test("a watched folder waits for the owner's consent before it uploads readings 
   await plant.cli(...sharing(datasetId));
   await plant.cli('dataset', 'discard', datasetId);
   mkdirSync(scene.at('watched'));
-  await plant.cli('dataset', 'watch', 'start', scene.at('watched'), '--wait', '1');
+  await plant.cli('dataset', 'watch', 'start', scene.at('watched'), '--wait', '1', '--upload');
   copyFileSync(scene.at('oven.csv'), scene.at('watched', 'oven.csv'));
 
   const imported = async () => (await plant.cli('dataset', 'watch', 'show')).files[0]?.datasetId;

@@ -93,17 +93,6 @@ test('`vouchsafe run` imports a watched file without publishing it', async () =>
   await watcher.stop();
 });
 
-test('joining warns that the watched folder will upload its new files', async () => {
-  const person = scene.personAt('warned');
-  await (await createMemberHome({ home: person.home, lock, networkFile: null })).openHome.close();
-  await person.cli('dataset', 'import', kept.file, '--save-preset', 'boiler');
-  await person.cli('dataset', 'watch', 'start', scene.at('inbox'));
-  const { code, errors } = await person.run('join', '--network', networkPath(), '--name', 'Watcher');
-  expect(code).toBe(0);
-  expect(errors).toContain(`new files in ${scene.at('inbox')} are also encrypted, uploaded and recorded`);
-  expect(errors).toContain('dataset watch stop');
-});
-
 test('a refused file or a crash while joining leaves the home without a network', async () => {
   writeFileSync(scene.at('forged.json'), scene.networkFile.replace('Share network', 'Other network'));
   expect((await ada.run('join', '--network', scene.at('forged.json'), '--name', 'Ada')).code).toBe(1);

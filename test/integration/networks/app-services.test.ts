@@ -234,12 +234,12 @@ describe('two profiles of the app', () => {
     await owner.service.stop();
     expect(await consumer.ask('purchase.fetch', { offerId })).toMatchObject({ workState: 'fetched', chainState: 'open', waitsFor: 'me' });
     expect(await consumer.ask('purchase.accept', { offerId })).toMatchObject({ workState: 'ended', chainState: 'paid', received: true });
-    expect((await consumer.ask('received.list', {})).items).toMatchObject([{ offerId, rows: ROWS, fileName: 'data.csv' }]);
+    expect((await consumer.ask('received.list', {})).items).toMatchObject([{ offerId, rows: ROWS, fileName: '' }]);
     const { checks } = await consumer.ask('received.check', { offerId });
     expect(checks.filter(({ holds }) => !holds)).toEqual([]);
-    expect(checks.map(({ what }) => what)).toEqual(['dataset-root', 'file-sha256']);
-    expect(await consumer.ask('received.save', { offerId, path: at('copy.csv') })).toMatchObject({ path: at('copy.csv') });
-    expect(readFileSync(at('copy.csv'))).toEqual(readFileSync(at('data.csv')));
+    expect(checks.map(({ what }) => what)).toEqual(['dataset-root']);
+    expect(await consumer.ask('received.save', { offerId, path: at('copy.csv') })).toMatchObject({ path: at('copy.csv'), isTable: true });
+    expect(readFileSync(at('copy.csv'), 'utf8').trim().split('\n')).toHaveLength(ROWS + 1);
     const copy = await consumer.ask('viewer.rows', { ...view, subject: { kind: 'purchase', id: offerId }, offset: 290, count: 100 });
     expect(copy.rows).toEqual(page.rows);
 
@@ -290,9 +290,9 @@ describe('two profiles of the app', () => {
     expect((await consumer.ask('protection.check', trade)).results).toMatchObject([{ outcome: 'not-checked' }, { outcome: 'passed' }]);
     expect(await consumer.ask('protection.get', trade)).toMatchObject({ isOffline: true, steps: Array(8).fill({ state: 'done' }) });
     expect(await consumer.ask('protection.block', { number: 1 })).toBeNull();
-    const original = at('Carl', 'received', trade.offerId, 'original');
-    const bytes = readFileSync(original);
-    writeFileSync(original, bytes.with(100, (bytes[100] as number) ^ 1));
+    const table = at('Carl', 'received', trade.offerId, 'table');
+    const bytes = readFileSync(table);
+    writeFileSync(table, bytes.with(100, (bytes[100] as number) ^ 1));
     expect((await consumer.ask('protection.check', trade)).results[1]).toMatchObject({ subject: 'data', outcome: 'failed' });
     expect((await owner.ask('dataset.list', {})).items.map(({ name }) => name)).toEqual(['Offline', 'Machine']);
 

@@ -27,6 +27,7 @@ import { listDataset, readCatalogue } from '../../../core/trade/market/catalogue
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { takeBack } from '../../kit/networks/owner-steps.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
+import { tableCsvOf } from '../../kit/tables/table-csv.ts';
 
 const DAY = 24 * 3600;
 const PRICE = 10n ** 18n;
@@ -77,7 +78,7 @@ async function offered(requestId: Hex, datasetId: Hex, breaksExclusive = false):
 async function expectData(person: OpenHome, offerId: bigint): Promise<void> {
   const copy = `${person.home}-${offerId}.csv`;
   await saveBought(person, String(offerId), copy);
-  expect(readFileSync(copy, 'utf8')).toBe(readFileSync(at('shared.csv'), 'utf8'));
+  expect(readFileSync(copy, 'utf8')).toBe(await tableCsvOf(at('shared.csv')));
 }
 
 beforeAll(async () => {

@@ -4,7 +4,7 @@ import { playIsolated } from '../../kit/nodes/network-namespaces.ts';
 
 test('members behind a slow link with loss and cuts join, publish and trade at the first attempt', async ({ signal }) => {
   const output = await playIsolated('poor-link-life.ts', [], signal);
-  expect(output).toContain('checked: the buyer has the original file');
+  expect(output).toContain('checked: the buyer has the table');
   expect(output).not.toContain('with 0 cuts');
   expect(output).toMatch(/Uploaded [\d.]+ of [\d.]+ MB, about \d+ \w+ left/);
   expect(output).toMatch(/Downloaded [\d.]+ of [\d.]+ MB, about \d+ \w+ left/);

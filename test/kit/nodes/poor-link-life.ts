@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sleep } from '../../../core/platform/system/polling.ts';
+import { tableCsvOf } from '../tables/table-csv.ts';
 import { fibre, type RemoteMember, RemoteNetwork, requestForTable, satellite, writeNoisyTable } from './poor-link.ts';
 
 /** A cut is longer than the limit for an answer on a good link. */
@@ -64,6 +65,6 @@ await step(buyer, 'purchase', 'accept', offerId);
 assert.equal((await step(buyer, 'purchase', 'confirm', offerId)).outcome, 'paid');
 buyer.setLink(fibre);
 await buyer.cli('purchase', 'save', offerId, received);
-assert.equal(readFileSync(received, 'utf8'), readFileSync(table, 'utf8'));
-process.stdout.write('checked: the buyer has the original file\n');
+assert.equal(readFileSync(received, 'utf8'), await tableCsvOf(table));
+process.stdout.write('checked: the buyer has the table\n');
 process.exit(0);

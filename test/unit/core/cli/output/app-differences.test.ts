@@ -72,7 +72,6 @@ test.each([
   ['offer.make', `offer make ${id} ${id}`, 'The original file "pump.csv".', '--only-asked'],
   ['listing.add', `listing add ${id} --price 1`, 'Buyers also get the original file "pump.csv".', '--no-original'],
   ['listing.add', `listing add ${id} --price 1`, 'shows buyers no chart', '--preview chart'],
-  ['dataset.publish', `dataset publish ${id}`, 'also proves every reading now', '--no-proofs'],
   ['feed.add', ownFeed, 'proves every reading in advance', '--check-on-delivery'],
   ['feed.add', ownFeed, 'publishes no chart later', '--chart-later'],
   ['feed.add', ownFeed, 'does not promise that the readings are complete', '--coverage 95'],
@@ -82,13 +81,6 @@ test.each([
   expect(await saidBefore(sending, line)).toContain(notice);
   const changed = option.startsWith('--columns') ? `${line}=temperature` : `${line} ${option}`;
   expect(await saidBefore(sending, changed)).not.toContain(notice);
-});
-
-test('publishing a large table first says what it costs, and which options avoid that', async () => {
-  const year = { state: 'imported', hasOriginal: true, fileBytes: 74e6, rows: 525_600, columns: Array(20).fill({ type: 'number' }) };
-  const said = await saidBefore('dataset.publish', `dataset publish ${id}`, { 'dataset.get': year });
-  expect(said).toMatch(/original file of 7\d.*\n.*--only-asked.*\n.*about \d+ minutes.*--no-proofs/);
-  expect(await saidBefore('dataset.publish', `dataset publish ${id}`)).not.toMatch(/original file|minutes/);
 });
 
 test('a share of a source says how it names columns and reads times, and that it admits nobody', async () => {
