@@ -292,6 +292,9 @@ function createWindowCalls(parts: AppComponents, languageChanged: () => void): W
       concernsBothHomes(name) ? askBothHomes({ ...ports, ...homes }, profiles.activeId(), name, request, context) : undefined,
     withOutlets: (name, request, handle) =>
       concernsOutlets(name, request) ? withOutlets(parts.copies, profiles.activeId(), name, handle) : handle(),
+    async afterNewVersion() {
+      if (parts.delegates.has(profiles.activeId())) await parts.copies.reconcile(profiles.activeId());
+    },
     async askWebhookUrl() {
       let url: string | null = null;
       await parts.askSecret({ kind: 'webhook-url' }, (typed) => {

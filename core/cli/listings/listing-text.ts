@@ -17,6 +17,7 @@ import type {
 import type { FeedPromise } from '../../features/listings/rules/coverage.ts';
 import { checksOf } from '../../proofs/conditions/coverage.ts';
 import { describeTime } from '../input/arguments.ts';
+import { command } from '../output/command-hints.ts';
 import { coins } from '../output/formats.ts';
 import { print, warn } from '../output/output.ts';
 import type { PartyNames } from '../output/party-names.ts';
@@ -82,11 +83,27 @@ export function printTrackRecord({ ordered, delivered, failed, deliveredUntilMs 
   print(`  Last 30 days: ${ordered === 0 ? 'nothing sold' : `${delivered} of ${ordered} ordered periods delivered, ${failed} failed`}.`);
 }
 
-export function printBuyers({ buyers, obstacle }: OwnListingView, names: PartyNames): void {
+export function printBuyers(own: OwnListingView, names: PartyNames, home: string): void {
+  const { buyers, obstacle } = own;
   for (const { buyer, state, openOffers, paid, earned } of buyers)
     print(`  Buyer ${buyer}: ${state}, open offers ${openOffers}, paid ${paid} (${roundedCoins(earned)} coins), ${names.label(buyer)}`);
   printWithoutTests(buyers);
-  if (obstacle !== null) warn(`${english(obstacle.what)} ${english(obstacle.remedy)}`);
+  if (own.suspended) warn(...suspensionLines(own, home));
+  else if (obstacle !== null) warn(`${english(obstacle.what)} ${english(obstacle.remedy)}`);
+}
+
+/** Says why a listing is suspended, with the commands that end the suspension. Returns no line for a listing that is not suspended. */
+export function suspensionLines({ suspended, obstacle, datasetId, priced }: OwnListingView, home: string): string[] {
+  if (suspended === undefined || obstacle === null) return [];
+  const change = (option: string) => command(`listing add ${datasetId} ${option}`, home);
+  const choices =
+    suspended === 'original'
+      ? [`To sell only the table: ${change('--no-original')}`, `To keep selling the file too: ${change('--original')}`]
+      : [
+          `Put the new version on sale with \`listing add\`, and end this listing: ${command(`listing remove ${priced.listingId}`, home)}`,
+          `To keep selling the uncorrected readings instead: ${change('--uncorrected')}`,
+        ];
+  return [`${english(obstacle.what)} ${english(obstacle.consequence)}`, ...choices.map((choice) => `  ${choice}`)];
 }
 
 export function describeCompleteness({ promise: { coverage, maxGapSeconds, minRows } }: { promise: FeedPromise }): string {

@@ -25,6 +25,7 @@ import { type CatalogueEntryView, entryTexts, type TermsOfUseView } from '../../
 import type { UnsealedOptions } from '../datasets/unsealed-option.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { addressArgument, argumentInvalid, hexArgument, id32, parseCoins } from '../input/arguments.ts';
+import { announce } from '../input/questions.ts';
 import {
   describeDeadline,
   describeHours,
@@ -35,7 +36,6 @@ import {
   printPromises,
   printTrackRecord,
 } from '../listings/listing-text.ts';
-import { printDifferences } from '../output/app-differences.ts';
 import { command, whileRunning } from '../output/command-hints.ts';
 import { addEntries, addResult, print, printMessage, warn, warnIgnored } from '../output/output.ts';
 import { type PartyNames, partyNames } from '../output/party-names.ts';
@@ -124,7 +124,7 @@ export async function show(typed: string, options: HomeOptions): Promise<void> {
       printListing(listed, options.home);
       printPromises(listed.priced);
       if (trackRecord !== null) printTrackRecord(trackRecord);
-      if (own !== undefined) printBuyers(own, names);
+      if (own !== undefined) printBuyers(own, names, options.home);
       const chart = listed.priced.preview && (await call('listing.preview', { listing: listed.priced.link }));
       if (chart) print('', ...previewLines(chart));
       return;
@@ -148,7 +148,7 @@ export async function sales(typed: string, options: HomeOptions): Promise<void> 
 
 interface AddOptions extends HomeOptions, UnsealedOptions {
   readonly title?: string;
-  readonly keyword: string[];
+  readonly keyword?: string[];
   readonly price?: string;
   readonly description?: string;
   readonly preview?: PreviewLevel | 'none';
@@ -157,31 +157,29 @@ interface AddOptions extends HomeOptions, UnsealedOptions {
   readonly askMe?: boolean;
   readonly unlisted?: boolean;
   readonly public?: boolean;
-  readonly original: boolean;
+  readonly original?: boolean;
+  readonly uncorrected?: boolean;
+  readonly proveAll?: boolean;
   readonly healthy?: boolean;
   readonly tests: boolean;
 }
 
 export async function add(dataset: string, options: AddOptions): Promise<void> {
-  const { title, keyword: keywords, price, description, preview, conditions, checkOnDelivery, askMe, unlisted } = options;
+  const { title, keyword: keywords, price, description, preview, conditions, checkOnDelivery, proveAll, original, uncorrected } = options;
   const datasetId = id32(dataset, 'dataset');
-  if (price !== undefined) return addPriced(datasetId, String(parseCoins(price, '--price')), options);
-  const ofPriced = [description, preview, conditions, checkOnDelivery, askMe, unlisted, options.public, options.healthy];
-  if (ofPriced.some((value) => value !== undefined) || !options.original || !options.tests)
-    throw argumentInvalid('these options need --price; use --price 0 to share the dataset for free');
-  const listing = await withMember(options, async (call) => {
-    const earlier = await call('catalogue.own', { datasetId });
-    printDifferences({ entry: earlier !== null && (title === undefined || keywords.length === 0) });
-    return call('catalogue.add', { datasetId, title, keywords });
-  });
+  const ofPriced = [price, description, preview, conditions, checkOnDelivery, proveAll, original, uncorrected, options.healthy];
+  if ([...ofPriced, options.askMe, options.unlisted, options.public].some((value) => value !== undefined) || !options.tests)
+    return addPriced(datasetId, options);
+  const listing = await withMember(options, (call) => call('catalogue.add', { datasetId, title, keywords }));
   addResult('listing add', { ...listing, datasetId });
   print('All members now see:');
   printListing(listing, options.home);
 }
 
-/** Adds or changes a listing. A change keeps the settings that are not given. Otherwise a new price would make an unlisted listing public. */
-async function addPriced(datasetId: Hex, price: string, options: AddOptions): Promise<void> {
-  const { conditions: file, keyword, askMe, unlisted, home } = options;
+/** Adds or changes a listing. A change keeps the settings that are not given. */
+async function addPriced(datasetId: Hex, options: AddOptions): Promise<void> {
+  const { conditions: file, preview, askMe, unlisted, home } = options;
+  const typedPrice = options.price === undefined ? undefined : String(parseCoins(options.price, '--price'));
   if (file !== undefined && !options.tests) throw argumentInvalid('give either --conditions or --no-tests');
   const { readRequirement } = await import('./requirement-options.ts');
   const onUnknownKeys = (problem: string) => warnIgnored('A part of --conditions', file, problem);
@@ -189,27 +187,25 @@ async function addPriced(datasetId: Hex, price: string, options: AddOptions): Pr
     file === undefined ? undefined : await readRequirement({ file, unit: '', minRows: '1', minDays: '0', keyword: [] }, onUnknownKeys);
   const { listed, names } = await withMember(options, async (call) => {
     const [earlier] = (await call('listing.mine', { datasetId })).items;
-    const preview = options.preview ?? earlier?.priced.preview ?? 'none';
+    const price = typedPrice ?? earlier?.priced.price;
+    if (price === undefined) throw argumentInvalid('these options need --price; use --price 0 to share the dataset for free');
     const kept = promised ?? (options.tests ? earlier?.priced.testedConditions : undefined) ?? earlier?.priced.conditions;
     const asked = {
       datasetId,
       price,
-      checkOnDelivery: options.checkOnDelivery ?? false,
-      original: options.original ? undefined : false,
-      title: options.title ?? earlier?.title,
-      description: options.description ?? earlier?.priced.description,
-      keywords: keyword.length > 0 ? keyword : (earlier?.keywords ?? []),
+      checkOnDelivery: options.proveAll ? false : options.checkOnDelivery,
+      original: options.original,
+      uncorrected: options.uncorrected,
+      title: options.title,
+      description: options.description,
+      keywords: options.keyword,
       conditions: options.healthy ? await withHealthySensors(call, datasetId, kept) : kept,
-      preview: preview === 'none' ? undefined : preview,
-      admits: unlisted ? 'link' : askMe ? 'approved' : options.public ? 'all' : (earlier?.priced.admits ?? 'all'),
+      preview: preview === 'none' ? null : preview,
+      admits: unlisted ? 'link' : askMe ? 'approved' : options.public ? 'all' : undefined,
       needsApproval: askMe,
       acceptUnsealed: options.acceptUnsealed,
     } as const;
-    printDifferences({
-      chart: earlier === undefined && options.preview === undefined,
-      listingProofs: earlier?.priced.everyReading === false && !asked.checkOnDelivery,
-    });
-    if (options.original) await warnOfOriginal(call, datasetId, earlier === undefined);
+    if (options.original) await announceOriginal(call, datasetId);
     const added = await call('listing.add', asked, { onProgress: printProgress });
     const { conditions, testedConditions } = added.priced;
     if (earlier === undefined && testedConditions === undefined) await printSuggestedTests(call, datasetId, conditions);
@@ -221,8 +217,8 @@ async function addPriced(datasetId: Hex, price: string, options: AddOptions): Pr
   print(names.recordedBy(listed.owner));
   printListing(listed, home);
   printPromises(listed.priced);
-  printBuyers(listed, names);
-  printMessage(...whileRunning('Buyers get their offers', home));
+  printBuyers(listed, names, home);
+  if (!listed.suspended) printMessage(...whileRunning('Buyers get their offers', home));
 }
 
 /** Adds the suggested tests to the conditions, and says why the other columns get none. */
@@ -241,15 +237,13 @@ async function printSuggestedTests(call: Call, datasetId: Hex, conditions: Requi
     printMessage(`These columns pass the test of a healthy sensor: ${titles.join(', ')}. To promise that, add --healthy.`);
 }
 
-/** A new listing includes the original file, and a running one keeps what it has. */
-async function warnOfOriginal(call: Call, datasetId: Hex, isNew: boolean): Promise<void> {
+/** Tells the owner what the original file holds beyond the table, before it is sent. */
+async function announceOriginal(call: Call, datasetId: Hex): Promise<void> {
   const { original } = await call('listing.suggest', { datasetId });
-  if (original === null || !(isNew || original.isIncluded)) return;
-  warn(
-    `Buyers also get the original file "${original.name}"${original.beyond.length > 0 ? ', which holds more than the table:' : '.'}`,
-    ...original.beyond.map((description) => `  ${english(description)}`),
-    'To sell only the table, as the app does, use --no-original. If the listing is running, first end it with listing remove.',
-  );
+  if (original === null) throw argumentInvalid('--original needs a dataset that has its original file');
+  if (original.beyond.length === 0) return;
+  const beyond = original.beyond.map(english).join(' ');
+  await announce(`Buyers also get the original file "${original.name}", which holds more than the table. ${beyond}`, 'Sell it?');
 }
 
 export async function remove(typed: string, options: HomeOptions): Promise<void> {

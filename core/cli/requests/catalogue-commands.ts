@@ -32,25 +32,33 @@ export function catalogueCommands(): Command[] {
   homeCommand(
     listing,
     'add',
-    'put a dataset into the catalogue; all members then see its title, columns, period, row count, keywords and terms',
+    'put a dataset into the catalogue; all members then see its title, columns, period, row count, keywords and terms; repeat it to change single settings',
   )
     .argument('<dataset>', 'id of the dataset')
-    .option('--title <title>', 'title of the entry (default: the name of the dataset)')
-    .option('--keyword <words...>', 'keywords that help buyers find the dataset', [])
+    .option('--title <title>', 'title of the entry (default: the names of its first columns)')
+    .option('--keyword <words...>', 'keywords that help buyers find the dataset')
     .option('--price <coins>', 'sell the dataset automatically at this price; 0 is free')
-    .optionsGroup('With --price:')
+    .optionsGroup('With a price:')
     .option('--description <text>', 'a description of the data')
-    .addOption(new Option('--preview <level>', 'what buyers see of the readings before they pay').choices(['chart', 'rows', 'none']))
+    .addOption(
+      new Option('--preview <level>', 'what buyers see of the readings before they pay (default: none)').choices(['chart', 'rows', 'none']),
+    )
     .option(
       '--conditions <file>',
       'a JSON file with the conditions and quality tests that you promise, in the format of `request publish --file` (default: rounded limits taken from the data)',
     )
     .option('--healthy', 'promise a healthy sensor for each measurement that passes that test')
     .option('--no-tests', 'remove the quality tests of the running listing')
-    .option('--no-original', 'sell only the table; otherwise buyers also get the imported file')
-    .option('--check-on-delivery', "prove only the dataset's statistics in advance; the individual readings are checked after delivery")
+    .option('--original', 'buyers also get the imported file, with everything that it holds beyond the table')
+    .option('--no-original', 'sell only the table (default for a new listing)')
+    .option('--uncorrected', 'keep selling the readings of a listing that a correction has suspended')
+    .option(
+      '--check-on-delivery',
+      "prove only the dataset's statistics in advance; the individual readings are checked after delivery (default if the proofs would take more than ten minutes)",
+    )
+    .addOption(new Option('--prove-all', 'prove every reading in advance, however long that takes').conflicts('checkOnDelivery'))
     .addOption(acceptUnsealedOption())
-    .optionsGroup('Who may buy, with --price:')
+    .optionsGroup('Who may buy, with a price:')
     .addOption(new Option('--ask-me', 'sell only to buyers whom you approve').conflicts('public'))
     .addOption(new Option('--unlisted', 'show and sell it only to those who have the link').conflicts('public'))
     .option('--public', 'sell to every member (default for a new listing)')

@@ -15,7 +15,7 @@ import { type PartyNames, partyNames } from '../output/party-names.ts';
 import { printProgress } from '../output/progress.ts';
 import { purchaseFields } from '../trades/trade-fields.ts';
 import { printBeforeFirstTrade } from '../trades/trust-text.ts';
-import { type AcceptingOptions, acceptListing, explainTerms } from './listing-consent.ts';
+import { type AcceptingOptions, acceptPrice, explainTerms } from './listing-consent.ts';
 
 function printOrder(
   { requestId, state, title, owner, price, offerId, reason, obstacle }: OrderView,
@@ -32,7 +32,7 @@ export function buy(listing: string, options: AcceptingOptions & { readonly wait
   const { home } = options;
   const waitSeconds = wholeNumber(options.wait, '--wait');
   return withMember(options, async (call) => {
-    const asked = { ...(await acceptListing(call, listing, options)), waitSeconds };
+    const asked = { ...(await acceptPrice(call, listing, options)), waitSeconds };
     await printBeforeFirstTrade(call);
     const order = await call('order.place', asked, { onProgress: printProgress }).catch((error: unknown) => explainTerms(error, home));
 

@@ -22,8 +22,12 @@ const storedSchema = z.strictObject({
   sent: z.strictObject({ version: z.int(), market: hexOfLength(20) }).nullable(),
   /** The buyers whom the owner has approved (true) or refused (false). */
   buyers: z.record(z.string(), z.boolean()),
-  /** The dataset that the owner chose to list. Set only if the listing actually sells a copy of it that lacks the original file. */
+  /** The dataset that the owner chose to list. Set only if the listing actually sells a copy of it, with or without the original file. */
   sourceId: hexOfLength(32).exactOptional(),
+  /** Set once the owner has chosen that buyers get the original file. Listings of 0.7.0 included the file without that choice. */
+  hasChosenOriginal: z.literal(true).exactOptional(),
+  /** Set from a correction of the listing's readings until the owner chooses to sell them anyway. */
+  isCorrected: z.literal(true).exactOptional(),
   shares: z.array(shareSchema).exactOptional(),
   /** The shares that have had a channel, by id. `off` means that the owner has since agreed to sell that share's periods again. */
   channels: z.record(z.string(), z.enum(['on', 'off'])).exactOptional(),

@@ -8,6 +8,7 @@ import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
 import { createKeyedQueue } from '../../base/task-queue.ts';
 import { newestListing, storedListings } from '../../features/listings/listing-records.ts';
+import { suspendListings } from '../../features/listings/selling/suspension.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
@@ -99,6 +100,12 @@ export async function reportCopies(openHome: LocalHome): Promise<CopyReport[]> {
 /** Returns the prices of the active listings and shares of datasets. */
 export async function salePrices(openHome: LocalHome): Promise<string[]> {
   return (await storedListings(openHome)).map(newestListing).flatMap(({ ended, datasetId, price }) => (ended || !datasetId ? [] : price));
+}
+
+/** Suspends the listings of the copies of these datasets, whose readings the member has corrected. */
+export async function suspendCopies(member: MemberContext, sourceIds: readonly Hex[]): Promise<void> {
+  const copies = (await heldCopies(member.openHome)).filter(({ sourceId }) => sourceIds.includes(sourceId));
+  await suspendListings(member, (soldId) => copies.some(({ datasetId }) => datasetId === soldId));
 }
 
 /** Saves the decision to delete the copies of these datasets, and their parts. Returns their ids. */

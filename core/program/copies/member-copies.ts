@@ -35,6 +35,14 @@ export async function grantCopy(openHome: TradingHome, datasetId: Hex): Promise<
   };
 }
 
+/** Notes that the delegate has suspended its listings of these corrected datasets. */
+export async function noteSuspended(openHome: LocalHome, datasetIds: readonly Hex[]): Promise<void> {
+  for (const datasetId of datasetIds) {
+    const { isCorrected: _, ...copied } = await copyRecordOf(openHome, datasetId);
+    await saveCopied(openHome, copied);
+  }
+}
+
 /**
  * Brings the member's records up to date with the delegate's `reports`. The datasets in `starting` are about to go on sale.
  * Returns the deleted datasets of which the delegate still has a copy.

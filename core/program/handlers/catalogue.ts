@@ -76,8 +76,10 @@ export function catalogueHandlers(
       withTerms(await proposedEntryContent(openHome, datasetId as Hex, { signal })),
     'catalogue.add': async ({ datasetId, title, keywords }, context) => {
       // Text that was pasted into a form can contain invisible characters.
-      const clean = (text: string) => (context.isCommand ? text : visibleText(text));
-      const chosen = { keywords: keywords.map(clean), ...(title !== undefined && { title: clean(title) }) };
+      const chosen = {
+        ...(keywords && { keywords: keywords.map(visibleText) }),
+        ...(title !== undefined && { title: visibleText(title) }),
+      };
       return withTerms(await applyChange(context, () => listDataset(openHome, datasetId as Hex, chosen, { signal: context.signal })));
     },
     'catalogue.remove': async ({ datasetId }, context) => {

@@ -43,10 +43,14 @@ export const catalogueOperations = {
   'catalogue.own': vault.query(datasetRef, catalogueEntryView.nullable(), ['catalogue']),
   /** Returns a preview of the dataset's catalogue entry. */
   'catalogue.proposal': vault.query(datasetRef, catalogueEntryView, ['catalogue']),
-  /** Publishes a dataset's description in the catalogue. The default title is the dataset's name. */
-  'catalogue.add': vault.action(datasetRef.extend({ title: z.string().optional(), keywords: z.array(z.string()) }), catalogueEntryView, {
-    renewsMembership: true,
-  }),
+  /** Publishes a dataset's description in the catalogue. It keeps an omitted title or keywords, and a new entry's title names columns. */
+  'catalogue.add': vault.action(
+    datasetRef.extend({ title: z.string().optional(), keywords: z.array(z.string()).optional() }),
+    catalogueEntryView,
+    {
+      renewsMembership: true,
+    },
+  ),
   'catalogue.remove': vault.action(datasetRef, done, { renewsMembership: true }),
   'terms.attached': vault.query(datasetRef, termsOfUseView, ['catalogue']),
   'terms.attach': vault.action(datasetRef.extend({ text: z.string().nullable() }), termsOfUseView, { renewsMembership: true }),

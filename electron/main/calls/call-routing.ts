@@ -70,6 +70,8 @@ export interface RoutingPorts {
    * which readings each has already sent (outlet-calls.ts).
    */
   withOutlets?(name: ChannelName, request: Record<string, unknown>, handle: () => Promise<unknown>): Promise<unknown>;
+  /** Lets the delegate suspend its listings of the readings that a new version of a dataset has corrected. */
+  afterNewVersion?(): Promise<void>;
   /** @throws AppError `FILE_TOKEN_UNKNOWN` */
   fileOf(token: string): FileView;
   /** Returns the chosen path, or null if the user cancels. */
@@ -139,6 +141,7 @@ export class CallRouting {
     const work = async (context: CallContext) => {
       const handle = () => this.#handle(name, request, context);
       const response = contract[name].response.safeParse(await (this.#ports.withOutlets?.(name, request, handle) ?? handle()));
+      if (name === 'dataset.import' && request.update !== undefined) await this.#ports.afterNewVersion?.();
       if (response.success) return response.data;
       this.#ports.log(`the answer to ${name} does not match the contract: ${response.error.issues.map(describeIssue).join('; ')}`);
       throw new TypeError(`the answer to ${name} is malformed`);

@@ -101,6 +101,7 @@ async function sendListing(homes: SellingHomes, queued: QueuedListing, isRepeate
   const currentListing = (await ownListings(homes, { datasetId: request.datasetId })).items[0]?.priced;
   if (isRepeated && isListed(queued, currentListing)) return { state: 'done' };
   requireSameListing(replaces, currentListing);
-  await addListing(homes, request);
+  // An entry of 0.7.0 omits the preview in order to remove it.
+  await addListing(homes, { preview: null, ...request });
   return { state: 'done' };
 }

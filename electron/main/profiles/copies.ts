@@ -122,8 +122,8 @@ export class Copies {
   }
 
   /**
-   * Reports the delegate's copies to the vault, and deletes those that the vault reports as orphans.
-   * A failure is only logged, which is safe, because the datasets then still count as on sale.
+   * Reports the delegate's copies to the vault, deletes those that the vault reports as orphans, and suspends the listings of corrected
+   * ones. A failure is only logged. The datasets then still count as on sale, and the next call repeats the steps.
    */
   reconcile(profile: string): Promise<void> {
     return this.#mutexOf(profile, async () => {
@@ -131,6 +131,10 @@ export class Copies {
       const reports = this.#ports.delegates.has(profile) ? await this.#askDelegate(profile, 'reportCopies', {}) : [];
       const orphans = await this.#askVault<string[]>(profile, 'noteCopies', { reports, starting });
       if (orphans.length > 0) await this.#askDelegate(profile, 'deleteCopies', orphans);
+      const corrected = (await this.list(profile)).flatMap(({ datasetId, isCorrected }) => (isCorrected ? datasetId : []));
+      if (corrected.length === 0) return;
+      if (this.#ports.delegates.has(profile)) await this.#askDelegate(profile, 'suspendCopies', corrected);
+      await this.#askVault(profile, 'noteSuspended', corrected);
     }).catch((error: unknown) => this.#ports.log(`the copies were not compared: ${viewOfError(error).code}`));
   }
 

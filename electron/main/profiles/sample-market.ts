@@ -58,6 +58,14 @@ async function listDataset({ services, profiles }: SampleMarketPorts, owner: str
   if (datasetId === undefined) return;
   if ((await services.call<ResponseOf<'listing.mine'>>(vault, 'listing.mine', { datasetId })).items.length > 0) return;
   const description = 'One week of real temperature readings from a part of a large industrial machine.';
-  const listing = { datasetId, description, keywords: ['sample'], price: datasetPrice, preview: 'chart', admits: 'all' };
+  const listing = {
+    datasetId,
+    title: sampleDatasetName,
+    description,
+    keywords: ['sample'],
+    price: datasetPrice,
+    preview: 'chart',
+    admits: 'all',
+  };
   await services.call(vault, 'listing.add', { ...listing, checkOnDelivery: true }, context);
 }

@@ -5,8 +5,8 @@
  */
 import { roundsToZero } from '../../../core/base/coins.ts';
 import { type FeedView, feedDeposits } from '../../../core/features/feeds/operations/feeds.ts';
+import { DELEGATE_FEE_RESERVE, saleDeposits } from '../../../core/features/listings/operations/listings.ts';
 import type { SubscriptionView } from '../../../core/features/subscriptions/operations/subscriptions.ts';
-import { depositOf } from '../../../core/platform/rules/market/market.ts';
 
 /** The work for which a delegate needs coins, as the delegate itself reports it. */
 export interface Commitments {
@@ -22,20 +22,14 @@ export type Entered =
   | { readonly feed: string; readonly price: bigint }
   | { readonly subscription: string | null; readonly budget: bigint };
 
-/** One coin, for the network's fees and for feeds that are free. */
-const feeReserve = 10n ** 18n;
-
 /**
  * Returns the fee reserve that a profile with `coins` gives its delegate: one coin, but at most half of the profile's coins.
  * A profile that has only its small fee allowance gives nothing, because the delegate gets an allowance of its own.
  */
 export function reserveOutOf(coins: bigint): bigint {
   if (roundsToZero(coins)) return 0n;
-  return coins < 2n * feeReserve ? coins / 2n : feeReserve;
+  return coins < 2n * DELEGATE_FEE_RESERVE ? coins / 2n : DELEGATE_FEE_RESERVE;
 }
-
-/** A deposit is returned after each sale, so all datasets together get enough for three deposits on the most expensive one. */
-const saleDeposits = (price: bigint) => 3n * depositOf({ price });
 
 /**
  * Returns the reserve plus the coins for all commitments.
@@ -45,7 +39,7 @@ export function workingBalanceFor(
   current: bigint,
   { feeds, subscriptions, sales = [] }: Commitments,
   entered: Entered | null,
-  reserve = feeReserve,
+  reserve = DELEGATE_FEE_RESERVE,
 ): bigint {
   const needs = new Map<string, bigint>();
   for (const { name, state, price } of feeds) if (state !== 'ended') needs.set(`feed ${name}`, feedDeposits(BigInt(price)));

@@ -9,7 +9,15 @@ import type { LocalHome } from '../../../core/platform/member/home/ports.ts';
 import type { Call } from '../../../core/platform/member/work/member-context.ts';
 import type { AboutView } from '../../../core/platform/operations/shapes.ts';
 import type { OperationName } from '../../../core/platform/operations/table.ts';
-import { copyOf, deleteCopies, heldCopies, reportCopies, salePrices, takeCopy } from '../../../core/program/copies/delegate-copies.ts';
+import {
+  copyOf,
+  deleteCopies,
+  heldCopies,
+  reportCopies,
+  salePrices,
+  suspendCopies,
+  takeCopy,
+} from '../../../core/program/copies/delegate-copies.ts';
 import { copyGrant, datasetIds } from '../../../core/program/copies/messages.ts';
 import type { ReopeningProgram } from '../../../core/program/member/reopening-program.ts';
 import { outletHandlers } from '../outlet-handlers.ts';
@@ -75,6 +83,7 @@ export function copyHandlers(program: ReopeningProgram, call: Call): Handlers {
     takeCopy: (grant: unknown) => inHome(program, (home) => takeCopy(home, copyGrant.parse(grant))),
     reportCopies: () => inHome(program, reportCopies),
     salePrices: () => inHome(program, salePrices),
+    suspendCopies: (sourceIds: unknown) => program.use(({ member }) => suspendCopies(member, datasetIds.parse(sourceIds))),
     deleteCopies: (sourceIds: unknown) => program.use(({ member }) => deleteCopies(member, datasetIds.parse(sourceIds))),
     finishDeletions: async (copyIds: unknown, { signal }: CallContext) => {
       for (const datasetId of datasetIds.parse(copyIds)) await call('dataset.delete', { datasetId }, { signal });

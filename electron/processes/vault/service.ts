@@ -20,7 +20,7 @@ import { shortName, wei } from '../../../core/platform/operations/shapes.ts';
 import type { OperationName } from '../../../core/platform/operations/table.ts';
 import { admissionSchema } from '../../../core/platform/rules/membership/admission.ts';
 import { setResponseTimeout } from '../../../core/platform/system/timeout.ts';
-import { grantCopy, noteCopies } from '../../../core/program/copies/member-copies.ts';
+import { grantCopy, noteCopies, noteSuspended } from '../../../core/program/copies/member-copies.ts';
 import { copyReport, datasetIds } from '../../../core/program/copies/messages.ts';
 import { createMemberHome, unlockMemberHome, withLatestNetwork } from '../../../core/program/home/home-opening.ts';
 import { roleNames } from '../../../core/program/identity/roles.ts';
@@ -118,6 +118,7 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
         const { reports, starting } = z.strictObject({ reports: z.array(copyReport), starting: datasetIds }).parse(value);
         return noteCopies(openHome, reports, starting);
       },
+      noteSuspended: (ids: unknown) => noteSuspended(openHome, datasetIds.parse(ids)),
       ...outletHandlers(async (work) => work(member)),
       coinsForDelegate: async () => String(await totalBalance(openHome, openHome.keysOf(0).account.address)),
       grantDelegate: async (value: unknown) => {

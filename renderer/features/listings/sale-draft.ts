@@ -1,8 +1,8 @@
 /** The state of the form with which an owner puts a dataset on sale, and its conversion into a request for `listing.add`. */
 import type { PreviewLevel } from '../../../core/dataset/table/preview-shape.ts';
 import type { Admitted, OwnListingView } from '../../../core/features/listings/operations/listings.ts';
+import { exceedsProvingBudget, splitTests } from '../../../core/features/listings/rules/listed-tests.ts';
 import type { ResponseOf } from '../../../core/platform/operations/table.ts';
-import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/requirement.ts';
 import type { RequirementDescriptionView } from '../../../core/trade/operations/requests.ts';
 import { keywordsOf } from '../../model/keywords.ts';
 import type { ColumnTests } from '../my-requests/column-tests.ts';
@@ -21,10 +21,13 @@ export interface SaleDraft {
   readonly admits: Admitted;
   /** Whether each buyer needs the owner's approval. It applies only if `admits` is `link`. */
   readonly needsApproval: boolean;
-  readonly checkOnDelivery: boolean;
+  /** Null until the owner chooses for a new listing. */
+  readonly checkOnDelivery: boolean | null;
   readonly preview: PreviewLevel | null;
-  /** Whether buyers also get the original file. Null when editing an existing listing, whose data cannot change. */
-  readonly original: boolean | null;
+  /** Whether buyers also get the original file. */
+  readonly original: boolean;
+  /** Whether a listing that a correction has suspended keeps selling its readings. */
+  readonly uncorrected: boolean;
   /** The conditions with which the form began. `leftOut` and `bounds` hold the owner's changes, by column index. */
   readonly conditions: RequirementDescriptionView;
   readonly leftOut: readonly number[];
@@ -33,18 +36,20 @@ export interface SaleDraft {
   readonly tests?: readonly ColumnTests[];
 }
 
-/** Returns the form's initial state: the values of the existing listing, or the defaults for a new one, with a chart as its preview. */
-export function saleDraftOf(name: string, { conditions }: Suggestion, listed: OwnListingView | null, language: string): SaleDraft {
+/** Returns the form's initial state: the values of the existing listing, or the defaults for a new one. */
+export function saleDraftOf({ conditions, entry, original }: Suggestion, listed: OwnListingView | null, language: string): SaleDraft {
   return {
-    title: listed?.title ?? name.slice(0, TITLE_LENGTH_MAX),
+    title: listed?.title ?? entry.title,
     price: listed === null ? '' : typedCoins(listed.priced.price, language),
     description: listed?.priced.description ?? '',
     keywords: listed?.keywords.join(', ') ?? '',
     admits: listed?.priced.admits ?? 'all',
     needsApproval: listed?.priced.needsApproval === true,
-    checkOnDelivery: listed?.priced.everyReading === false,
-    preview: listed === null ? 'chart' : listed.priced.preview,
-    original: listed === null ? false : null,
+    checkOnDelivery: listed && !listed.priced.everyReading,
+    preview: listed?.priced.preview ?? null,
+    // A suspended listing can include the file although the owner has never chosen it.
+    original: original?.isIncluded === true && listed?.suspended === undefined,
+    uncorrected: false,
     conditions: listed?.priced.conditions ?? conditions,
     leftOut: [],
     bounds: {},
@@ -59,12 +64,18 @@ export function conditionsIn({ conditions, leftOut, bounds }: SaleDraft, languag
   return slots.every((slot) => slot !== null) ? { ...conditions, slots } : null;
 }
 
+/** Returns the owner's choice, or otherwise what `listing.add` chooses for a dataset with so many rows. */
+export function isCheckedOnDelivery(draft: SaleDraft, tested: ReadTests | undefined, rows: number): boolean {
+  const promise = splitTests(tested?.conditions ?? draft.conditions);
+  return draft.checkOnDelivery ?? (promise !== null && exceedsProvingBudget(promise, rows));
+}
+
 /**
  * Returns the request without its dataset, or the name of the first field that is missing or unclear.
  * `tested` is undefined until the dataset's columns have been tested.
  */
 export function buildListingRequest(draft: SaleDraft, tested: ReadTests | undefined, language: string) {
-  const { title, description, admits, checkOnDelivery, preview, original } = draft;
+  const { title, description, admits, checkOnDelivery, preview, original, uncorrected } = draft;
   const price = weiOf(draft.price, language);
   if (price === null) return 'price';
   if (title.trim() === '') return 'title';
@@ -77,11 +88,12 @@ export function buildListingRequest(draft: SaleDraft, tested: ReadTests | undefi
     description,
     price,
     admits,
-    checkOnDelivery,
     conditions,
+    preview,
+    original,
+    uncorrected,
     keywords: keywordsOf(draft.keywords),
     ...(admits === 'link' && { needsApproval: draft.needsApproval }),
-    ...(preview !== null && { preview }),
-    ...(original !== null && { original }),
+    ...(checkOnDelivery !== null && { checkOnDelivery }),
   };
 }

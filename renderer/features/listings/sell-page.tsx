@@ -12,7 +12,7 @@ import { useNextScreen } from '../../app/next-screen.ts';
 import { useProfile } from '../../app/state.tsx';
 import { UsesCoins, useLanguage, useTexts } from '../../app/texts.ts';
 import { keywordsOf } from '../../model/keywords.ts';
-import { Button, Notice, Page, PageHeader, Query, Select, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
+import { Button, Checkbox, Notice, Page, PageHeader, Query, Select, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { useConsentFacts } from '../authorities/trust.tsx';
 import { DatasetTerms } from '../catalogue/dataset-terms.tsx';
 import { ListingBody } from '../catalogue/listing-body.tsx';
@@ -20,7 +20,6 @@ import { EarlierVersionNotice } from '../datasets/dataset-versions.tsx';
 import type { ColumnTests } from '../my-requests/column-tests.ts';
 import { decimalMarkOf } from '../my-requests/decimal-input.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
-import { suggestedTitle } from '../parts/part-names.tsx';
 import { Together } from '../previews/preview-choice.tsx';
 import { Readings } from '../previews/preview-content.tsx';
 import { useIsOffline } from '../queue/use-queue.ts';
@@ -29,7 +28,7 @@ import { usePriceText } from './facts.tsx';
 import { AdmitsField, CheckField, CoinsField, DescriptionField, Fields } from './fields.tsx';
 import { useKeepSelling } from './keep-selling.tsx';
 import { PromiseFields } from './promise-fields.tsx';
-import { buildListingRequest, conditionsIn, type SaleDraft, type Suggestion, saleDraftOf } from './sale-draft.ts';
+import { buildListingRequest, conditionsIn, isCheckedOnDelivery, type SaleDraft, type Suggestion, saleDraftOf } from './sale-draft.ts';
 import { initialTests, readTests } from './sale-tests.ts';
 import styles from './sell-page.module.css';
 import { SoldData } from './sold-data.tsx';
@@ -98,7 +97,7 @@ function usePlannedPreview({ datasetId }: DatasetView, { preview }: SaleDraft) {
 
 function SaleForm(sale: Sale) {
   const language = useLanguage();
-  const [draft, setDraft] = useField('sale.draft', () => saleDraftOf(suggestedTitle(sale.dataset), sale.suggested, sale.listed, language));
+  const [draft, setDraft] = useField('sale.draft', () => saleDraftOf(sale.suggested, sale.listed, language));
   const tests = useSaleTests(sale, draft);
   const isOffline = useIsOffline();
   const adding = useTask(isOffline ? 'queue.listing' : 'listing.add');
@@ -113,7 +112,13 @@ function SaleForm(sale: Sale) {
   return (
     <div>
       <div className={styles.columns}>
-        <SaleFields {...sale} draft={draft} tests={tests} change={change} consent={<UsesCoins value>{selling.field}</UsesCoins>} />
+        <SaleFields
+          {...sale}
+          draft={draft}
+          tests={tests}
+          change={change}
+          consent={<UsesCoins value>{selling.field(draft.price)}</UsesCoins>}
+        />
         <BuyersView {...sale} seller={seller} draft={draft} tests={tests} />
       </div>
       <Publish {...sale} draft={draft} tests={tests} adding={adding} keepsSelling={selling.isWanted} />
@@ -138,12 +143,12 @@ function SaleFields({ dataset, suggested, listed, draft, tests, change, consent 
   return (
     <Stack gap={4}>
       <DraftNotice />
-      <SoldData
-        dataset={dataset}
-        file={suggested.original}
-        hasFile={draft.original ?? suggested.original?.isIncluded === true}
-        onFile={draft.original === null ? null : (original) => change({ original })}
-      />
+      <SoldData dataset={dataset} file={suggested.original} hasFile={draft.original} onFile={(original) => change({ original })} />
+      {listed?.suspended === 'corrected' && (
+        <Checkbox isSelected={draft.uncorrected} onChange={(uncorrected) => change({ uncorrected })} help={t('uncorrected.help')}>
+          {t('uncorrected')}
+        </Checkbox>
+      )}
       <Fields>
         <CoinsField label={t('price')} value={draft.price} onChange={(price) => change({ price })} help={t('price.help')} autoFocus />
         <AdmitsField
@@ -195,7 +200,10 @@ function SaleFields({ dataset, suggested, listed, draft, tests, change, consent 
       )}
       <Disclosure title={t('more')}>
         <Stack gap={3}>
-          <CheckField value={draft.checkOnDelivery} onChange={(checkOnDelivery) => change({ checkOnDelivery })} />
+          <CheckField
+            value={isCheckedOnDelivery(draft, tested, dataset.rows)}
+            onChange={(checkOnDelivery) => change({ checkOnDelivery })}
+          />
           <TextField
             label={ofCatalogue('keywords')}
             value={draft.keywords}
@@ -215,11 +223,12 @@ function BuyersView({ dataset, suggested: { entry, outliers }, listed, draft, te
   const planned = usePlannedPreview(dataset, draft);
   const { data: terms = entry.terms } = useCall('terms.attached', { datasetId: dataset.datasetId });
   const price = weiOf(draft.price, language);
+  const everyReading = !isCheckedOnDelivery(draft, tests.tested, dataset.rows);
   const promised = {
     description: draft.description.trim(),
     conditions: conditionsIn(draft, language) ?? draft.conditions,
-    everyReading: !draft.checkOnDelivery,
-    ...orderedTests(tests, !draft.checkOnDelivery),
+    everyReading,
+    ...orderedTests(tests, everyReading),
     outliers: listed?.priced.outliers ?? outliers,
     feed: null,
     recordWithinSeconds: null,

@@ -11,8 +11,7 @@ interface SoldDataProps {
   readonly dataset: DatasetView;
   readonly file: OfferContentsView['original'];
   readonly hasFile: boolean;
-  /** Null for a running listing, whose data cannot change. */
-  readonly onFile: ((isTicked: boolean) => void) | null;
+  readonly onFile: (isTicked: boolean) => void;
 }
 
 export function SoldData({ dataset: { rows, columns }, file, hasFile, onFile }: SoldDataProps) {
@@ -27,11 +26,9 @@ export function SoldData({ dataset: { rows, columns }, file, hasFile, onFile }: 
         <Text>
           {t('rows.count', { count: rows, rows: formatCount(rows, language) })}, {t('sold.columns', { count: columns.length })}
         </Text>
-        <Hint>
-          {t('sold.table')} {isIncluded && onFile === null && t('sold.file', { name: file.name })}
-        </Hint>
+        <Hint>{t('sold.table')}</Hint>
       </div>
-      {file !== null && onFile !== null && (
+      {file !== null && (
         <Checkbox isSelected={hasFile} onChange={onFile}>
           {ofOffers('make.original', { name: file.name, size: formatBytes(file.bytes, language) })}
         </Checkbox>

@@ -41,11 +41,3 @@ export function PartCell({
     </span>
   );
 }
-
-/**
- * Suggests a title for listing a dataset in the catalogue.
- * A part's own name only lists its columns, so the name of its source is put in front, because that is what buyers search for.
- */
-export function suggestedTitle({ name, part }: DatasetView): string {
-  return !part?.sourceName || name.includes(part.sourceName) ? name : `${part.sourceName}: ${name}`;
-}

@@ -37,13 +37,37 @@ test('a price is all that a sale needs', async () => {
   const screen = await show(`/datasets/${ids.newDataset}/sell`, { responses: { 'listing.add': own } });
   const buyersView = screen.window.getByRole('region', { name: 'What buyers see' });
   await screen.sees('Enter a price to publish.');
-  await buyersView.getByRole('img', { name: /values of Temperature/ }).waitFor();
   await screen.window.keyboard.type('12');
   await buyersView.getByText('12 coins').waitFor();
   await screen.check('listings-sell');
   await screen.press('Publish');
   await screen.window.waitForURL(/\/sale$/);
-  expect(screen.calls('listing.add')).toMatchObject([{ datasetId: ids.newDataset, price: String(12n * COIN), preview: 'chart' }]);
+  const { title } = recorded('owner', 'listing.suggest', { datasetId: ids.newDataset }).entry;
+  const least = { title, preview: null, original: false, keepsSelling: false };
+  expect(screen.calls('listing.add')).toMatchObject([{ datasetId: ids.newDataset, price: String(12n * COIN), ...least }]);
+});
+
+test('an owner chooses a chart, and reads how many coins delivering while locked sets aside', async () => {
+  const screen = await show(`/datasets/${ids.newDataset}/sell`, { responses: { 'listing.add': own } });
+  await screen.type({ Price: '10' });
+  await screen.window.getByText('Keep delivering while locked').click();
+  await screen.sees('Up to 4 coins of your balance are set aside');
+  await screen.window.getByRole('button', { name: /Preview/ }).click();
+  await screen.window.getByRole('option', { name: /^Chart$/i }).click();
+  await screen.window.getByRole('img', { name: /values of Temperature/ }).waitFor();
+  await screen.press('Publish');
+  await expect.poll(() => screen.calls('listing.add')).toMatchObject([{ preview: 'chart', keepsSelling: true }]);
+});
+
+test('Home names a suspended listing, and its owner keeps selling the uncorrected readings', async () => {
+  const responses = { ...listed({ suspended: 'corrected' }), 'market.pastTrades': { paid: 0, buyers: 0, atFault: 0 }, 'listing.add': own };
+  const home = await show('/', { responses });
+  await home.sees('This listing answers no orders, because you have corrected its readings.');
+  const screen = await show(`/datasets/${ids.newDataset}/sell`, { responses });
+  await screen.window.getByText('Keep selling the uncorrected readings').click();
+  await screen.check('listings-uncorrected');
+  await screen.press('Publish');
+  await expect.poll(() => screen.calls('listing.add')).toMatchObject([{ uncorrected: true, original: false }]);
 });
 
 test('an owner gives a dataset away with terms, a description and a promise of its own', async () => {

@@ -59,12 +59,13 @@ beforeAll(async () => {
   await ask(window, 'ownNetwork.fund', { networkId, address: pseudonyms[0].address, amount: String(10n ** 19n) });
 }, 900_000);
 
-test('a new listing keeps delivering by default, and can be both unlisted and approved', async () => {
+test('a new listing can keep delivering while locked, and be both unlisted and approved', async () => {
   await openSale();
   await hands.press('Sell');
   await hands.type({ Price: '2' });
   await hands.select('Who may buy', 'Members with the link');
   await text('I approve each buyer').click();
+  await text('Keep delivering while locked').click();
   await check('form');
   await hands.press('Publish');
   await sees('Keeps delivering');
@@ -87,7 +88,7 @@ test('the lock screen names what runs and what waits, and offers to continue aft
   // Only the delegate knows the share and the listing of its copy.
   const { onOffer } = await ask(window, 'dataset.holders', { datasetId });
   const listed = onOffer.filter(({ offerId }) => offerId === null);
-  expect(listed.map(({ title }) => title).toSorted()).toEqual(['Maker', 'Press line']);
+  expect(listed.map(({ title }) => title).toSorted()).toEqual(['Force', 'Maker']);
   expect(listed.map((each) => each.datasetId)).toEqual([datasetId, datasetId]);
   await buyer.cli('share', 'accept', invitation);
   await ask(window, 'lock.lock', {});

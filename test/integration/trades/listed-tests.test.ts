@@ -55,7 +55,7 @@ const list = (conditions: Requirement, checkOnDelivery = true) =>
   owner.call('listing.add', { datasetId, conditions, checkOnDelivery, keywords: [], price: String(10n ** 18n), admits: 'all' }, asCommand);
 const withTest = (title: string, added: QualityTest) => withColumnTests(suggested, [{ title, unit: 'Cel' }], () => [added]);
 const order = (program: MemberProgram, listing: string) =>
-  program.call('order.place', { listing, pseudonymIndex: 0, waitSeconds: 180 }, asCommand);
+  program.call('order.place', { listing, price: String(10n ** 18n), pseudonymIndex: 0, waitSeconds: 180 }, asCommand);
 
 test('suggests the measurements that are healthy, and lists no test that fails or is weakened', async () => {
   const { columns, conditions } = await owner.call('listing.suggestTests', { datasetId });

@@ -209,7 +209,10 @@ test('a manually bought offer that contradicts its listing version stays out of 
 });
 
 let datasetLink = '';
-const order = () => buyer.call('order.place', { listing: datasetLink, pseudonymIndex: 0, waitSeconds: 300 });
+async function order() {
+  const { price } = (await buyer.call('listing.get', { listing: datasetLink })).priced;
+  return buyer.call('order.place', { listing: datasetLink, price, pseudonymIndex: 0, waitSeconds: 300 });
+}
 
 test('a home restored from the recovery phrase finds its paid order, and does not pay again at the new price', async () => {
   const dataset = { datasetId: await record(5, [heat]), keywords: [], admits: 'all' as const, checkOnDelivery: true };

@@ -1,4 +1,5 @@
 /** Tests listings with real services: who gets an offer, who gets none, and what a restored home and the commands know. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
@@ -6,10 +7,10 @@ import { isAppError } from '../../../core/base/app-error.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { readListing } from '../../../core/features/listings/catalogue/read-listings.ts';
-import { storedListings } from '../../../core/features/listings/listing-records.ts';
+import { listingDocument, storedListings } from '../../../core/features/listings/listing-records.ts';
 import { columnsHash, deliveryOf } from '../../../core/features/listings/rules/delivery.ts';
 import { buildOrderRequirement } from '../../../core/features/listings/rules/order.ts';
-import { knownListing } from '../../../core/features/listings/selling/own-listings.ts';
+import { knownListing, requireListing } from '../../../core/features/listings/selling/own-listings.ts';
 import { periodRange } from '../../../core/features/periods/rules/periods.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { networkFolders } from '../../../core/platform/network-file/folders.ts';
@@ -21,6 +22,7 @@ import { type MemberProgram, openProgram } from '../../../core/program/member/pr
 import { restoreHome } from '../../../core/program/recovery/restore/restore.ts';
 import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
+import { lineageOf } from '../../../core/trade/datasets/lineage.ts';
 import { sales } from '../../../core/trade/owner/offers.ts';
 import { statedIn } from '../../../core/trade/rules/offer-description.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
@@ -99,7 +101,7 @@ test('sells a listed dataset, and makes no offer for a wrong price, other condit
   // The owner's program has seen the three requests by the time it answers this one.
   const order = await buyer.call(
     'order.place',
-    { listing: priced.link, terms: terms?.hash, pseudonymIndex: 0, waitSeconds: 180 },
+    { listing: priced.link, price: priced.price, terms: terms?.hash, pseudonymIndex: 0, waitSeconds: 180 },
     asCommand,
   );
   expect(order).toMatchObject({ state: 'paid', price: String(COIN) });
@@ -112,20 +114,73 @@ test('sells a listed dataset, and makes no offer for a wrong price, other condit
   await vi.waitFor(async () => expect((await readListing(eve, priced.link)).listing.ended).toBe(true), patience);
 }, 600_000);
 
-test('sells a copy without the original file, whose listing stays that of the imported dataset', async () => {
-  const datasetId = await imported();
-  const asked = { ...plain, datasetId, admits: 'link' as const };
-  const first = await owner.call('listing.add', { ...asked, original: false }, asCommand);
-  expect(await owner.call('dataset.get', { datasetId: first.datasetId as Hex })).toMatchObject({ hasOriginal: false });
-  expect((await owner.call('dataset.get', { datasetId })).state).not.toBe('ready');
-  expect((await owner.call('listing.suggest', { datasetId })).original).toMatchObject({ isIncluded: false });
-  expect(await codeOf(owner.call('listing.add', { ...asked, original: true }, asCommand))).toBe('LISTING_INVALID');
+/** Imports the time and the heat of a file that also has a secret column, or updates a dataset with such a file. */
+async function importHeat(heats: Record<string, number>, update?: { datasetId: Hex; mode: 'add' | 'correct' }): Promise<Hex> {
+  const path = join(net.folder, `private-${Object.entries(heats).flat().join('-')}.csv`);
+  writeFileSync(path, ['time,heat,secret', ...Object.entries(heats).map(([day, heat]) => `2026-03-${day}T00:00Z,${heat},7`)].join('\n'));
+  return (await owner.call('dataset.import', { path, columns: ['time', 'heat'], pseudonymIndex: 0, update })).datasetId as Hex;
+}
+const ownListing = async (datasetId: Hex) => (await owner.call('listing.mine', { datasetId }, asCommand)).items[0];
+const place = (listing: string, waitSeconds: number) =>
+  buyer.call('order.place', { listing, price: plain.price, pseudonymIndex: 0, waitSeconds }, asCommand);
 
-  const second = await owner.call('listing.add', { ...asked, price: String(2n * COIN) }, asCommand);
-  expect(second).toMatchObject({ datasetId: first.datasetId, priced: { listingId: first.priced.listingId, version: 2 } });
-  expect((await owner.call('listing.mine', { datasetId }, asCommand)).items).toMatchObject([{ datasetId: first.datasetId }]);
+test('sells only the table unless the owner adds the original file, and a change keeps what is not given', async () => {
+  const datasetId = await importHeat({ 10: 1, 11: 2 });
+  const add = (choices: object) => owner.call('listing.add', { datasetId, price: plain.price, ...choices }, asCommand);
+  const first = await add({ admits: 'link' });
+  expect(first).toMatchObject({ datasetId, title: 'heat', keywords: [], priced: { preview: null, everyReading: true } });
+  expect((await lineageOf(net.owner, datasetId)).hasOriginal).toBe(false);
+
+  const chosen = { title: 'Oven', keywords: ['kiln'] };
+  const withFile = await add({ ...chosen, original: true, checkOnDelivery: true, preview: 'chart' });
+  expect((await lineageOf(net.owner, withFile.datasetId as Hex)).hasOriginal).toBe(true);
+  const priced = { link: first.priced.link, version: 3, admits: 'link', everyReading: false, preview: 'chart' };
+  expect(await add({ price: '0' })).toMatchObject({ ...chosen, datasetId: withFile.datasetId, obstacle: null, priced });
   await owner.call('dataset.delete', { datasetId }, asCommand);
   expect((await readListing(eve, first.priced.link)).listing.ended).toBe(true);
+}, 600_000);
+
+test('a listing with an original file that the owner has not chosen takes its offer back, and goes on with the table', async () => {
+  const datasetId = await importHeat({ 10: 3, 11: 4 });
+  const { link, listingId } = (await owner.call('listing.add', { ...plain, datasetId, admits: 'link', original: true }, asCommand)).priced;
+  const fay = await net.person('fay', entityRoles.consumer);
+  await ask(fay, buildOrderRequirement(await readListing(fay, link), addressOf(fay)));
+  await expect.poll(() => statesOf(fay), patience).toEqual(['open']);
+
+  // Version 0.7.0 stored no choice.
+  const { hasChosenOriginal: _, ...stored } = await requireListing(net.owner, listingId as Hex);
+  await net.owner.documents.save(listingDocument(listingId), stored);
+  const waiting = await place(link, 0);
+  await expect.poll(() => statesOf(fay), patience).toEqual(['unsold']);
+  expect(await ownListing(datasetId)).toMatchObject({ suspended: 'original', obstacle: { code: 'LISTING_SUSPENDED' } });
+  await expect.poll(() => notices, patience).toContain('A listing waits for your decision');
+  expect(await owner.call('listing.add', { ...plain, datasetId }, asCommand)).toMatchObject({ suspended: 'original' });
+
+  expect(await owner.call('listing.add', { ...plain, datasetId, original: false }, asCommand)).toMatchObject({ datasetId, obstacle: null });
+  expect(await place(link, 180)).toMatchObject({ state: 'paid' });
+  expect(await statesOf(fay)).toEqual(['unsold']);
+  expect((await net.buyer.index.offers({ requestId: waiting.requestId as Hex })).items).toEqual([]);
+  await owner.call('listing.end', { listingId }, asCommand);
+}, 600_000);
+
+test('a correction suspends the listings of its readings until the owner decides, and an addition suspends none', async () => {
+  const datasetId = await importHeat({ 10: 5, 11: 6, 12: 7, 13: 8 });
+  const cutOut = async (cut: object) => (await owner.call('dataset.cut', { datasetId, cut })).datasetId as Hex;
+  const noon = Date.UTC(2026, 2, 11, 12);
+  const ids = [datasetId, await cutOut({ toMs: noon }), await cutOut({ fromMs: noon })];
+  for (const id of ids) await owner.call('listing.add', { ...plain, datasetId: id, admits: 'link' }, asCommand);
+  const suspensions = () => Promise.all(ids.map(async (id) => (await ownListing(id))?.suspended));
+
+  await importHeat({ 14: 9, 15: 10 }, { datasetId, mode: 'add' });
+  await importHeat({ 14: 11, 15: 12 }, { datasetId, mode: 'correct' });
+  expect(await suspensions()).toEqual([undefined, undefined, undefined]);
+  await importHeat({ 12: 13, 13: 14 }, { datasetId, mode: 'correct' });
+  expect(await suspensions()).toEqual(['corrected', undefined, 'corrected']);
+
+  await owner.call('listing.add', { ...plain, datasetId: ids[2] as Hex, price: '0' }, asCommand);
+  await owner.call('listing.add', { ...plain, datasetId, uncorrected: true }, asCommand);
+  expect(await suspensions()).toEqual([undefined, undefined, 'corrected']);
+  for (const id of ids) await owner.call('listing.end', { listingId: (await ownListing(id))?.priced.listingId as Hex }, asCommand);
 }, 600_000);
 
 test('waits for approval and for room below the limit, keeps the terms asked for, and takes an offer back after a refusal', async () => {
@@ -225,7 +280,7 @@ test('restores the listings and their links from the recovery phrase, and adopts
   await (await createMemberHome({ ...config, networkFile, phrase: openHome.phrase })).openHome.close();
   const restored = (await restoreHome(config)).openHome;
   const listingsOf = async (home: OpenHome) => (await storedListings(home)).map((kept) => [knownListing(home, kept), kept.versions]);
-  expect(await listingsOf(restored)).toHaveLength(4);
+  expect(await listingsOf(restored)).toHaveLength(8);
   expect(await listingsOf(restored)).toEqual(await listingsOf(openHome));
 
   // The first home now lacks a version, like a home from a backup.
@@ -271,13 +326,23 @@ test('the commands list, show, change and end a listing', async () => {
   writeFileSync(path, 'time,heat,secret\n2026-01-01T00:00Z,1,7\n2026-01-01T00:01Z,2,8\n');
   const typed = (...args: string[]) => vouchsafe([...args, '--home', join(net.folder, 'owner'), '--json'], net.lock);
   const partly: string = JSON.parse((await typed('dataset', 'import', path, '--columns', 'time', 'heat')).output).datasetId;
-  expect((await typed('listing', 'add', partly, '--price', '1')).errors).toMatch(/original file "private.csv".*"secret".*--no-original/s);
-  await cli('listing', 'remove', partly);
-  const without = await typed('listing', 'add', partly, '--price', '1', '--no-original');
-  expect([without.code, without.errors.includes('original file')]).toEqual([0, false]);
+  const tableOnly = await typed('listing', 'add', partly, '--price', '1');
+  expect([tableOnly.code, tableOnly.errors.includes('original file')]).toEqual([0, false]);
+  expect((await typed('listing', 'add', partly, '--original')).errors).toMatch(/original file "private.csv".*"secret"/s);
+  const unasked = await typed('catalogue', 'buy', JSON.parse(tableOnly.output).link);
+  expect(JSON.parse(unasked.output).error).toMatchObject({ code: 'ANSWER_NEEDED', remedy: expect.stringContaining('--price 1') });
+
+  writeFileSync(path, 'time,heat,secret\n2026-01-01T00:00Z,3,7\n2026-01-01T00:01Z,4,8\n');
+  expect((await typed('dataset', 'correct', partly, path)).errors).toMatch(/"heat" is suspended.*listing remove.*--uncorrected/s);
+  expect(await cli('status')).toMatch(/"heat" is suspended.*--uncorrected/s);
+  expect(await cli('status', '--json')).toMatchObject({ suspendedListings: [{ title: 'heat', suspended: 'corrected' }] });
+  expect(await cli('listing', 'add', partly, '--uncorrected', '--no-original', '--json')).not.toHaveProperty('suspended');
   expect(await cli('listing', 'remove', partly, '--json')).toMatchObject({
-    listingId: JSON.parse(without.output).listingId,
+    listingId: JSON.parse(tableOnly.output).listingId,
     removed: true,
   });
+
+  await cli('listing', 'add', partly, '--title', 'Oven', '--keyword', 'kiln');
+  expect(await cli('listing', 'add', partly, '--json')).toMatchObject({ title: 'Oven', keywords: ['kiln'] });
   owner = await programOf(await net.reopen('owner'));
 }, 600_000);

@@ -27,6 +27,7 @@ import {
   seconds,
   wei,
 } from '../../../platform/operations/shapes.ts';
+import { depositOf } from '../../../platform/rules/market/market.ts';
 import { catalogueEntryView } from '../../../trade/operations/catalogue.ts';
 import { offerContentsView } from '../../../trade/operations/parts.ts';
 import { previewView } from '../../../trade/operations/previews.ts';
@@ -47,6 +48,12 @@ export function describeRefusalEffect(admits: Admitted): LocalizedText {
  * The app's main process handles this field.
  */
 export const keepsSelling = z.boolean().optional();
+
+/** The most that the app gives its delegate for the network's fees: one coin. */
+export const DELEGATE_FEE_RESERVE = 10n ** 18n;
+
+/** A deposit is returned after each sale, so the delegate gets enough for three deposits on its most expensive dataset. */
+export const saleDeposits = (price: bigint): bigint => 3n * depositOf({ price });
 
 /** A listing's id, or its link. */
 export const listingName = z.string().max(400);
@@ -134,12 +141,17 @@ export const listingBuyerView = z.strictObject({
 });
 export type ListingBuyerView = z.infer<typeof listingBuyerView>;
 
+/** Why a listing waits for its owner: it includes an original file that the owner has not chosen, or its readings were corrected. */
+const suspension = z.enum(['original', 'corrected']);
+export type Suspension = z.infer<typeof suspension>;
+
 export const ownListingView = entryView.extend({
   priced: pricedView,
   buyers: z.array(listingBuyerView),
   earned: wei,
   /** Why the listing is not published, or why a buyer gets no offer. */
   obstacle: errorView.nullable(),
+  suspended: suspension.exactOptional(),
 });
 export type OwnListingView = z.infer<typeof ownListingView>;
 
@@ -236,27 +248,31 @@ export const listingOperations = {
     }),
     [],
   ),
-  /** Gives a dataset a price, or makes a new version of its listing. Records the dataset if needed. */
+  /**
+   * Gives a dataset a price, or makes a new version of its listing. Records the dataset if needed.
+   * A new version keeps each setting that is omitted. The defaults below are those of a new listing.
+   */
   'listing.add': vault.task(
     datasetRef.extend({
+      /** The default names the first columns. */
       title: z.string().optional(),
       description: z.string().optional(),
-      keywords: z.array(z.string()),
+      keywords: z.array(z.string()).optional(),
       price: wei,
-      preview: previewLevel.optional(),
-      admits: admitted,
-      /**
-       * Whether buyers of a listing that is available only by link also need approval. If omitted, a new version keeps the current setting.
-       */
+      /** The default is null, which shows no readings. */
+      preview: previewLevel.nullable().optional(),
+      /** The default is `all`. */
+      admits: admitted.optional(),
+      /** Whether buyers of a listing that is available only by link also need approval. */
       needsApproval: z.boolean().optional(),
-      checkOnDelivery: z.boolean(),
+      /** The default is true if the proofs would take too long (`exceedsProvingBudget`). */
+      checkOnDelivery: z.boolean().optional(),
       /** They may have quality tests. The default is what `listing.suggest` returns, which has none. */
       conditions: requirementDescriptionView.optional(),
-      /**
-       * If false, a copy without the original file is sold.
-       * If omitted, a new listing includes the file, and a new version keeps the current setting.
-       */
+      /** Whether buyers also get the original file. The default is false. Either value ends the suspension `original`. */
       original: z.boolean().optional(),
+      /** Keeps selling readings that were corrected, which ends the suspension `corrected`. */
+      uncorrected: z.boolean().optional(),
       acceptUnsealed,
     }),
     ownListingView,
@@ -285,8 +301,9 @@ export const acceptedListing = z.strictObject({
 export const orderOperations = {
   /**
    * Orders a listed dataset, and waits up to `waitSeconds` for the purchase to end. After that, the purchase continues in the background.
+   * `price` is required, because an order has no budget that limits its cost.
    */
-  'order.place': vault.task(acceptedListing.extend({ waitSeconds: z.int().min(0) }), orderView),
+  'order.place': vault.task(acceptedListing.extend({ price: wei, waitSeconds: z.int().min(0) }), orderView),
   /** `withoutData` leaves out the orders whose data is in `received.list`. */
   'order.list': vault.query(
     searchRequest.extend({ listingId: id32.optional(), withoutData: z.boolean().optional() }),

@@ -2,11 +2,15 @@
  * The quality tests that a listing promises (docs/spec/quality.md#tests-in-listings). The owner chooses them, and a buyer's program copies
  * them into its order. In the signed listing, they stand beside the conditions, and not inside them.
  */
+
 import { z } from 'zod';
 import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
+import { PROVING_BUDGET_SECONDS } from '../../../proofs/conditions/proof-plan.ts';
+import { provedColumnCount, provingSeconds } from '../../../proofs/conditions/proving-time.ts';
 import {
   boundOf,
   parseRequirement,
+  provedTests,
   REQUEST_SLOTS_MAX,
   REQUEST_TESTS_MAX,
   type Requirement,
@@ -55,6 +59,12 @@ export function testedConditions({ conditions, moreSlots = [], tests, hasUnknown
 export function orderedConditions(listing: ListedPromise & { readonly everyReading: boolean }): Requirement {
   let marks = listing.everyReading ? TESTS_MAX : 0;
   return withProofMarks(testedConditions(listing), (test, slot) => slot < SLOTS_MAX && isProvable(test) && marks-- > 0);
+}
+
+/** Whether the proofs of a listing with so many rows would take the owner too long. A new listing is then checked on delivery. */
+export function exceedsProvingBudget(promise: ListedPromise, rows: number): boolean {
+  const ordered = orderedConditions({ ...promise, everyReading: true });
+  return provingSeconds(rows, { columns: provedColumnCount(ordered), tests: provedTests(ordered).length }) > PROVING_BUDGET_SECONDS;
 }
 
 /** The reverse of `testedConditions`. Returns null if more than `SLOTS_MAX` slots would remain in the conditions. */

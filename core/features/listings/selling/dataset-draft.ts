@@ -17,7 +17,7 @@ import { type EntryContent as Entry, serializeEntryContent } from '../../../plat
 import { outlierNotes, statedOutliers } from '../../../platform/rules/market/stated-outliers.ts';
 import type { TransferOptions } from '../../../platform/rules/messages/service-ports.ts';
 import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
-import { type Requirement, SLOTS_MAX, TITLE_LENGTH_MAX, testsAsked } from '../../../proofs/conditions/requirement.ts';
+import { type Requirement, SLOTS_MAX, testsAsked } from '../../../proofs/conditions/requirement.ts';
 import { isMet, type KnownColumn, tryColumns } from '../../../proofs/conditions/trial.ts';
 import { describeTest } from '../../../proofs/quality/sentences.ts';
 import { firstFailed } from '../../../proofs/quality/table-tests.ts';
@@ -30,10 +30,10 @@ import { ownPreview } from '../../../trade/market/previews/previews.ts';
 import { requirementProblem } from '../../../trade/market/requests/requirement-check.ts';
 import { originalOf } from '../../../trade/owner/contents.ts';
 import { readKnownColumns } from '../../../trade/owner/requested-part.ts';
-import { requirePlainDataset } from '../../../trade/rules/datasets/dataset-record.ts';
+import { type DatasetWork, requirePlainDataset } from '../../../trade/rules/datasets/dataset-record.ts';
 import { newestListing, type StoredListing } from '../listing-records.ts';
 import { checkedOrder } from '../orders/prepare-order.ts';
-import { isAdjustedHealthy, type ListedPromise, splitTests, testedConditions } from '../rules/listed-tests.ts';
+import { exceedsProvingBudget, isAdjustedHealthy, type ListedPromise, splitTests, testedConditions } from '../rules/listed-tests.ts';
 import { fitsInOrders } from '../rules/order.ts';
 import { meetsConditions, suggestedConditions } from '../rules/suggestion.ts';
 import { invalidListing, type ListingDraft, listingsOf, saltOf } from './own-listings.ts';
@@ -54,10 +54,10 @@ export async function suggestListing(
 ): Promise<ResponseOf<'listing.suggest'>> {
   const columns = await knownColumns(openHome, datasetId, options);
   const conditions = suggestedConditions(columns);
-  const source = await requireDataset(openHome, datasetId);
+  const running = await runningListing(openHome, datasetId);
+  const source = await requireDataset(openHome, running?.sourceId ?? datasetId);
   const entry: Entry = JSON.parse(serializeEntryContent(await describeDataset(openHome, source, options)));
-  const listed = await runningListing(openHome, datasetId);
-  const sellsFile = listed !== undefined && newestListing(listed).datasetId === datasetId;
+  const sellsFile = running !== undefined && (await lineageOf(openHome, newestListing(running).datasetId as Hex)).hasOriginal;
   const outliers = statedOutliers((await lineageOf(openHome, datasetId)).outliers, columnsAsked(conditions, columns) as number[]);
   return {
     conditions,
@@ -74,22 +74,12 @@ export async function runningListing(openHome: LocalHome, datasetId: Hex): Promi
 }
 
 /**
- * Returns the dataset that buyers get.
- * An encrypted dataset includes the file from which it was imported, so selling it without that file needs a copy of the dataset.
- * @throws AppError `LISTING_INVALID` if a running listing would have to sell another dataset
+ * Returns the dataset that buyers get. That is `source` if its upload holds exactly what is sold, and otherwise a copy with or without the
+ * original file.
  */
-async function soldDataset(openHome: LocalHome, request: RequestOf<'listing.add'>, caller: Caller): Promise<Hex> {
-  const source = await requireDataset(openHome, request.datasetId as Hex);
-  const running = await runningListing(openHome, source.datasetId);
-  const listedId = running && (newestListing(running).datasetId as Hex);
-  if (request.original === undefined) return listedId ?? source.datasetId;
-  const planned = await planPart(openHome, source, {}, request.original, { signal: caller.signal });
-  if (listedId !== undefined && planned.isWhole !== (listedId === source.datasetId))
-    throw invalidListing(
-      say`The original file cannot be added to a running listing, or removed from it.`,
-      say`End the sale, and then put the dataset on sale again, with or without the original file.`,
-    );
-  if (listedId !== undefined || planned.isWhole) return listedId ?? source.datasetId;
+async function soldDataset(openHome: LocalHome, source: DatasetWork, withOriginal: boolean, caller: Caller): Promise<Hex> {
+  const planned = await planPart(openHome, source, {}, withOriginal, { signal: caller.signal });
+  if (planned.isWhole) return source.datasetId;
   return (await makePart(openHome, planned, { name: source.name, forOffer: true }, watchFor(caller, 'cut'))).work.datasetId;
 }
 
@@ -164,20 +154,26 @@ export async function draftOfDataset(
   { partnersOnly = false } = {},
 ): Promise<ListingDraft> {
   const { openHome, agenda, changed } = member;
-  const sourceId = request.datasetId as Hex;
-  const { promise, positions } = await checkedConditions(openHome, request, { signal: caller.signal });
-  const everyReading = !request.checkOnDelivery;
+  const running = partnersOnly ? undefined : await runningListing(openHome, request.datasetId as Hex);
+  const earlier = running && newestListing(running);
+  const conditions = request.conditions ?? (earlier && testedConditions(earlier));
+  const { promise, positions } = await checkedConditions(openHome, { ...request, conditions }, { signal: caller.signal });
+  const source = await requireDataset(openHome, running?.sourceId ?? (request.datasetId as Hex));
+  const { datasetId: sourceId, pseudonymIndex } = source;
+  const { rows } = await (await openHome.tables).document(sourceId);
+  const everyReading = !(request.checkOnDelivery ?? (earlier ? !earlier.everyReading : exceedsProvingBudget(promise, rows)));
   await checkedOrder(openHome, { ...promise, everyReading });
 
-  const { pseudonymIndex, name, sealed } = await requireDataset(openHome, sourceId);
-  const datasetId = partnersOnly ? sourceId : await soldDataset(openHome, request, caller);
+  const { price, original, uncorrected, acceptUnsealed } = request;
+  const keptId = partnersOnly ? sourceId : original === undefined ? earlier?.datasetId : undefined;
+  const datasetId = keptId ?? (await soldDataset(openHome, source, original ?? false, caller));
   if (datasetId !== sourceId) changed('datasets');
   const sold = await requireDataset(openHome, datasetId);
   if (!partnersOnly) requirePlainDataset(sold);
-  const seal = partnersOnly ? sealed : undefined;
-  const { price, admits, preview: level, acceptUnsealed } = request;
-  const running = level && (await runningListing(openHome, datasetId));
-  await requireAgreementFor(member, acceptUnsealed, sold, level !== (running && newestListing(running).preview?.level));
+  const seal = partnersOnly ? source.sealed : undefined;
+  const earlierLevel = earlier?.preview?.level ?? null;
+  const level = request.preview === undefined ? earlierLevel : request.preview;
+  await requireAgreementFor(member, acceptUnsealed, sold, level !== null && level !== earlierLevel);
   const upload = { kind: 'dataset', id: datasetId } as const;
   if (sold.state !== 'ready') await agenda.attend(upload, { ...caller, acceptUnsealed });
   // In the app, the upload job waits during an outage instead of throwing.
@@ -185,19 +181,18 @@ export async function draftOfDataset(
   const outage = agenda.view(upload)?.error;
   if (outage && (await requireDataset(openHome, datasetId)).state !== 'ready') throw outage;
   // Storing the draft cannot be cancelled, so compute the preview now. It is then cached.
-  if (level !== undefined) await ownPreview(openHome, datasetId, level, caller.signal);
+  if (level !== null) await ownPreview(openHome, datasetId, level, caller.signal);
   caller.signal.throwIfAborted();
 
   // Serialise and parse the catalogue entry, which drops the columns that do not fit into it.
   const entry: Entry = JSON.parse(serializeEntryContent(await proposedEntryContent(openHome, datasetId, { signal: caller.signal })));
-  const earlier = partnersOnly ? undefined : await runningListing(openHome, datasetId);
   const { outliers } = await lineageOf(openHome, datasetId);
   return {
     ...entry,
     pseudonymIndex,
     datasetId,
     price,
-    admits,
+    admits: request.admits ?? earlier?.admits ?? 'all',
     needsApproval: request.needsApproval,
     ...(partnersOnly && { partnersOnly }),
     ...(seal && { sealedData: true }),
@@ -205,13 +200,14 @@ export async function draftOfDataset(
     feed: null,
     // The outliers are noted locally at the import.
     // A restore from the recovery phrase loses those notes, so we fall back on the earlier listing.
-    outliers: statedOutliers(outliers, positions) ?? (earlier && newestListing(earlier).outliers),
+    outliers: statedOutliers(outliers, positions) ?? earlier?.outliers,
     everyReading,
-    salt: seal?.listingSalt ?? (earlier === undefined ? toHex(openHome.random.bytes(32)) : saltOf(earlier)),
+    salt: seal?.listingSalt ?? (running === undefined ? toHex(openHome.random.bytes(32)) : saltOf(running)),
     sourceId: datasetId === sourceId ? undefined : sourceId,
-    title: visibleText(request.title ?? name.slice(0, TITLE_LENGTH_MAX).toWellFormed()),
-    description: visibleText(request.description ?? '').trim(),
-    keywords: request.keywords.map(visibleText),
-    preview: level === undefined ? null : { datasetId, level },
+    decided: { original, uncorrected },
+    title: visibleText(request.title ?? earlier?.title ?? entry.title),
+    description: visibleText(request.description ?? earlier?.description ?? '').trim(),
+    keywords: (request.keywords ?? earlier?.keywords ?? []).map(visibleText),
+    preview: level === null ? null : { datasetId, level },
   };
 }

@@ -43,7 +43,8 @@ export function listingHandlers(member: MemberContext, seller: Seller, requireAg
   const ownView = async (own: OwnListing): Promise<OwnListingView> => {
     const buyers = await seller.buyersOf(own.listing.listingId);
     const earned = String(buyers.reduce((sum, buyer) => sum + BigInt(buyer.earned), 0n));
-    return { ...listingEntryView(openHome, own), buyers, earned, obstacle: own.obstacle };
+    const { obstacle, suspended } = own;
+    return { ...listingEntryView(openHome, own), buyers, earned, obstacle, ...(suspended && { suspended }) };
   };
   /**
    * Makes a command fail if the storage nodes have not accepted the listing.

@@ -11,8 +11,11 @@ import { testsHash } from '../../../proofs/quality/promise.ts';
 import { describeOffer, plainSale, type SalePolicy } from '../../../trade/owner/policy.ts';
 import { requirePlainDataset } from '../../../trade/rules/datasets/dataset-record.ts';
 import type { SaleKind, SaleWork } from '../../../trade/rules/sale-record.ts';
+import { newestListing } from '../listing-records.ts';
 import { requireOrderWithoutTests } from '../rules/without-tests.ts';
+import { loadListing } from './own-listings.ts';
 import { breaksShare } from './partners.ts';
+import { suspensionError, suspensionOf } from './suspension.ts';
 
 export type Listed = NonNullable<SaleWork['listed']>;
 
@@ -34,7 +37,10 @@ export function listedSale(listed: Listed): SalePolicy {
       const tests = testsHash(offer.requirement, offer.request.words);
       return describeOffer(openHome, offer, { ...listed, tests }, options);
     },
-    requireMaySend: requireShareKept,
+    async requireMaySend(openHome, work) {
+      await requireShareKept(openHome, work);
+      await requireStillListed(openHome, work, listed);
+    },
     toolsFor: (openHome, { market }, watch) => tradeTools(openHome, watch, market),
   };
 }
@@ -45,6 +51,24 @@ export function listedSale(listed: Listed): SalePolicy {
  */
 export function checksOf({ skipsOverlaps }: Listed): Pick<SalePolicy, 'checksName' | 'checksOverlaps'> {
   return { checksName: false, checksOverlaps: !skipsOverlaps };
+}
+
+/**
+ * Refuses an offer that was drafted before its listing was suspended, or changed to other data.
+ * @throws AppError `LISTING_SUSPENDED`, `LISTING_CHANGED`
+ */
+async function requireStillListed(openHome: ReadingHome, work: SaleWork, { listingId }: Listed): Promise<void> {
+  const stored = await loadListing(openHome, listingId);
+  if (stored === undefined) return;
+  const { title, datasetId } = newestListing(stored);
+  const suspended = await suspensionOf(openHome, stored);
+  if (suspended) throw suspensionError(suspended, title);
+  if (datasetId === null || datasetId === work.datasetId) return;
+  throw new AppError('LISTING_CHANGED', {
+    what: 'The listing of this offer now sells other data.',
+    consequence: 'The offer was not sent.',
+    remedy: 'You need not do anything.',
+  });
 }
 
 /** Refuses an offer that would bypass the rules of a share. @throws AppError `SHARE_ENDED` */

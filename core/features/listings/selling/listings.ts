@@ -40,6 +40,7 @@ import {
 import type { ListingChannels, SellingPorts, ShareRef } from './ports.ts';
 import { type Findings, Responder } from './responder.ts';
 import type { Stock } from './stock.ts';
+import { suspensionError, suspensionOf } from './suspension.ts';
 
 const COINS_RECHECK_MS = 10_000;
 
@@ -240,11 +241,14 @@ export class Selling implements Feature<'listing.'> {
   async #ownListing(stored: StoredListing): Promise<OwnListing> {
     const { openHome } = this.#member;
     const known = knownListing(openHome, stored);
-    const { listingId, price, ended } = known.listing;
+    const { listingId, title, price, ended } = known.listing;
     const exceedsDepositLimit = !ended && depositOf({ price: chainPrice(price) }) > (await depositLimit(openHome));
     const unsent = isSent(openHome, stored) ? undefined : this.#unsent.get(listingId);
-    const blockingError = unsent ?? (exceedsDepositLimit ? depositLimitError() : this.#findings.get(listingId)?.error);
-    return { ...known, link: linkOf({ listingId, secret: known.secret }), obstacle: blockingError ? viewOfError(blockingError) : null };
+    const offerError = exceedsDepositLimit ? depositLimitError() : this.#findings.get(listingId)?.error;
+    const suspended = await suspensionOf(openHome, stored);
+    const blockingError = suspended ? suspensionError(suspended, title) : (unsent ?? offerError);
+    const obstacle = blockingError ? viewOfError(blockingError) : null;
+    return { ...known, link: linkOf({ listingId, secret: known.secret }), obstacle, suspended };
   }
 
   async #announce(stored: StoredListing): Promise<OwnListing> {
@@ -308,7 +312,7 @@ export class Selling implements Feature<'listing.'> {
 
     for (const listing of listings.map(newestListing)) {
       const { listingId, title, datasetId } = listing;
-      const { error, unadmitted = [], state } = this.#findings.get(listingId) ?? {};
+      const { error, suspended, unadmitted = [], state } = this.#findings.get(listingId) ?? {};
       if (state !== before.get(listingId)?.state || error?.code !== before.get(listingId)?.error?.code)
         changed('listings', 'shares', 'feeds');
       const about = { kind: datasetId === null ? 'listing' : 'dataset', id: datasetId ?? listingId, side: 'owner' } as const;
@@ -316,6 +320,10 @@ export class Selling implements Feature<'listing.'> {
       const fresh = unadmitted.filter(({ buyer, claimed }) => isNew(`${buyer} ${claimed?.share.shareId}`));
       const notices = fresh.flatMap((buyer) => unadmittedNotice(listing, buyer, about) ?? []);
       for (const notice of new Map(notices.map((each) => [each.about.id, each])).values()) host.notify('notice', notice);
+      if (suspended && isNew(suspended)) {
+        const body = sentenceOf(suspensionError(suspended, title).sentences.what);
+        host.notify('notice', { about, title: say`A listing waits for your decision`, body });
+      }
       // The health monitor already reports a feed's errors, so only the listing of a dataset needs a notice here.
       if (datasetId === null || error === undefined || transientErrors.includes(error.code) || !isNew(error.code)) continue;
       this.#onFault(error);

@@ -28,6 +28,7 @@ import { periodAt } from '../../periods/rules/periods.ts';
 import { type KnownListing, newestCopies, newestListings, unknownListing } from '../catalogue/read-listings.ts';
 import { listingDocument, newestListing, type StoredListing, storedListings, type Version } from '../listing-records.ts';
 import { putListing, putListingPreview } from '../node-requests.ts';
+import type { Suspension } from '../operations/listings.ts';
 import { hasValidTests, testedConditions } from '../rules/listed-tests.ts';
 import {
   DESCRIPTION_LENGTH_MAX,
@@ -70,8 +71,10 @@ export interface ListingDraft
   readonly salt: Hex;
   readonly pseudonymIndex: number;
   readonly moreColumns?: number;
-  /** The dataset that the owner chose to sell. It is set if the listing actually sells a copy without the original file. */
+  /** The dataset that the owner chose to sell. It is set if the listing actually sells a copy of that dataset. */
   readonly sourceId?: Hex | undefined;
+  /** The owner's decisions that end or prevent a suspension (suspension.ts). */
+  readonly decided?: { readonly original?: boolean | undefined; readonly uncorrected?: boolean | undefined };
   /** Without this field, a new version keeps the preview of the one before. */
   readonly preview?: { readonly datasetId: Hex; readonly level: PreviewLevel } | null | undefined;
 }
@@ -80,6 +83,7 @@ export interface OwnListing extends KnownListing {
   readonly link: string;
   /** Why the listing is not published, or why a buyer gets no offer. */
   readonly obstacle: ErrorView | null;
+  readonly suspended: Suspension | undefined;
 }
 
 const previewDocuments = documentFamily('listed-preview-', z.strictObject({ version: z.literal(1), text: z.string() }));
@@ -91,7 +95,7 @@ const previewDocument = (listingId: Hex, hash: Hex = '0x') => previewDocuments(`
 const sentLater = say`The change is stored here. Vouchsafe sends it again while it is running.`;
 const mutexOf = createKeyedQueue<LocalHome>();
 
-/** Returns the listings of a dataset, and those of its copy without the original file. */
+/** Returns the listings of a dataset, and those of the copies that were made to sell it with or without the original file. */
 export async function listingsOf(openHome: LocalHome, datasetId: Hex): Promise<StoredListing[]> {
   return (await storedListings(openHome)).filter((stored) => [newestListing(stored).datasetId, stored.sourceId].includes(datasetId));
 }
@@ -144,11 +148,13 @@ function change(openHome: LocalHome, listingId: Hex, next: (stored: StoredListin
 
 /** Stores a new listing or version, unless the draft equals the newest version. @throws AppError `LISTING_INVALID` */
 export function storeDraft(openHome: OpenHome, draft: ListingDraft): Promise<StoredListing> {
-  const { salt, pseudonymIndex, preview, sourceId, needsApproval: _, ...chosen } = draft;
+  const { salt, pseudonymIndex, preview, sourceId, decided, needsApproval: _, ...chosen } = draft;
   const listingId = listingIdOf(openHome.keysOf(pseudonymIndex).account.address, salt);
   return mutexOf(openHome, async () => {
     const loaded = (await loadListing(openHome, listingId)) ?? { version: 1, pseudonymIndex, versions: [], sent: null, buyers: {} };
-    const stored = { ...loaded, ...(sourceId && { sourceId }) };
+    const stored: StoredListing = { ...loaded, ...(sourceId && { sourceId }) };
+    if (decided?.original) stored.hasChosenOriginal = true;
+    if (decided?.uncorrected) delete stored.isCorrected;
     const before = stored.versions.at(-1)?.listing;
     const earlierClaim = preview === null ? null : (before?.preview ?? null);
     const claim = preview ? await claimOf(openHome, preview.datasetId, preview.level) : earlierClaim;
@@ -242,6 +248,11 @@ export function storeEnd(openHome: TradingHome, listingId: Hex): Promise<StoredL
   return change(openHome, listingId, async (stored) =>
     newestListing(stored).ended ? stored : withVersion(openHome, stored, saltOf(stored), { ...newestListing(stored), ended: true }),
   );
+}
+
+/** Notes that the listing's readings were corrected, which suspends it. */
+export function storeCorrected(openHome: LocalHome, listingId: Hex): Promise<StoredListing> {
+  return change(openHome, listingId, async (stored) => ({ ...stored, isCorrected: true }));
 }
 
 /**

@@ -22,6 +22,7 @@ import { draftSale, notMetError, sales } from '../../../trade/owner/offers.ts';
 import { isDraft, withdrawSale } from '../../../trade/owner/withdrawal.ts';
 import { type SaleWork, saleDocument } from '../../../trade/rules/sale-record.ts';
 import { newestListing, type StoredListing } from '../listing-records.ts';
+import type { Suspension } from '../operations/listings.ts';
 import { fundShare } from '../partners/coins.ts';
 import { nameDelegate } from '../partners/partner-names.ts';
 import { orderIn } from '../rules/order.ts';
@@ -43,11 +44,13 @@ import { type Buyer, isLive, listBuyers } from './buyers.ts';
 import { depositLimit, depositLimitError } from './deposits.ts';
 import type { ListingChannels } from './ports.ts';
 import type { Stock, StockItem } from './stock.ts';
+import { suspensionOf } from './suspension.ts';
 
 /** What one round has found out about a listing. */
 export interface Findings {
   /** The first error that kept a buyer from getting an offer. */
   error: AppError | undefined;
+  readonly suspended: Suspension | undefined;
   /** The buyers who have an open request, but whom the owner has not admitted. */
   readonly unadmitted: Buyer[];
   /** A fingerprint of the listing's buyers. When it changes, the views must be refreshed. */
@@ -110,7 +113,8 @@ export class Responder {
     const round = await openHome.index.reading(() => this.#readRound(listings), isResting ? { freshMs: Infinity } : {});
     const all = new Map<Hex, Findings>();
     for (const stored of listings) {
-      const findings: Findings = { error: undefined, unadmitted: [], state: '' };
+      const suspended = await suspensionOf(openHome, stored);
+      const findings: Findings = { error: undefined, suspended, unadmitted: [], state: '' };
       all.set(newestListing(stored).listingId, findings);
       const buyers = await listBuyers(openHome, stored, round.book, round.now);
       // Buyers who have paid before are served first, in case the limit of deposits does not allow offers to all.
@@ -120,8 +124,11 @@ export class Responder {
         findings.state += `${buyer.asks?.request.requestId} ${buyer.account.paid} ${open.length} `;
         if (buyer.state !== 'admitted' && buyer.asks !== undefined) findings.unadmitted.push(buyer);
         if (await nameDelegate(openHome, buyer.buyer, buyer.claimed)) this.#member.changed('people');
+        // An order of an earlier version can be for other data, such as the dataset with its original file. Without an order to answer,
+        // the buyer's open offers are withdrawn.
+        const isAnswered = !suspended && buyer.asks?.listing.datasetId === newestListing(stored).datasetId;
         // Trouble with one buyer must not keep the others waiting.
-        await this.#serve(round, stored, buyer, mayOffer(stored)).catch((error: unknown) => {
+        await this.#serve(round, stored, isAnswered ? buyer : { ...buyer, asks: undefined }, mayOffer(stored)).catch((error: unknown) => {
           if (!isAppError(error) || error.code === 'CHAIN_UNREACHABLE') throw error;
           findings.error ??= error;
         });

@@ -8,6 +8,7 @@
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say, sentenceOf } from '../../../base/sentence.ts';
+import { visibleText } from '../../../base/visible-text.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../../platform/member/home/ports.ts';
 import { catalogueSources, sendToProxies } from '../../../platform/member/home/storage-nodes.ts';
 import {
@@ -25,6 +26,8 @@ import { requireReadyDataset } from '../../datasets/tables.ts';
 import { requireVersion2Dataset, termsOfDataset, uploadTerms } from '../../datasets/terms-of-use.ts';
 import type { DatasetWork } from '../../rules/datasets/dataset-record.ts';
 import { readEntries } from './read-entries.ts';
+
+const COLUMNS_IN_TITLE = 3;
 
 export interface ListedDataset extends EntryContent {
   readonly datasetId: Hex;
@@ -68,16 +71,13 @@ export async function proposedEntryContent(openHome: LocalHome, datasetId: Hex, 
   return describeDataset(openHome, await requireReadyDataset(openHome, datasetId), options);
 }
 
-/** Returns what an entry says about a dataset, which need not be recorded yet. */
-export async function describeDataset(
-  openHome: LocalHome,
-  { datasetId, name }: DatasetWork,
-  options: TransferOptions,
-): Promise<EntryContent> {
+/** Returns what an entry says about a dataset, which need not be recorded yet. The dataset's name is private, so the title names columns. */
+export async function describeDataset(openHome: LocalHome, { datasetId }: DatasetWork, options: TransferOptions): Promise<EntryContent> {
   const tables = await openHome.tables;
   const { columns } = await tables.document(datasetId);
+  const titles = columns.filter(({ kind }) => kind !== 'time' || columns.length === 1).map(({ title }) => visibleText(title));
   return {
-    title: name.slice(0, TITLE_LENGTH_MAX).toWellFormed(),
+    title: titles.slice(0, COLUMNS_IN_TITLE).join(', ').slice(0, TITLE_LENGTH_MAX).toWellFormed(),
     columns: columns.map(({ kind, title, unit }) => ({ kind, title, unit: kind === 'number' ? unit : '' })),
     moreColumns: 0,
     ...(await tables.extent(datasetId, options)),
@@ -86,14 +86,19 @@ export async function describeDataset(
   };
 }
 
-/** Adds a recorded dataset to the catalogue, or replaces its entry. @throws AppError `LISTING_INVALID`, `STORAGE_NODES_TOO_FEW` */
+/**
+ * Adds a recorded dataset to the catalogue, or replaces its entry. The entry keeps its title and keywords unless others are chosen.
+ * @throws AppError `LISTING_INVALID`, `STORAGE_NODES_TOO_FEW`
+ */
 export async function listDataset(
   openHome: TradingHome,
   datasetId: Hex,
   chosen: Partial<Pick<EntryContent, 'title' | 'keywords'>>,
   options: TransferOptions = {},
 ): Promise<EntryContent> {
-  const words = serializeEntryContent({ ...(await proposedEntryContent(openHome, datasetId, options)), ...chosen });
+  const proposed = await proposedEntryContent(openHome, datasetId, options);
+  const { title, keywords } = { ...((await ownEntryContent(openHome, datasetId)) ?? proposed), ...chosen };
+  const words = serializeEntryContent({ ...proposed, title, keywords });
   const content = entryContentIn(words);
   if (content === null)
     throw new AppError('LISTING_INVALID', {

@@ -4,12 +4,12 @@ import { Copies, type CopyPorts } from '../../../../../electron/main/profiles/co
 
 const context = { signal: new AbortController().signal, onProgress: () => undefined };
 
-function setUp(crashesIn = '') {
+function setUp(crashesIn = '', copied: object[] = []) {
   const calls: [string, unknown][] = [];
   const call = async (_: string, method: string, value?: unknown) => {
     calls.push([method, value]);
     if (method === crashesIn) throw new Error('crashed');
-    return [];
+    return method === 'copiedDatasets' ? copied : [];
   };
   const delegates: CopyPorts['delegates'] = { has: () => true, of: async () => 'delegate', fundedSale: (_, __, publish) => publish() };
   const ports = { services: { call }, profiles: { startVault: async () => 'vault' }, delegates, log: () => undefined };
@@ -33,4 +33,14 @@ test('a delegate that does not answer frees no dataset for an exclusive sale', a
   const { copies, valuesOf } = setUp('reportCopies');
   await copies.reconcile('ada');
   expect(valuesOf('noteCopies')).toEqual([]);
+});
+
+test("a correction stays marked until the delegate has suspended the copy's listings", async () => {
+  const copied = [{ datasetId: 'oven', isCorrected: true }, { datasetId: 'pump' }];
+  const failing = setUp('suspendCopies', copied);
+  await failing.copies.reconcile('ada');
+  expect(failing.valuesOf('noteSuspended')).toEqual([]);
+  const { copies, valuesOf } = setUp('', copied);
+  await copies.reconcile('ada');
+  expect([valuesOf('suspendCopies'), valuesOf('noteSuspended')]).toEqual([[['oven']], [['oven']]]);
 });

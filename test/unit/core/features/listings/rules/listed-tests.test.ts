@@ -4,6 +4,7 @@ import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { isProvedAsListed } from '../../../../../../core/features/listings/rules/as-listed.ts';
 import {
   countAliveColumns,
+  exceedsProvingBudget,
   orderedConditions,
   splitTests,
   testedConditions,
@@ -127,4 +128,9 @@ test.each<[string, QualityTest[][], number]>([
   ['another test', [[{ test: 'hole', seconds: 60 }]], 0],
 ])('counts the columns that are tested for stuck sensors: %s', (_, tests, count) => {
   expect(countAliveColumns(withTests(...tests), 3600)).toBe(count);
+});
+
+test('the proofs of a day of minutes fit the budget, and those of a year of seconds do not', () => {
+  const conditions: Requirement = { version: 2, slots: [{ asks: 'heat', kind: 'number', unit: '', claims: [] }], keywords: [] };
+  expect([1440, 365 * 86_400].map((rows) => exceedsProvingBudget({ conditions }, rows))).toEqual([false, true]);
 });
