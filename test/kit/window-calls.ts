@@ -204,7 +204,7 @@ export const windowCalls: { readonly [Name in DataChannel]: readonly [command: s
   'offer.step': ['offer revoke', { offerId, step: 'revoke' }],
   'order.cancel': ['catalogue cancel', { requestId: id }],
   'order.list': ['catalogue orders', {}],
-  'order.place': ['catalogue buy', { listing: id, pseudonymIndex: 0, waitSeconds: 0 }],
+  'order.place': ['catalogue buy', { listing: id, price: '1', pseudonymIndex: 0, waitSeconds: 0 }],
   'outbox.list': ['outbox', {}],
   'ownNetwork.addQualityKey': ['network quality-key', { networkId }],
   'ownNetwork.address': ['authorities init', { networkId }],

@@ -7,8 +7,10 @@ import { needsConsent } from '../../trade/rules/datasets/update-rules.ts';
 import type { UpdateMode } from '../../trade/rules/datasets/versions.ts';
 import { withMember } from '../homes/unlock.ts';
 import { id32 } from '../input/arguments.ts';
+import { suspensionLines } from '../listings/listing-text.ts';
+import { looksStandalone } from '../member/standalone-home.ts';
 import { command } from '../output/command-hints.ts';
-import { addResult, formatMs, print, printFields, printMessage, warnUnlessJson } from '../output/output.ts';
+import { addResult, formatMs, print, printFields, printMessage, warn, warnUnlessJson } from '../output/output.ts';
 import { buildImportRequest, type ImportCommandOptions, warnOfOriginal, withImportFiles } from './import-actions.ts';
 import { readingLines } from './import-flags.ts';
 
@@ -20,7 +22,7 @@ interface UpdateOptions extends Omit<ImportCommandOptions, 'pseudonym'> {
 
 export async function update(mode: UpdateMode, text: string, paths: readonly string[], options: UpdateOptions): Promise<void> {
   const { home, dryRun, acceptChanges, newSettings } = options;
-  const { made, changes, report, exclusiveSale } = await withMember(options, async (call) => {
+  const { made, changes, report, exclusiveSale, listings } = await withMember(options, async (call) => {
     const { datasetId, settings, refusals } = await call('dataset.importSettings', { datasetId: id32(text, 'dataset') });
     if (refusals[mode] !== null) throw errorOf(refusals[mode]);
     if (settings === null) printMessage('This dataset has no stored import settings. If its import needed options, give them again.');
@@ -34,9 +36,10 @@ export async function update(mode: UpdateMode, text: string, paths: readonly str
         const proposal = await call('dataset.proposeUpdate', { ...choices, datasetId }, caller);
         if (proposal.mode !== mode) printMessage(`For these files, Vouchsafe proposes dataset ${proposal.mode}.`);
       }
-      if (dryRun) return { made: undefined, ...(await call('dataset.previewUpdate', request, caller)) };
+      if (dryRun) return { made: undefined, listings: [], ...(await call('dataset.previewUpdate', request, caller)) };
       const dataset = await call('dataset.import', { ...request, pseudonymIndex }, caller);
-      return { made: dataset, changes: dataset.changes as Changes, report: dataset.report, exclusiveSale: undefined };
+      const listings = looksStandalone(home) ? [] : (await call('listing.mine', {})).items;
+      return { made: dataset, listings, changes: dataset.changes as Changes, report: dataset.report, exclusiveSale: undefined };
     });
   });
 
@@ -55,6 +58,7 @@ export async function update(mode: UpdateMode, text: string, paths: readonly str
     return print(`Nothing was imported. To import, repeat the command without --dry-run${needsFlag ? ', and with --accept-changes' : ''}.`);
   }
   print(`This is version ${version} of "${made.name}". Offers, listings and shares stay with the version for which they were made.`);
+  warn(...listings.flatMap((own) => (own.suspended === 'corrected' ? suspensionLines(own, home) : [])));
   print(`Publish it with: ${command(`dataset publish ${made.datasetId}`, home)}`);
 }
 

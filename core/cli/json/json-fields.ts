@@ -24,6 +24,7 @@ import {
   columnCoverageView,
   listingBuyerView,
   orderView,
+  ownListingView,
   pricedView,
   trackRecordView,
 } from '../../features/listings/operations/listings.ts';
@@ -284,6 +285,7 @@ const ownEntry = {
   owner: owner.optional(),
   ownerName: ownerName.optional(),
   ...optional({ buyers: list({ ...listingBuyerView.shape, earned: weiAndCoins, buyerName }), earned: weiAndCoins }),
+  ...pick(ownListingView, 'suspended'),
 };
 const withPrice = 'The fields from `listingId` on exist only with a price. `price` is in [wei](manual/command-line.md#amounts).';
 const withEarnings = `${withPrice} \`earned\` is in wei too.`;
@@ -627,6 +629,7 @@ const declarations = {
       trust: flat(object(pick(trustView, 'authorities', 'needed'))),
       warnings: list({ company: text, warning: localizedText, atMs: named('time', int) }),
       alarms: z.array(alarmView),
+      suspendedListings: list({ listingId, ...pick(ownListingView, 'datasetId', 'title', 'suspended') }),
       // Both lists are always empty. They stay because scripts read them.
       updatesNeeded: z.strictObject({ storageNodes: z.array(z.int()), judges: z.array(z.string()) }),
       health: list({

@@ -9,6 +9,7 @@ import { networkNeeded } from '../../platform/rules/network/network-needed.ts';
 import { needsAttention } from '../../program/operations/reconciliation.ts';
 import { alarmLines } from '../fleets/alarm-text.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { suspensionLines } from '../listings/listing-text.ts';
 import { reconciliationLabels } from '../network/reconcile-action.ts';
 import { command, shellWord } from '../output/command-hints.ts';
 import { describeFlow } from '../output/health-text.ts';
@@ -48,6 +49,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
       freshness: await call('network.freshness', {}),
       entries: await call('health.list', {}),
       reconciliation: await call('reconciliation.get', {}),
+      suspended: (await call('listing.mine', {})).items.filter(({ suspended }) => suspended),
       alarms: await call('alarm.list', { onlyCurrent: true }),
     };
   });
@@ -65,6 +67,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
     reconciliation: reconciliation.state,
     updatesNeeded: { storageNodes: [], judges: [] },
     health: entries,
+    suspendedListings: answers.suspended.map((own) => ({ ...own, listingId: own.priced.listingId })),
   });
 
   const { name, blockNumber, blockSeconds, makesBlocks, clockAheadSeconds, pkg, proxies, threshold, trust, connection } = status;
@@ -93,6 +96,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
   for (const { company, warning } of status.warnings) print(`Warning about ${company}: ${english(warning)}`);
   if (needsAttention(reconciliation))
     print(`${reconciliationLabels[reconciliation.state]} See: ${command('network reconcile', options.home)}`);
+  print(...answers.suspended.flatMap((own) => suspensionLines(own, options.home)));
   print(...alarmLines(answers.alarms));
   if (entries.length > 0)
     print('', ...entries.map((entry) => `${entry.machineState ? 'machine' : entry.about.kind} "${entry.name}": ${describeFlow(entry)}`));

@@ -90,7 +90,9 @@ export function subscriptionCommand(): Command {
 }
 
 export function addOrderCommands(catalogue: Command): void {
-  accepting(homeCommand(catalogue, 'buy', 'buy a listed dataset, receive it, check it and pay'))
+  accepting(
+    homeCommand(catalogue, 'buy', 'buy a listed dataset, receive it, check it and pay; a script needs --price unless the dataset is free'),
+  )
     .option('--wait <seconds>', "how long to wait for the owner's offer; the order stays open afterwards", '120')
     .action(orderActions.buy);
   homeCommand(catalogue, 'orders', 'list your orders of listed datasets').action(orderActions.list);

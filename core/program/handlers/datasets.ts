@@ -73,6 +73,10 @@ export function datasetHandlers(
       const watch = { signal, onTransfer: progressOf('import', onProgress) };
       const { work, ...imported } = await importDataset(openHome, request, watch, published?.requirement);
       try {
+        if (imported.changes) {
+          const { suspendCorrectedListings } = await import('../../features/listings/selling/suspension.ts');
+          await suspendCorrectedListings(member, work.datasetId, imported.changes);
+        }
         for (const file of [request.path, ...(request.morePaths ?? [])])
           if (typeof file === 'string') await watched.note(file, work.datasetId, signal);
       } finally {

@@ -25,6 +25,7 @@ export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: b
   // Also query the payments, because only they include the sales of the profile's delegate (its background process for feeds).
   const sold = useCall('offer.payments', { side: 'owner', limit: 1 }, sells);
   const datasets = useCall('dataset.summary', {}, sells);
+  const listings = useCall('listing.mine', {}, sells);
   const watched = useCall('watch.get', {}, sells);
   const open = useCall('requirement.open', { filter: 'can-meet', limit: REQUESTS_MAX }, sells);
   const mine = useCall(
@@ -42,6 +43,7 @@ export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: b
       moreOffers: Math.max(0, (offers.data?.total ?? 0) - TRADES_MAX),
       paidOfferId: paid.data?.items[0]?.offerId ?? sold.data?.items[0]?.offer.offerId ?? null,
       datasets: datasets.data ?? { total: 0, stopped: [] },
+      listings: listings.data?.items ?? [],
       watched: watched.data?.files ?? [],
       open: open.data ?? { items: [], total: 0, open: 0 },
       mine: mine.data ?? { items: [], total: 0, all: 0, open: 0 },

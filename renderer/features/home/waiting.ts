@@ -4,6 +4,7 @@
  */
 
 import { DAY_MS } from '../../../core/base/durations.ts';
+import type { OwnListingView } from '../../../core/features/listings/operations/listings.ts';
 import type { IdentityView } from '../../../core/platform/operations/identity.ts';
 import type { WatchedFolderView } from '../../../core/trade/operations/datasets.ts';
 import { isMyTurn, isOver } from '../../../core/trade/operations/offer-states.ts';
@@ -38,6 +39,7 @@ export interface UnderWay {
   /** The latest trade that has been paid. */
   readonly paidOfferId: string | null;
   readonly datasets: ResponseOf<'dataset.summary'>;
+  readonly listings: readonly OwnListingView[];
   readonly watched: WatchedFolderView['files'];
   /** The first page of other members' requests that the user can meet (`open`), and of the user's own waiting requests (`mine`). */
   readonly open: ResponseOf<'requirement.open'>;
@@ -85,6 +87,11 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
     const kind = world.offers.at(-1)?.side === 'owner' ? 'offer' : 'purchase';
     const to = kind === 'offer' ? '/grants' : '/requirements';
     forOthers.push({ id: 'more-trades', kind, text: home('more-trades', { count: world.moreOffers }), subject: null, to, dueAt: null });
+  }
+  for (const { suspended, title, datasetId, priced } of world.listings) {
+    if (suspended === undefined) continue;
+    const to = `/datasets/${datasetId}/sale`;
+    forMe.push({ id: `listing-${priced.listingId}`, kind: 'dataset', text: home(`listing.${suspended}`), subject: title, to, dueAt: null });
   }
   const count = world.watched.filter(({ state }) => state === 'waiting' || state === 'failed').length;
   if (count > 0)

@@ -141,7 +141,11 @@ interface DialogProps extends Opened {
   /** Null for data without times. */
   readonly zone: Zone | null;
   /** The form field that asks whether to keep delivering while the app is locked, and the means to apply the user's choice. */
-  readonly keep: { readonly field: ReactNode; readonly consent?: Pick<ShareChoice, 'inDelegate'>; save?(): void };
+  readonly keep: {
+    readonly field: ReactNode | ((price: string) => ReactNode);
+    readonly consent?: Pick<ShareChoice, 'inDelegate'>;
+    save?(): void;
+  };
   /** Further options. */
   readonly children?: ReactNode;
 }
@@ -232,7 +236,9 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
         {conditions.field}
         {limits !== null && error === null && (plan ? <Plan plan={plan} /> : <Skeleton lines={4} />)}
         {admission.field}
-        <UsesCoins value={usesCoins || draft.price.trim() !== ''}>{keep.field}</UsesCoins>
+        <UsesCoins value={usesCoins || draft.price.trim() !== ''}>
+          {typeof keep.field === 'function' ? keep.field(draft.price) : keep.field}
+        </UsesCoins>
       </Stack>
     </Dialog>
   );

@@ -258,7 +258,8 @@ test('when the network is back, the queue is sent, apart from a listing whose te
   expect((await ask(window, 'activity.list', { offerId: offers.queued })).items.map(({ event }) => event)).toEqual(['Offered']);
   expect((await ask(window, 'listing.mine', { datasetId: datasets.listed })).items).toMatchObject([{ obstacle: null }]);
   expect((await ask(window, 'listing.mine', { datasetId: datasets.outdated })).items).toEqual([]);
-  expect((await ask(window, 'share.list', { inDelegate: true })).map((share) => share.with)).toEqual(['Maker', 'Insurer']);
+  expect((await ask(window, 'share.list', { inDelegate: true })).map((share) => share.with)).toEqual(['Maker']);
+  expect((await ask(window, 'share.list', {})).map((share) => share.with)).toEqual(['Insurer']);
 });
 
 test("the owner saves a share's invitation, and the analyst has the data", async () => {

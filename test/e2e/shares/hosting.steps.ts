@@ -108,11 +108,11 @@ test('Home leads to an invitation that names one port and carries an admission',
 test('one call with one code for each side confirms the share, after at most 14 clicks of the host', async () => {
   const { owner } = scene;
   // The page must still show the code after the lock has cleared the window.
-  const [share] = await ask(owner.window, 'share.list', { inDelegate: true });
+  const [share] = await ask(owner.window, 'share.list', {});
   await ask(owner.window, 'lock.lock', {});
   await ask(owner.window, 'lock.unlock', {});
   await willSaveTo(owner.app, join(folder, 'spare.vouchsafe-share'));
-  await ask(owner.window, 'share.save', { shareId: share?.shareId ?? '', inDelegate: true });
+  await ask(owner.window, 'share.save', { shareId: share?.shareId ?? '' });
   const customer = await startApp({ words: [invitation] });
   onTestFinished(() => customer.close());
   const { press, type } = handsAt(customer.window);

@@ -24,10 +24,6 @@ test('a share with a price needs the partner’s consent and coins, and My data 
   await says(owner, 'Pump 7 · No limit · Free');
   await says(owner, /^A share with a price is not sealed/);
   await expectGoodLayout(owner, 'share-earlier');
-  await owner.window
-    .getByRole('dialog')
-    .getByText(/^Keep .* locked$/)
-    .click();
   await invite('priced', { unseals: true });
   await openOutside(partner, fileOf('priced'));
   await handsAt(partner.window).agree('Accept');

@@ -253,7 +253,7 @@ test('an order waits for its owner, and a repeated order pays once', async () =>
   const { priced } = await home('owner').call('listing.add', { ...dataset, preview: 'chart' });
   await close('owner');
   const { call } = home('restored');
-  const place = (waitSeconds: number) => call('order.place', { listing: priced.link, pseudonymIndex: 0, waitSeconds });
+  const place = (waitSeconds: number) => call('order.place', { listing: priced.link, price: priced.price, pseudonymIndex: 0, waitSeconds });
   const first = await place(0);
   expect(await call('order.cancel', { requestId: first.requestId })).toMatchObject({ state: 'cancelled' });
   const { requestId, state } = await place(1);

@@ -69,7 +69,7 @@ async function offered(): Promise<bigint> {
 
 async function placeOrder(name: string): Promise<OpenHome> {
   const person = await net.person(name, entityRoles.consumer);
-  const order = await (await programOf(person)).call('order.place', { listing, pseudonymIndex: 0, waitSeconds: 0 }, asCommand);
+  const order = await (await programOf(person)).call('order.place', { listing, price, pseudonymIndex: 0, waitSeconds: 0 }, asCommand);
   orders.set(name, order.requestId);
   return person;
 }
@@ -170,7 +170,7 @@ test('orders move to the newest market and pay once, also if a backup orders aga
       .toMatchObject([{ listingTitle: expect.any(String) }]);
   }
   const backup = await renewed('backup');
-  const again = await (await programOf(backup)).call('order.place', { listing, pseudonymIndex: 0, waitSeconds: 120 }, asCommand);
+  const again = await (await programOf(backup)).call('order.place', { listing, price, pseudonymIndex: 0, waitSeconds: 120 }, asCommand);
   expect(again.state).toBe('paid');
   const [old, newest] = backup.network.markets.map(({ address }) => address);
   await expect

@@ -65,7 +65,7 @@ test('an unnamed owner sees who asks for named owners, and makes no offer', asyn
 test('a description cannot pass for a confirmed name', async () => {
   const { link } = await gateway.cli('listing', 'add', partId, '--price', '1', '--check-on-delivery', '--description', recorded);
   expect((await textOf(buyer, 'catalogue', 'list')).match(/^Recorded by.*/gm)).toEqual(['Recorded by an unnamed member']);
-  expect(await textOf(buyer, 'catalogue', 'buy', link, '--owner-name', ownerName)).toContain('OWNER_NAME_DIFFERS');
+  expect(await textOf(buyer, 'catalogue', 'buy', link, '--price', '1', '--owner-name', ownerName)).toContain('OWNER_NAME_DIFFERS');
   expect(await buyer.cli('catalogue', 'orders')).toEqual([]);
 });
 

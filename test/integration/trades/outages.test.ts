@@ -159,7 +159,8 @@ test('an order that is repeated after a lost request and a lost payment publishe
   const listing = { datasetId, keywords: [], price: '1000', admits: 'all' as const, checkOnDelivery: true };
   const { priced } = await owner.call('listing.add', listing, asCommand);
   const buyer = await open('fred');
-  const order = (waitSeconds: number) => buyer.call('order.place', { listing: priced.link, pseudonymIndex: 0, waitSeconds }, asCommand);
+  const order = (waitSeconds: number) =>
+    buyer.call('order.place', { listing: priced.link, price: priced.price, pseudonymIndex: 0, waitSeconds }, asCommand);
   const offers = async () => (await net.buyer.index.offers({ buyers: [address] })).items.map(({ state }) => state);
   const mayHaveHappened = { code: 'CHAIN_UNREACHABLE', text: { consequence: expect.stringContaining('may have taken effect') } };
 
@@ -187,7 +188,7 @@ test('an interrupted order stays cancelled if another order of its listing is pa
     return work(buyer).finally(() => buyer.close());
   }
   const order = (buyer: MemberProgram) =>
-    buyer.call('order.place', { listing: priced.link, pseudonymIndex: 0, waitSeconds: 60 }, asCommand);
+    buyer.call('order.place', { listing: priced.link, price: priced.price, pseudonymIndex: 0, waitSeconds: 60 }, asCommand);
 
   // Version 0.6.0 placed a second order beside the interrupted one. Hiding that one leads to the same state.
   const interrupted = await inBuyer(async (buyer) => {

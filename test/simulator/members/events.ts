@@ -47,7 +47,8 @@ const events: Readonly<Record<string, Event>> = {
   order: event(buyers, async function* (buyer, context) {
     const owner = context.random.pick(context.world.owners);
     context.note(`orders the dataset of ${owner.name}`);
-    yield* command(context, () => buyer.call('order.place', { listing: owner.dataset.link, pseudonymIndex: 0, waitSeconds: 0 }));
+    const order = { listing: owner.dataset.link, price: owner.dataset.price, pseudonymIndex: 0, waitSeconds: 0 };
+    yield* command(context, () => buyer.call('order.place', order));
   }),
 
   ...shareEvents,

@@ -34,7 +34,7 @@ export interface GivenShare {
 
 export class Owner extends Computer {
   readonly feed = { name: NAME, link: '', listingId: '', price: COIN / 10n, columns: FIRST_COLUMNS };
-  readonly dataset = { datasetId: '', link: '', listingId: '' };
+  readonly dataset = { datasetId: '', link: '', listingId: '', price: '' };
   readonly shares: GivenShare[] = [];
   /** The days whose readings the machine still has to send. */
   readonly backlog: number[] = [];
@@ -80,7 +80,7 @@ export class Owner extends Computer {
     const yesterday = { name: NAME, fromMs: startOfDay(-1), toMs: startOfDay(0), columns, pseudonymIndex: 0 };
     const { datasetId } = await this.call('source.import', yesterday);
     const { priced } = await this.call('listing.add', { ...terms, datasetId, keywords: [] });
-    Object.assign(this.dataset, { datasetId, link: priced.link, listingId: priced.listingId });
+    Object.assign(this.dataset, { datasetId, link: priced.link, listingId: priced.listingId, price: priced.price });
   }
 
   async sendBacklog(): Promise<void> {

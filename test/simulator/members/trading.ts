@@ -21,7 +21,7 @@ async function trialFailure(world: World): Promise<string | null> {
     const { datasetId } = await plant.owner.call('dataset.import', { path, columns: null, pseudonymIndex: 0 });
     const terms = { price: String(COIN / 10n), checkOnDelivery: true, admits: 'all' } as const;
     const { link, listingId } = (await plant.owner.call('listing.add', { ...terms, datasetId, keywords: [] })).priced;
-    await plant.buyer.call('order.place', { listing: link, pseudonymIndex: 0, waitSeconds: 0 });
+    await plant.buyer.call('order.place', { listing: link, price: terms.price, pseudonymIndex: 0, waitSeconds: 0 });
     const order = async () => (await plant.buyer.call('order.list', { listingId })).items[0];
     await settle(world, POLL_TICK_MS, 1);
     if ((await order())?.state !== 'paid') await settle(world, RETRY_TICK_MS, 2);

@@ -74,7 +74,7 @@ export class QueuedSales {
     const dataset = await requireDataset(openHome, datasetId);
     requirePlainDataset(dataset);
     await checkedConditions(openHome, request, { signal });
-    if (request.replaces === null || request.preview !== undefined)
+    if (request.replaces === null || request.preview)
       await requireAgreement(this.#member, request.acceptUnsealed, [await lineageOf(openHome, datasetId)]);
     const exposure = await this.#exposureOf(datasetId);
     return this.#add(datasetId, { decision: { kind: 'listing', request }, title: dataset.name, exposure, sealed: null });

@@ -169,6 +169,7 @@ describe('outside the sample network, the first-trade guide', () => {
         moreOffers: 0,
         paidOfferId: null,
         datasets: none,
+        listings: [],
         watched: [],
         open: { items: [], total: 0, open: 0 },
         mine: { items: [], total: 0, all: 0, open: 0 },

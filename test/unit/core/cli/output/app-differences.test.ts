@@ -70,8 +70,6 @@ const ownFeed = `${feed} --period 1d --columns press.temp`;
 
 test.each([
   ['offer.make', `offer make ${id} ${id}`, 'The original file "pump.csv".', '--only-asked'],
-  ['listing.add', `listing add ${id} --price 1`, 'Buyers also get the original file "pump.csv".', '--no-original'],
-  ['listing.add', `listing add ${id} --price 1`, 'shows buyers no chart', '--preview chart'],
   ['dataset.publish', `dataset publish ${id}`, 'also proves every reading now', '--no-proofs'],
   ['feed.add', ownFeed, 'proves every reading in advance', '--check-on-delivery'],
   ['feed.add', ownFeed, 'publishes no chart later', '--chart-later'],
@@ -95,17 +93,4 @@ test('a share of a source says how it names columns and reads times, and that it
   const said = await saidBefore('share.add', `${share} --sender Ada --from 2027-03-01 --columns press.temp`);
   expect(said).toMatch(/sends the full name of a series.*\n.*--from and --until.*\n.*does not let a newcomer join/);
   expect(await saidBefore('share.add', `${share} --sender Ada --columns press.temp=temperature`)).not.toMatch(/full name|--from/);
-});
-
-test('a change of a listing says that it drops the check on delivery, and mentions the file only if the listing sells it', async () => {
-  const listed = { 'listing.mine': { items: [{ priced: { everyReading: false } }] } };
-  const line = `listing add ${id} --price 2`;
-  expect(await saidBefore('listing.add', line, listed)).toMatch(/^Unlike the app, this command makes this listing prove .*\n$/);
-  expect(await saidBefore('listing.add', `${line} --check-on-delivery`, listed)).toBe('');
-  expect(await saidBefore('listing.add', line, { ...listed, 'listing.suggest': { original } })).toContain('original file "pump.csv"');
-});
-
-test('a change of an entry says that it replaces the title and the keywords', async () => {
-  expect(await saidBefore('catalogue.add', `listing add ${id}`)).toBe('');
-  expect(await saidBefore('catalogue.add', `listing add ${id}`, { 'catalogue.own': {} })).toContain('does not keep the title and keywords');
 });

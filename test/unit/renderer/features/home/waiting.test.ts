@@ -15,6 +15,7 @@ function host(delegate: string | null): UnderWay {
     moreOffers: 0,
     paidOfferId: null,
     datasets: { total: 0, stopped: [] },
+    listings: [],
     watched: [],
     open: { items: [], total: 0, open: 0 },
     mine: { items: [], total: 0, all: 0, open: 0 },
