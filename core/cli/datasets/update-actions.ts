@@ -8,6 +8,8 @@ import { needsConsent } from '../../trade/rules/datasets/update-rules.ts';
 import type { UpdateMode } from '../../trade/rules/datasets/versions.ts';
 import { withMember } from '../homes/unlock.ts';
 import { id32 } from '../input/arguments.ts';
+import { suspensionLines } from '../listings/listing-text.ts';
+import { looksStandalone } from '../member/standalone-home.ts';
 import { command } from '../output/command-hints.ts';
 import { addResult, formatMs, print, printFields, printMessage, warn, warnUnlessJson } from '../output/output.ts';
 import { buildImportRequest, type ImportCommandOptions, withImportFiles } from './import-actions.ts';
@@ -21,7 +23,7 @@ interface UpdateOptions extends Omit<ImportCommandOptions, 'pseudonym'> {
 
 export async function update(mode: UpdateMode, text: string, paths: readonly string[], options: UpdateOptions): Promise<void> {
   const { home, dryRun, acceptChanges, newSettings } = options;
-  const { made, changes, report, exclusiveSale } = await withMember(options, async (call) => {
+  const { made, changes, report, exclusiveSale, listings } = await withMember(options, async (call) => {
     const { datasetId, settings, refusals } = await call('dataset.importSettings', { datasetId: id32(text, 'dataset') });
     if (refusals[mode] !== null) throw errorOf(refusals[mode]);
     if (settings === null) printMessage('This dataset has no stored import settings. If its import needed options, give them again.');
@@ -35,9 +37,10 @@ export async function update(mode: UpdateMode, text: string, paths: readonly str
         const proposal = await call('dataset.proposeUpdate', { ...choices, datasetId }, caller);
         if (proposal.mode !== mode) printMessage(`For these files, Vouchsafe proposes dataset ${proposal.mode}.`);
       }
-      if (dryRun) return { made: undefined, ...(await call('dataset.previewUpdate', request, caller)) };
+      if (dryRun) return { made: undefined, listings: [], ...(await call('dataset.previewUpdate', request, caller)) };
       const dataset = await call('dataset.import', { ...request, pseudonymIndex }, caller);
-      return { made: dataset, changes: dataset.changes as Changes, report: dataset.report, exclusiveSale: undefined };
+      const listings = looksStandalone(home) ? [] : (await call('listing.mine', {})).items;
+      return { made: dataset, listings, changes: dataset.changes as Changes, report: dataset.report, exclusiveSale: undefined };
     });
   });
 
@@ -64,6 +67,7 @@ export async function update(mode: UpdateMode, text: string, paths: readonly str
         `The app and "vouchsafe run" take it back automatically. To try again now, run: ${command(`offer continue ${offerId}`, home)}`,
       );
   }
+  warn(...listings.flatMap((own) => (own.suspended === 'corrected' ? suspensionLines(own, home) : [])));
   print(`Publish it with: ${command(`dataset publish ${made.datasetId}`, home)}`);
 }
 
