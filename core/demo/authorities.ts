@@ -26,7 +26,7 @@ import { tryRequest } from '../trade/owner/offers.ts';
 import { playCeremony } from './ceremony.ts';
 import { type Company, DemoCompanies, isWaiting } from './companies.ts';
 import { codeOf, DataNotFitting, PRICE, requirementFor } from './sale.ts';
-import { digestOf, type StoryListener, type StoryPlan } from './story-parts.ts';
+import { digestOf, digestOfSent, type StoryListener, type StoryPlan } from './story-parts.ts';
 import { whenVisible } from './when-visible.ts';
 
 /** The starting balance of the owner and of the buyer, in wei. */
@@ -159,7 +159,7 @@ async function sell({ plan, listener, owner, buyer, datasetId }: TradeContext, {
   await advanceBuying(buyer, BigInt(offerId), { buy: true, confirm });
   const copy = join(plan.folder, `received-${requestId.slice(2, 10)}.csv`);
   await saveBought(buyer, offerId, copy);
-  listener.check('the received file equals the sent one', (await digestOf(copy)) === (await digestOf(plan.data)));
+  listener.check('the received file equals the sent one', (await digestOf(copy)) === (await digestOfSent(plan, owner, datasetId)));
   return BigInt(offerId);
 }
 

@@ -4,7 +4,7 @@
  * Each step checks the existing state first, so the demo can resume after it is killed.
  */
 
-import { rm, writeFile } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AppError, isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
@@ -12,14 +12,12 @@ import { formatCoins } from '../base/coins.ts';
 import { DAY_SECONDS } from '../base/durations.ts';
 import type { ErrorCode } from '../base/error-codes/index.ts';
 import { english } from '../base/sentence.ts';
-import { csvOf } from '../dataset/table/csv.ts';
 import { readUnit } from '../dataset/units/spelling.ts';
 import type { OpenHome } from '../platform/member/home/open-home.ts';
 import type { TradeOffer } from '../platform/rules/market/market.ts';
 import { bindingClaimIn } from '../platform/rules/market/preview-claim.ts';
 import type { Watch } from '../platform/rules/workflows/watch.ts';
 import { inspectTable } from '../platform/tables/import/inspect.ts';
-import { withTable } from '../platform/tables/table-folder.ts';
 import { advanceBuying } from '../program/policies/buyer.ts';
 import { advanceSale, advanceTable, draftSale } from '../program/policies/owner-steps.ts';
 import { type Requirement, testsAsked } from '../proofs/conditions/requirement.ts';
@@ -36,7 +34,7 @@ import { offeredData } from '../trade/owner/offered-data.ts';
 import { sales, type Trial, tryRequest } from '../trade/owner/offers.ts';
 import type { RequestWork } from '../trade/rules/request-workflow.ts';
 import { datasetSteps, formatCount, narrator, offerSteps, purchaseSteps, requestSentence, requestSteps } from './narration.ts';
-import { abbreviateHex, digestOf, isInBlockOrder, type StoryListener, type StoryPlan } from './story-parts.ts';
+import { abbreviateHex, digestOf, digestOfSent, isInBlockOrder, type StoryListener, type StoryPlan } from './story-parts.ts';
 import { whenVisible } from './when-visible.ts';
 
 /** Thrown if the data does not meet the buyer's requirement. The demo then stops before anything is offered. */
@@ -109,7 +107,7 @@ export async function playSale(plan: StoryPlan, owner: OpenHome, buyer: OpenHome
   await rm(copy, { force: true });
   await saveBought(buyer, offerId, copy);
   listener.done(`Carl has received ${formatCount(rows)} rows, and confirms the purchase.`);
-  const sent = await digestOf(await savePartAsCsv(plan, owner, datasetId));
+  const sent = await digestOfSent(plan, owner, datasetId);
   const arrived = await digestOf(copy);
   listener.check(`the received file equals the sent one: SHA-256 ${arrived}`, sent === arrived);
 
@@ -148,13 +146,6 @@ async function importAndMakePart(plan: StoryPlan, owner: OpenHome, requestId: He
   const partRows = endRow - firstRow;
   listener.done(`She cuts out what Carl asks for: ${formatCount(partRows)} rows of ${kept.length} columns, without the original file.`);
   return { sourceId: source.datasetId, datasetId: work.datasetId, positions, rows: partRows };
-}
-
-/** Writes the owner's part as CSV, and returns the file's path. */
-async function savePartAsCsv({ folder }: StoryPlan, owner: OpenHome, datasetId: Hex): Promise<string> {
-  const path = join(folder, 'sent.csv');
-  await withTable((await owner.tables).ownFiles(datasetId), (table) => writeFile(path, csvOf(table)));
-  return path;
 }
 
 async function showPreview(buyer: OpenHome, offer: TradeOffer | null, listener: StoryListener): Promise<void> {

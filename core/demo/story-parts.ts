@@ -4,9 +4,14 @@
  */
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { AppError } from '../base/app-error.ts';
+import type { Hex } from '../base/bytes.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
+import { csvOf } from '../dataset/table/csv.ts';
+import type { OpenHome } from '../platform/member/home/open-home.ts';
+import { withTable } from '../platform/tables/table-folder.ts';
 import type { QualityTest } from '../proofs/quality/tests.ts';
 
 /** The inputs of a demo run. */
@@ -37,6 +42,13 @@ export interface StoryListener {
   /** Reports a check. A failed check stops the demo. */
   check(what: string, holds: boolean): void;
   progress(what: string): void;
+}
+
+/** Saves the table that the owner has sold as CSV, and returns the SHA-256 of that file. */
+export async function digestOfSent({ folder }: StoryPlan, owner: OpenHome, datasetId: Hex): Promise<string> {
+  const path = join(folder, 'sent.csv');
+  await withTable((await owner.tables).ownFiles(datasetId), (table) => writeFile(path, csvOf(table)));
+  return digestOf(path);
 }
 
 /** Returns the SHA-256 of a file in hexadecimal. */

@@ -256,3 +256,15 @@ async function countReadings(rows: Uint8Array, earlier: Cells, later: Cells, cou
     }
   }
 }
+
+/** Whether earlier readings or their units are changed or removed. */
+export function corrects({ readings, units }: Changes): boolean {
+  return readings.changed + readings.removed + units.length > 0;
+}
+
+/** Whether the corrections may lie within a period. A changed unit concerns all times. */
+export function correctsPeriod({ spans, units }: Changes, period: Changes['before']['period']): boolean {
+  const corrected = spans.filter(({ effect }) => effect === 'changed' || effect === 'removed');
+  if (period === null || corrected.length === 0 || units.length > 0) return true;
+  return corrected.some(({ firstMs, lastMs }) => firstMs <= period.lastMs && period.firstMs <= lastMs);
+}

@@ -5,7 +5,7 @@
 
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
-import type { Changes } from '../../dataset/table/changes.ts';
+import { type Changes, corrects, correctsPeriod } from '../../dataset/table/changes.ts';
 import { viewOfError } from '../../platform/hosting/link.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import { blockingErrorOf, type MemberContext } from '../../platform/member/work/member-context.ts';
@@ -14,7 +14,6 @@ import type { ResponseOf } from '../../platform/operations/table.ts';
 import { datasets } from '../datasets/datasets.ts';
 import { lineages } from '../datasets/lineage.ts';
 import { histories } from '../datasets/versions.ts';
-import type { Footprint } from '../rules/overlap.ts';
 import { saleDocument } from '../rules/sale-record.ts';
 import { sales } from './offers.ts';
 import { unendedSales } from './withdrawal.ts';
@@ -54,7 +53,7 @@ async function markCorrected({ openHome, agenda }: MemberContext, versionId: Hex
   for (const { datasetId } of await datasets(openHome)) {
     const lineage = known.get(datasetId);
     if (!offeredIds.has(datasetId) || lineage === undefined || !versionIds.has(lineage.root)) continue;
-    if (!touches(changes, lineage) || !(await differs(openHome, datasetId, versionId))) continue;
+    if (!correctsPeriod(changes, lineage.period) || !(await differs(openHome, datasetId, versionId))) continue;
     for (const { offerId, listed } of await unendedSales(openHome, datasetId)) {
       if (listed) continue;
       // The job stops first, because it would save its own copy of the record over the mark.
@@ -65,15 +64,6 @@ async function markCorrected({ openHome, agenda }: MemberContext, versionId: Hex
     }
   }
   return offerIds;
-}
-
-const corrects = ({ readings, units }: Changes): boolean => readings.changed + readings.removed + units.length > 0;
-
-/** Whether the corrections may lie within a period. A changed unit concerns all times. */
-function touches({ spans, units }: Changes, { period }: Footprint): boolean {
-  const corrected = spans.filter(({ effect }) => effect === 'changed' || effect === 'removed');
-  if (period === null || corrected.length === 0 || units.length > 0) return true;
-  return corrected.some(({ firstMs, lastMs }) => firstMs <= period.lastMs && period.firstMs <= lastMs);
 }
 
 /** Whether a dataset has readings that the version lacks. That is also true of a part that is thinned, rounded or renamed. */

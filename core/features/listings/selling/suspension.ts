@@ -6,7 +6,7 @@
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
-import type { Changes } from '../../../dataset/table/changes.ts';
+import { type Changes, corrects, correctsPeriod } from '../../../dataset/table/changes.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import { copiedDatasets, saveCopied } from '../../../trade/datasets/copy-records.ts';
@@ -84,26 +84,16 @@ export async function suspendListings({ openHome, changed }: MemberContext, isCo
  */
 export async function suspendCorrectedListings(member: MemberContext, datasetId: Hex, changes: Changes): Promise<void> {
   const { openHome } = member;
-  const periods = correctedPeriods(changes);
   const earlierId = (await histories(openHome))(datasetId).existing.at(-2)?.datasetId;
-  if (periods.length === 0 || earlierId === undefined) return;
+  if (!corrects(changes) || earlierId === undefined) return;
   const earlier = await lineageOf(openHome, earlierId);
   const known = await lineages(openHome);
 
   const isCorrected = (soldId: Hex) => {
     const sold = known.get(soldId);
-    if (sold === undefined || overlapOf(sold, earlier, () => []) !== 'yes') return false;
-    const { period } = sold;
-    return periods.some((each) => each === null || period === null || (each.firstMs <= period.lastMs && period.firstMs <= each.lastMs));
+    return sold !== undefined && overlapOf(sold, earlier, () => []) === 'yes' && correctsPeriod(changes, sold.period);
   };
   await suspendListings(member, isCorrected);
   for (const copied of await copiedDatasets(openHome))
     if (copied.isOnSale && isCorrected(copied.datasetId)) await saveCopied(openHome, { ...copied, isCorrected: true });
-}
-
-/** Returns the periods in which readings were changed or removed. Null stands for the whole table. */
-function correctedPeriods({ readings, units, spans }: Changes): Changes['before']['period'][] {
-  if (units.length > 0) return [null];
-  if (readings.changed + readings.removed === 0) return [];
-  return spans.length === 0 ? [null] : spans.filter(({ effect }) => effect === 'changed' || effect === 'removed');
 }
