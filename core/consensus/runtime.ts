@@ -84,6 +84,8 @@ interface RuntimeOptions {
    * If so, the member signs nothing until its peers have sent back the votes that they received from it.
    */
   readonly needsRecovery: boolean;
+  /** Whether the validator with this key runs on the same company's node as this one. By default, none does. */
+  readonly isOwnCompany?: (key: Hex) => boolean;
   /** Called when recovery is complete and the vote log is reliable again. */
   readonly onRecovered: () => void;
   readonly log: VoteLog;
@@ -492,10 +494,11 @@ export class Runtime {
     const { committee, epochStart } = this.#trust;
     const self = committee.memberWith(this.#options.key);
     const { sign, random } = this.#options;
+    const isOwnCompany = (member: number) => this.#options.isOwnCompany?.(committee.nameOf(member)) === true;
     this.#machine =
       self === undefined || this.#observesBecause !== null
         ? null
-        : new RbftMachine({ committee, self, epochStart, sign, random, restored, needsRecovery: this.#needsRecovery });
+        : new RbftMachine({ committee, self, epochStart, sign, random, restored, needsRecovery: this.#needsRecovery, isOwnCompany });
     const status = this.#machine?.status;
     const start = `started in epoch ${committee.epoch} at height ${this.final.height}`;
     this.#options.onTransition?.(status ? `member ${self} ${start}, view ${status.view}, term ${status.term}` : `observer ${start}`);

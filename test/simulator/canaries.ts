@@ -21,8 +21,8 @@ export interface Canary {
   readonly seedsMax: number;
   /** If set, the simulator runs only the seeds with this network size. For example, `5x3` means five groups of three. */
   readonly network?: string;
-  /** If set, the simulator runs only the seeds in which whole groups lose their vote logs. */
-  readonly losesGroups?: true;
+  /** The simulator's flag for the way in which vote logs are lost: by whole groups, or by one of three companies. */
+  readonly loss?: '--lost-groups' | '--three-companies';
 }
 
 const viewChange = 'core/consensus/view-change.ts';
@@ -164,7 +164,7 @@ export const canaries: readonly Canary[] = [
     caughtAs: /^S(1|7|13):/,
     seedsMax: 200,
     network: '4x3',
-    losesGroups: true,
+    loss: '--lost-groups',
   },
   {
     name: 'the members of a group that has lost its logs vouch for each other',
@@ -172,7 +172,14 @@ export const canaries: readonly Canary[] = [
     caughtAs: /^S(1|6|7|9|13):/,
     seedsMax: 400,
     network: '4x3',
-    losesGroups: true,
+    loss: '--lost-groups',
+  },
+  {
+    name: 'one of three companies recovers without waiting for both others',
+    edits: [{ file: lostVotes, find: 'return shared.length > 1 ? shared : [];', replace: 'return shared.slice(0, 0);' }],
+    caughtAs: /^S(1|2|7|13):/,
+    seedsMax: 3,
+    loss: '--three-companies',
   },
   {
     name: 'a recovering member believes any view after a timeout',
@@ -180,7 +187,7 @@ export const canaries: readonly Canary[] = [
     caughtAs: /^S15/,
     seedsMax: 200,
     network: '4x3',
-    losesGroups: true,
+    loss: '--lost-groups',
   },
   {
     name: 'a member locks on a block that it does not hold',

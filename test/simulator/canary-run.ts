@@ -9,11 +9,11 @@ import type { Canary } from './canaries.ts';
 export const quickSeedsMax = 50;
 
 /** Returns the first violation that the simulator finds. If there is no violation, returns the simulator's output. */
-export function violationIn({ edits, seedsMax, network, losesGroups }: Canary): string {
+export function violationIn({ edits, seedsMax, network, loss }: Canary): string {
   const folder = makeBrokenCopy(edits);
   try {
     const options = ['--seeds', String(seedsMax), '--failures', '1', ...(network === undefined ? [] : ['--network', network])];
-    if (losesGroups) options.push('--lost-groups');
+    if (loss !== undefined) options.push(loss);
     const run = spawnSync(process.execPath, [path.join(folder, 'test/simulator/main.ts'), ...options], {
       encoding: 'utf8',
       env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },

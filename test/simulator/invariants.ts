@@ -216,6 +216,11 @@ export class Invariants {
     this.#places.set(node, { epoch, view, height });
   }
 
+  /** Records that a node's ledger was restored from a backup, which ends at `height`. */
+  onRestored(node: number, height: number): void {
+    this.#reportedHeights.set(node, Math.min(height, this.#reportedHeights.get(node) ?? 0));
+  }
+
   /**
    * Records that a node lost durable records. Until the node rejoins, its view and height may decrease, and it may forget a COMMIT vote.
    */

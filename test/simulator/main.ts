@@ -6,6 +6,7 @@
 import { parseArgs } from 'node:util';
 import { addCoverage, coverageNames, noCoverage } from './coverage.ts';
 import { runSeed, setUpOf } from './run.ts';
+import { runThreeCompanies } from './three-companies.ts';
 
 const { values } = parseArgs({
   options: {
@@ -21,15 +22,21 @@ const { values } = parseArgs({
     network: { type: 'string' },
     /** Runs only the seeds in which whole groups lose their vote logs. */
     'lost-groups': { type: 'boolean', default: false },
+    /** Plays the restore of one of three companies instead of random faults. */
+    'three-companies': { type: 'boolean', default: false },
   },
 });
 const print = (line: string) => process.stdout.write(`${line}\n`);
 const failuresMax = Number(values.failures);
 // The canaries run this file in a copy of the sources that lacks the layouts.
 const changesOf = values.regroup ? (await import('./regrouping.ts')).regroupingOf : () => ({});
+const simulate: typeof runThreeCompanies = values['three-companies']
+  ? runThreeCompanies
+  : (seed, onTrace) => runSeed(seed, onTrace, changesOf(seed));
+const replayFlags = (['regroup', 'three-companies'] as const).map((flag) => (values[flag] ? ` --${flag}` : '')).join('');
 
 if (values.seed !== undefined) {
-  const { violation, traceHash, coverage } = runSeed(Number(values.seed), values.trace ? print : undefined, changesOf(Number(values.seed)));
+  const { violation, traceHash, coverage } = simulate(Number(values.seed), values.trace ? print : undefined);
   print(`seed ${values.seed}: ${violation ?? 'all invariants hold'}; trace ${traceHash}`);
   for (const name of coverageNames) print(`  ${name}: ${coverage[name]}`);
   process.exitCode = violation === null ? 0 : 1;
@@ -42,12 +49,12 @@ if (values.seed !== undefined) {
     const { groups, members, lostGroups } = setUpOf(seed);
     if (values.network !== undefined && values.network !== `${groups}x${members}`) continue;
     if (values['lost-groups'] && lostGroups.length === 0) continue;
-    const { violation, coverage } = runSeed(seed, undefined, changesOf(seed));
+    const { violation, coverage } = simulate(seed);
     run++;
     addCoverage(total, coverage);
     if (violation === null) continue;
     failures++;
-    print(`seed ${seed}: ${violation}\n  replay: npm run simulate -- --seed ${seed} --trace${values.regroup ? ' --regroup' : ''}`);
+    print(`seed ${seed}: ${violation}\n  replay: npm run simulate -- --seed ${seed} --trace${replayFlags}`);
   }
   const { user, system } = process.cpuUsage();
   const aMinute = (milliseconds: number) => Math.round(run / (milliseconds / 60_000));

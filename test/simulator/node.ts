@@ -22,6 +22,7 @@ export interface Surroundings {
   readonly invariants: Invariants;
   readonly coverage: Coverage;
   readonly isAuthentic: typeof isAuthentic;
+  isSameCompany(key: number, other: Hex): boolean;
   now(): number;
   /** Schedules an event after `delay` ticks. */
   in(delay: number, event: () => void): void;
@@ -127,11 +128,11 @@ export class SimulatedNode {
     return this.disk.crash(kept);
   }
 
-  /** Truncates the vote log of a stopped node to its first `records` records. The node's ledger is not affected. */
-  forget(records: number): void {
+  /** Truncates the vote log of a stopped node to its first `records` records. Its ledger keeps the blocks up to `height`. */
+  forget(records: number, height: number): void {
     this.isForgetful = true;
     this.needsRecovery = true;
-    this.#settled = [...this.ledger.chain];
+    this.#settled = this.ledger.chain.filter(({ block }) => block.height <= height);
     this.disk.cut(records);
   }
 
@@ -206,6 +207,7 @@ export class SimulatedNode {
         coverage.refused++;
       },
       needsRecovery: this.needsRecovery,
+      isOwnCompany: (other) => this.#around.isSameCompany(this.key, other),
       onRecovered: () => {
         this.needsRecovery = false;
       },

@@ -1,20 +1,22 @@
-/** Two companies lose their vote logs, and come back before the others have restarted. */
+/** Companies lose their vote logs, and come back while others are offline, or before those have restarted. */
 import { describe, expect, test } from 'vitest';
 import { quickKeys } from './keys.ts';
 import type { SimulatedNode } from './node.ts';
+import { companyOfThree, runThreeCompanies } from './three-companies.ts';
 import { World } from './world.ts';
 
 const seeds = [4, 11];
 const patienceTicks = 8_000;
+const companyOfFour = (key: number) => Math.floor(key / 3);
 
 function turn(world: World, ticks: number, isDone = () => false): void {
   for (let tick = 0; tick < ticks && !isDone(); tick++) world.turn();
 }
 
 /** Returns a network whose members hold each other's VIEW-CHANGEs. Node 12 is a spare, and the twins after it are stopped. */
-function afterViewChange(seed: number, twins: number[] = []): World {
+function afterViewChange(seed: number, companyOf: (key: number) => number, twins: number[] = []): World {
   const nobody = { byzantine: [], twins, idleLeaders: [], selfishLeaders: [] };
-  const world = new World({ seed, groups: 4, members: 3, ...nobody, spares: 1, keys: quickKeys });
+  const world = new World({ seed, groups: 4, members: 3, companyOf, ...nobody, spares: 1, keys: quickKeys });
   for (const twin of world.nodes.slice(13)) world.forget(twin, 0);
   const primary = world.nodes.slice(0, 3);
   for (const node of primary) world.crash(node);
@@ -50,8 +52,8 @@ function expectWaiting(nodes: readonly SimulatedNode[]): void {
 }
 
 describe.each([
-  ['four', (id: number) => Math.floor(id / 3)],
-  ['three', (id: number) => id % 3],
+  ['four', companyOfFour],
+  ['three', companyOfThree],
 ])('of %s companies, two restored ones wait', { timeout: 600_000 }, (_, companyOf) => {
   const nodesOf = (world: World, ...companies: number[]) => world.nodes.slice(0, 12).filter(({ id }) => companies.includes(companyOf(id)));
 
@@ -66,7 +68,7 @@ describe.each([
   }
 
   test.each(seeds)('until the others have restarted in turn (seed %i)', (seed) => {
-    const world = afterViewChange(seed);
+    const world = afterViewChange(seed, companyOf);
     const lost = restore(world);
     restart(world, lost);
     expectWaiting(lost);
@@ -76,7 +78,7 @@ describe.each([
   });
 
   test.each(seeds)('after an unfinished block, until all have stopped together (seed %i)', (seed) => {
-    const world = afterViewChange(seed);
+    const world = afterViewChange(seed, companyOf);
     world.submit(0, world.nodes[0]);
     turn(world, world.random.below(40));
     const lost = restore(world);
@@ -86,8 +88,16 @@ describe.each([
   });
 });
 
+test.each([1, 2, 3, 4])(
+  'a restored company of three waits for both others, or for its operator (seed %i)',
+  { timeout: 600_000 },
+  (seed) => {
+    expect(runThreeCompanies(seed).violation).toBeNull();
+  },
+);
+
 test('a restored company signs nothing beside its original, after new blocks and in a new epoch', { timeout: 600_000 }, () => {
-  const world = afterViewChange(1, [6, 7, 8]);
+  const world = afterViewChange(1, companyOfFour, [6, 7, 8]);
   const [spare, ...twins] = world.nodes.slice(12) as [SimulatedNode, ...SimulatedNode[]];
   // A twin may pass on its original's signatures, but no others of that key.
   for (const twin of twins) twin.disk.has = (signature) => world.nodes[twin.key]?.disk.has(signature) === true;

@@ -12,7 +12,7 @@ import type { SimulatedNode } from './node.ts';
 import { Seeded } from './seeded.ts';
 import { type NetworkOptions, World } from './world.ts';
 
-interface Outcome {
+export interface Outcome {
   /** The invariant that was violated, or null if all invariants held. */
   readonly violation: string | null;
   readonly coverage: Coverage;

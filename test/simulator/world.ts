@@ -31,6 +31,8 @@ export interface NetworkOptions {
   readonly selfishLeaders: readonly number[];
   /** The number of extra nodes that start as observers. */
   readonly spares: number;
+  /** Returns the company that runs a key. By default, each key has a company of its own. */
+  readonly companyOf?: (key: number) => number;
   readonly keys: Keys;
   readonly onTrace?: (line: string) => void;
   /** Receives each event. `node` is empty for events of the whole network. */
@@ -79,6 +81,7 @@ export class World {
     const members: Members = Array.from({ length: options.groups }, (_, group) =>
       Array.from({ length: options.members }, (_, member) => options.keys.publicKey(group * options.members + member)),
     );
+    const { companyOf = (key) => key } = options;
     const around: Surroundings = {
       keys: options.keys,
       members,
@@ -87,6 +90,7 @@ export class World {
       invariants: this.invariants,
       coverage: this.coverage,
       isAuthentic: (trust, from, to, message) => this.#isAuthentic(trust, from, to, message),
+      isSameCompany: (key, other) => this.#byName.get(other)?.some((node) => companyOf(node.key) === companyOf(key)) === true,
       now: () => this.now,
       in: (delay, event) => this.in(delay, event),
       send: (from, to, envelope) => this.#send(from, to, envelope),
@@ -221,10 +225,11 @@ export class World {
     return this.honest.every((other) => other === node || other.group !== group || !(other.needsRecovery || other.isForgetful));
   }
 
-  /** Crashes a node and truncates its durable log. */
-  forget(node: SimulatedNode, records: number): void {
+  /** Crashes a node and truncates its durable log. With `height`, its ledger goes back too, as after a restore. */
+  forget(node: SimulatedNode, records: number, height = Number.POSITIVE_INFINITY): void {
     this.crash(node);
-    node.forget(records);
+    node.forget(records, height);
+    this.invariants.onRestored(node.id, height);
     this.coverage.logsCut++;
     this.note(node.label, 'LOG CUT');
   }

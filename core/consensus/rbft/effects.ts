@@ -73,4 +73,6 @@ export interface MachineOptions {
    * If so, the member signs nothing until its peers have sent back the votes that they received from it.
    */
   readonly needsRecovery?: boolean;
+  /** Whether a member runs on the same company's node as this one. By default, none does. */
+  readonly isOwnCompany?: (member: MemberId) => boolean;
 }

@@ -3,6 +3,7 @@
  * Such a validator could accidentally contradict a vote that it has forgotten (docs/spec/consensus.md, "Vote recovery").
  * It asks its peers in two rounds. The first shows W, the highest view in which it may have voted, and it then votes only above W.
  * The second shows whether a forgotten COMMIT vote can still make a block final, and only then does it sign VIEW-CHANGEs again.
+ * If its company has lost a seat in several groups, other groups are no independent witnesses, so it also waits for the other companies.
  * A *lock* is the PREPARE certificate behind a member's latest COMMIT vote.
  */
 import { assert } from '../../base/assert.ts';
@@ -91,6 +92,8 @@ export class LostVotes {
     const isViewFalse = this.isMute && this.#highestView(true) > trustedViewMax;
     const lacking = this.#locksWithoutBody();
     const ahead = this.#peersAhead();
+    const witnesses = this.#missingWitnesses();
+    if (witnesses.length > 0) return witnesses;
     return Array.from({ length: committee.size }, (_, member) => member).filter((member) => {
       const group = committee.groupOf(member);
       if (member === self || !this.#counts(group)) return false;
@@ -119,7 +122,7 @@ export class LostVotes {
       for (let member = 0; member < committee.size; member++) out.send(member, { kind: 'votes-wanted', nonce: this.#nonce });
     }
     if (this.#peersAhead().length > 0 || replica.isEpochOver || this.isWaiting) return;
-    if (this.#answeredGroups().length < committee.quorum) return;
+    if (this.#answeredGroups().length < committee.quorum || this.#missingWitnesses().length > 0) return;
     const hasTimedOut = now - this.#begunAt >= viewTimeoutMaxMs / tickMs;
     // A lock without its block would stop the chain, but a dropped lock can fork it. So only the operator may give one up.
     if (this.#locksWithoutBody().length > 0 && !(this.#isForced && hasTimedOut)) return;
@@ -255,6 +258,24 @@ export class LostVotes {
     return this.#parts.committee.groupsWhere((member) => this.#replied.has(member)).filter((group) => this.#counts(group));
   }
 
+  /**
+   * Returns the groups that this member's company shares with a majority of others, if there are several, as with three companies.
+   * The company's members have lost their logs together. With one lagging peer, they could make each of these groups seem to know nothing.
+   */
+  #sharedGroups(): GroupId[] {
+    const { committee, isOwnCompany } = this.#parts;
+    if (this.#isForced) return [];
+    const shared = committee.groupsWhere((member) => !isOwnCompany(member)).filter((group) => committee.members(group).some(isOwnCompany));
+    return shared.length > 1 ? shared : [];
+  }
+
+  /** Returns the other companies' members in the shared groups whose replies are missing in the current round. */
+  #missingWitnesses(): MemberId[] {
+    const { committee, isOwnCompany } = this.#parts;
+    const members = this.#sharedGroups().flatMap((group) => committee.members(group));
+    return members.filter((member) => !isOwnCompany(member) && !this.#replied.has(member));
+  }
+
   /** Returns the highest view that F lying groups cannot have made up. */
   #trustedView(): number {
     return Math.max(this.#parts.replica.view, this.#highestView(false));
@@ -265,12 +286,16 @@ export class LostVotes {
    * If `countsSilent` is true, members without a reply that counts are assumed to be in an arbitrarily high view.
    */
   #highestView(countsSilent: boolean): number {
-    const { committee } = this.#parts;
+    const { committee, isOwnCompany } = this.#parts;
     const silentView = countsSilent ? Number.POSITIVE_INFINITY : 0;
+    const shared = this.#sharedGroups();
     const highest = Array.from({ length: committee.groups }, (_, group) => {
       if (!this.#counts(group)) return silentView;
       const members = committee.members(group);
-      const views = members.map((member) => this.#views.get(member) ?? silentView).sort((left, right) => right - left);
+      // The own company's members in a shared group have forgotten their views, so they may have been higher than they report.
+      const isInDoubt = (member: MemberId) => countsSilent && shared.includes(group) && isOwnCompany(member);
+      const viewOf = (member: MemberId) => (isInDoubt(member) ? silentView : (this.#views.get(member) ?? silentView));
+      const views = members.map(viewOf).sort((left, right) => right - left);
       // A group has reached a view when a majority (q of its m members) has reached that view.
       // A safe group has fewer than (2q - m) Byzantine members, so each of its majorities includes at least (m - q + 1) honest members.
       // These honest members report the group's view or a higher one.

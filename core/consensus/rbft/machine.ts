@@ -67,7 +67,7 @@ export class RbftMachine {
   #idlePolls = 0;
   #resentAt = 0;
 
-  constructor({ committee, self, epochStart, sign, random, restored, needsRecovery = false }: MachineOptions) {
+  constructor({ committee, self, epochStart, sign, random, restored, needsRecovery = false, isOwnCompany = () => false }: MachineOptions) {
     this.#committee = committee;
     this.#self = self;
     this.#group = committee.groupOf(self);
@@ -121,6 +121,7 @@ export class RbftMachine {
       committee,
       self,
       group: this.#group,
+      isOwnCompany,
       random,
       book: this.#book,
       replica: this.#replica,

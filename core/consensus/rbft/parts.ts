@@ -15,6 +15,8 @@ export interface Parts {
   readonly committee: Committee;
   readonly self: MemberId;
   readonly group: GroupId;
+  /** Whether a member runs on the same company's node as this one, and so loses its vote log with it. */
+  readonly isOwnCompany: (member: MemberId) => boolean;
   /** Returns a random integer from 0 to `bound` - 1. */
   readonly random: (bound: number) => number;
   readonly book: VoteBook;

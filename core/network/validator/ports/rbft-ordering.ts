@@ -178,6 +178,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     isAuthentic: isAuthenticCached,
     isWellFormed: (block) => blocks.read(block) !== null,
     random: (bound) => randomInt(bound),
+    isOwnCompany: (other) => haveSameAddress(ledger.epoch.validators, key, other),
     onRecovered: () => void log.confirmCut().catch(fail),
     onTransition: (line) => onEvent({ kind: 'consensus', line }),
     ledger: consensusLedger,
@@ -225,6 +226,12 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     },
   };
   return ordering;
+}
+
+/** Whether two validators are listed at one host and port, as all validators of a company's node are. */
+function haveSameAddress(validators: RbftOptions['validators'], ...keys: [Hex, Hex]): boolean {
+  const [left, right] = keys.map((key) => validators.flat().find((listed) => listed.key === key));
+  return left !== undefined && left.host === right?.host && left.port === right.port;
 }
 
 /**
