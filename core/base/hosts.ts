@@ -3,6 +3,8 @@
  * Sockets, certificates and lists of validators take it without brackets (`bareHost`).
  */
 
+export const loopbackHosts: readonly string[] = ['127.0.0.1', 'localhost', '::1', '[::1]'];
+
 export function bareHost(host: string): string {
   return host.replace(/^\[(.*:.*)\]$/, '$1');
 }

@@ -119,7 +119,16 @@ class AuthoritiesRun {
     const [port] = (await freePorts(1)) as [number];
     const target = Number(new URL(this.#site.anvil.url).port);
     this.#recorders.push(await TrafficRecorder.start({ name: 'chain', folder: this.#path('traffic'), port, target }));
-    const options = ['--chain', `http://127.0.0.1:${port}`, '--first-port', '0', '--founders', others.map(({ address }) => address).join()];
+    const options = [
+      '--chain',
+      `http://127.0.0.1:${port}`,
+      '--confirmations',
+      '0',
+      '--first-port',
+      '0',
+      '--founders',
+      others.map(({ address }) => address).join(),
+    ];
     await Promise.all([this.#command('A-create', ['network', 'create', '--home', first.home, ...options]), this.#approve(others)]);
     await this.#startRecorded(first);
   }

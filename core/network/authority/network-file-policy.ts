@@ -2,7 +2,7 @@
  * The network file lists a network's services and contracts, and a majority of the companies' authorities must sign each change to it.
  * This policy checks a proposed file, and describes the change for the operator who is asked to approve it.
  * Invariant: an accepted file makes exactly one kind of change.
- * It adds one market or one key for quality tests, closes the chain to outsiders, or changes the chain nodes (with the `agreement`
+ * It adds one market or one key for quality tests, closes the chain to outsiders, or changes the chain nodes (with `confirmations`, and the `agreement`
  * setting), one exchange rate, the checkpoint or the root certificate. All other content is unchanged, except for the serial number and
  * the signer. A ceremony's market may come together with that ceremony's key for quality tests.
  */
@@ -14,7 +14,7 @@ import { withQualityKeys } from '../../platform/ceremony/market.ts';
 import { argumentsOf, isSameEffect, nameEffect } from '../../platform/chain/contracts/call-effects.ts';
 import { isKnownCode } from '../../platform/chain/contracts/code-check.ts';
 import { checkNetworkOnChain } from '../../platform/chain/contracts/network-check.ts';
-import { nextNodes, requireServingNodes } from '../../platform/network-file/chain-nodes.ts';
+import { nextNodes, requireFinality, requireServingNodes } from '../../platform/network-file/chain-nodes.ts';
 import { storeNetworkFile } from '../../platform/network-file/stored-files.ts';
 import { changedRates } from '../../platform/rules/accounting/rates.ts';
 import { describeChainNodeChange, describeMarketChange, describeRateChange } from '../../platform/rules/authorities/call-text.ts';
@@ -62,7 +62,7 @@ export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysChec
       if (!isDeepStrictEqual(proposed.checkpoint, followed.network.checkpoint)) return ruleOnCheckpoint(context, text);
       if (!isDeepStrictEqual(proposed.rates, followed.network.rates)) return ruleOnRates(followed, text);
       if (!isDeepStrictEqual(proposed.authority, followed.network.authority)) return ruleOnCertificates(followed, text);
-      const keepsNodes = isDeepStrictEqual(proposed.chain.rpcUrls, followed.network.chain.rpcUrls);
+      const keepsNodes = isDeepStrictEqual(proposed.chain, followed.network.chain);
       const keepsAgreement = proposed.agreement === followed.network.agreement;
       return keepsNodes && keepsAgreement ? ruleOnMarket(context, text, checkKeys) : ruleOnNodes(followed, text);
     },
@@ -112,9 +112,11 @@ async function ruleOnNodes({ network, text: presentText }: AuthorityContext['fol
     add: proposed.filter((url) => !known.includes(url)),
     remove: known.filter((url) => !proposed.includes(url)),
   });
-  if (!changesOnly(presentText, text, { agreement, chain: { ...network.chain, rpcUrls } }))
+  const { confirmations } = network.chain.genesisHash === null ? chain : network.chain;
+  if (!changesOnly(presentText, text, { agreement, chain: { ...network.chain, rpcUrls, confirmations } }))
     return refuse(say`the proposed network file may only add or remove chain nodes`);
   await requireServingNodes(network, rpcUrls, agreement);
+  await requireFinality(network, chain);
   return { kind: 'ask', words: describeChainNodeChange(known, { ...network, chain, agreement }) };
 }
 

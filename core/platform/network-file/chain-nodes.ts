@@ -1,10 +1,12 @@
 /**
  * Checks a change to the network file's list of chain nodes, the servers through which programs read the chain.
  * On an external chain, the change can also set the *agreement*: how many of those nodes must give the same answer.
+ * It can set the *confirmations* there too, which say when a block is final.
  * An operator runs these checks before proposing the change, and each company's authority runs them before signing it.
  */
 
 import { isAppError } from '../../base/app-error.ts';
+import { loopbackHosts } from '../../base/hosts.ts';
 import { majorityOf } from '../../base/quorums.ts';
 import { say } from '../../base/sentence.ts';
 import { genesisHash } from '../../ledger/genesis.ts';
@@ -12,10 +14,10 @@ import { providerOf } from '../chain/connection/connect.ts';
 import type { ChainProvider } from '../chain/connection/ethers-provider.ts';
 import { withChainErrors } from '../chain/contracts/contract-events.ts';
 import { checkNetworkOnChain } from '../chain/contracts/network-check.ts';
+import { finalBlock, finalStateTag } from '../chain/readers/finality.ts';
 import { askFirst } from '../http/connection/several-hosts.ts';
-import { loopbackHosts } from '../http/server/http-service.ts';
 import { nodeEndpoints } from '../rules/chain/chain-access.ts';
-import { CHAIN_NODES_MAX, isValidAgreement, type Network, serviceUrl } from '../rules/network/network-file.ts';
+import { CHAIN_NODES_MAX, type Confirmations, isValidAgreement, type Network, serviceUrl } from '../rules/network/network-file.ts';
 import { refuseChange } from './proxy-clients.ts';
 import { validatorAt } from './validator-survey.ts';
 
@@ -23,6 +25,7 @@ export interface NodeChange {
   readonly add: readonly string[];
   readonly remove: readonly string[];
   readonly agreement?: number | undefined;
+  readonly confirmations?: Confirmations | undefined;
 }
 
 /** Returns the remaining nodes in their current order, followed by the added nodes. @throws AppError `NETWORK_PLAN_INVALID` */
@@ -63,6 +66,24 @@ export function nextAgreement(
       say`You cannot require the same answer from ${next} chain nodes when the network lists ${rpcUrls.length}. Choose a majority, or 1.`,
     );
   return next === 1 ? undefined : next;
+}
+
+/**
+ * Checks a change of `confirmations`. The contracts must be final by the new rule, because programs could not read the chain otherwise,
+ * and so could not undo the change.
+ * @throws AppError `NETWORK_PLAN_INVALID`
+ */
+export async function requireFinality(network: Network, chain: Network['chain']): Promise<void> {
+  if (chain.confirmations === network.chain.confirmations) return;
+  if (chain.genesisHash !== null) refuseChange(say`This network runs its own chain, where each block is final at once.`);
+  const provider = providerOf({ ...network, chain });
+  const isDeployed = withChainErrors(async () => {
+    if (chain.confirmations === 'finalized' && (await provider.finalizedNumber()) === 0) return false;
+    if ((await finalBlock(provider, chain.confirmations)) < network.firstBlock) return false;
+    return (await provider.getCode(network.contracts.entityRegistry, await finalStateTag(provider, chain.confirmations))) !== '0x';
+  });
+  if (!(await isDeployed().finally(() => provider.destroy())))
+    refuseChange(say`With this setting, the chain has no final block that holds the network's contracts.`);
 }
 
 /**

@@ -341,7 +341,7 @@ async function startInNetwork(description: PkgOrProxy, context: ServiceContext, 
   };
   followed.onRenewed.push(() => {
     provider.adopt(followed.network);
-    if (followed.network.agreement !== network.agreement) return restart();
+    if (followed.network.agreement !== network.agreement || followed.network.chain.confirmations !== confirmations) return restart();
     if (followed.network.contracts.entityRegistry !== network.contracts.entityRegistry) restart();
   });
   if (description.service === 'pkg') {

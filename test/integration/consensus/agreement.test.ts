@@ -17,10 +17,13 @@ import { asOperator } from '../../../core/program/operator/as-operator.ts';
 import { changeNodes } from '../../../core/program/operator/changes/chain-node-change.ts';
 import { createNetwork } from '../../../core/program/operator/founding/creation.ts';
 import { memberAt } from '../../kit/commands/cli-member.ts';
+import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { changing, down, honest, type Lie, type LyingNode, startLyingNode } from '../../kit/ledger/lying-node.ts';
 import { repeated } from '../../kit/networks/network-file.ts';
 import { type Site, startSite } from '../../kit/networks/trade-network.ts';
 
+/** Anvil reports the block at this depth as finalized. */
+const FINALIZED_DEPTH = 64;
 const wallet = new Wallet(repeated('11', 32));
 const to = repeated('22', 20);
 const run = { passphrase: 'a passphrase of a test' };
@@ -147,4 +150,39 @@ test('a member joins while the first node refuses everything', async () => {
   await openHome.close();
   expect(await memberAt(openHome.home, run).cli('status')).toMatchObject({ chain: 'current', verification: 'agreed' });
   expect(await memberAt(home, run).cli('network', 'chain-nodes')).toMatchObject({ agreement: 2 });
+});
+
+test('the operator changes to finalized blocks once the contracts are in one, and the member follows', async () => {
+  const operator = memberAt(site.plan.home, run);
+  const member = memberAt(join(site.folder, 'member'), run);
+  const change = () => changeNodes(site.plan.home, site.plan.lock, { add: [], remove: [], confirmations: 'finalized' });
+  await expect(change()).rejects.toThrow('no final block');
+  await direct.send('anvil_mine', [FINALIZED_DEPTH]);
+  await member.cli('status');
+  await change();
+  const followed = () => member.cli('status').then(async () => (await networkIn(member.home)).network.chain.confirmations);
+  await expect.poll(followed, { timeout: 120_000, interval: 1000 }).toBe('finalized');
+  // The member has read blocks that are not final yet, which is no sign of a restored network.
+  expect((await vouchsafe(['status', '--home', member.home], run)).output).not.toMatch(/restore/i);
+  await direct.send('anvil_mine', [FINALIZED_DEPTH]);
+  expect(await operator.cli('network', 'chain-nodes')).toMatchObject({ confirmations: 'finalized' });
+  expect(await member.cli('status')).toMatchObject({ chain: 'current' });
+});
+
+test('a new network waits for finalized blocks by default, and needs `--confirmations` on a chain without them', async () => {
+  const home = join(site.folder, 'careful');
+  const shape = ['--first-port', '0', '--storage-nodes', '1', '--threshold', '1'];
+  const create = () => vouchsafe(['network', 'create', '--home', home, '--chain', nodes[0].url, ...shape], run);
+  nodes[0].lie = (call, ask) => (call.params[0] === 'finalized' ? null : ask(call));
+  expect((await create()).errors).toContain('Add `--confirmations`');
+
+  // From here on, the chain finalizes its blocks only because somebody asks for them.
+  nodes[0].lie = async (call, ask) => {
+    if (call.params[0] === 'finalized') await direct.send('anvil_mine', [FINALIZED_DEPTH / 2]);
+    return ask(call);
+  };
+  expect(await create()).toMatchObject({ code: 0 });
+  const { chain, contracts } = (await networkIn(home)).network;
+  expect(chain.confirmations).toBe('finalized');
+  expect(await direct.getCode(contracts.tradeMarket as Hex, await direct.finalizedNumber())).not.toBe('0x');
 });

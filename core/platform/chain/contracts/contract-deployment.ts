@@ -11,7 +11,7 @@ import { contractVerifyingKey } from '../../../proofs/proof.ts';
 import { parseVerifyingKey, type VerifyingKey } from '../../../proofs/verifying-key.ts';
 import { type ContractName, noContract, type Registers } from '../../rules/chain/chain.ts';
 import { AccountKey } from '../../rules/chain/signatures.ts';
-import type { QualityKeys } from '../../rules/network/network-file.ts';
+import type { Confirmations, QualityKeys } from '../../rules/network/network-file.ts';
 import { QUALITY_CIRCUIT } from '../../rules/network/quality-keys.ts';
 import type { ChainProvider } from '../connection/ethers-provider.ts';
 import { sendAndWait } from '../transactions/ethers-transaction-sender.ts';
@@ -32,7 +32,7 @@ interface Deployment {
    */
   readonly proxies: readonly Hex[];
   readonly threshold: number;
-  readonly confirmations?: number;
+  readonly confirmations?: Confirmations;
   readonly onStep?: (step: Sentence) => void;
 }
 

@@ -480,7 +480,9 @@ export class ChainIndex {
     if (head.number < own.number && checkedAtMs < own.untilMs) throw new NodeBehind();
     const { cursor } = store.progress;
     const unchecked = reliedOnBlocks.filter(({ number }) => number > (cursor?.number ?? -1));
-    if (!mayGoBack && [cursor, ...unchecked].some((block) => block !== null && head.number < block.number)) throw new NodeBehind();
+    const ahead = [cursor, ...unchecked].filter((block) => block !== null).filter((block) => head.number < block.number);
+    if (cursor !== null && ahead.length > 0 && (await this.#areOnlyNotFinal(ahead))) return cursor;
+    if (!mayGoBack && ahead.length > 0) throw new NodeBehind();
     const lastValidBlock = cursor === null || (await this.#isOnChain(cursor, head)) ? cursor : await this.#lastCommonBlock(store, head);
     let hasLost = lastValidBlock !== cursor;
     for (const block of unchecked) hasLost ||= !(await this.#isOnChain(block, head));
@@ -584,6 +586,17 @@ export class ChainIndex {
     if (number >= head.number) return hash === head.hash;
     const known = number === head.number - 1 ? head.parentHash : undefined;
     return hash === (known ?? (await this.#chain.hashAt(number)));
+  }
+
+  /**
+   * Whether blocks above the final one are still on the chain. They were read before the network chose more confirmations, and must not
+   * count as lost.
+   */
+  async #areOnlyNotFinal(blocks: readonly BlockMark[]): Promise<boolean> {
+    if (this.network.chain.confirmations === 0) return false;
+    const newest = await this.#chain.head(0);
+    for (const block of blocks) if (!(await this.#isOnChain(block, newest))) return false;
+    return true;
   }
 
   /** Looks back in growing steps for a stored block that the chain still has. A block without its hash counts as lost. */

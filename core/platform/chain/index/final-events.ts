@@ -7,7 +7,7 @@ import { once } from '../../../base/once.ts';
 import { allRecords, noContract } from '../../rules/chain/chain.ts';
 import type { ContractEvents } from '../../rules/chain/contract-types.ts';
 import type { TimelineEntry } from '../../rules/chain/timeline.ts';
-import type { Network } from '../../rules/network/network-file.ts';
+import type { Confirmations, Network } from '../../rules/network/network-file.ts';
 import { abiOf } from '../contracts/contract-artifacts.ts';
 import { decodeEvent } from '../contracts/contract-calls.ts';
 
@@ -63,7 +63,7 @@ export interface Batch {
 
 export interface EventSource {
   /** Returns the newest final block. */
-  head(confirmations: number): Promise<Header>;
+  head(confirmations: Confirmations): Promise<Header>;
   hashAt(block: number): Promise<Hex | null>;
   /**
    * Returns the logs of the contracts at `addresses` for a limited number of blocks, in order.

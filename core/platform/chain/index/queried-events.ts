@@ -2,10 +2,12 @@
  * Fetches contract events for the local chain index from an external chain, which is a blockchain that Vouchsafe does not run.
  * It calls `eth_getLogs` for one batch of blocks at a time, and adapts the batch size to what the node can handle.
  */
+
 import { isError, makeError, toQuantity } from 'ethers';
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
 import { mapConcurrently } from '../../../base/task-queue.ts';
+import type { Confirmations } from '../../rules/network/network-file.ts';
 import type { ChainProvider } from '../connection/ethers-provider.ts';
 import { isTooWide, LOG_BLOCKS_MAX, refusalOf } from '../contracts/contract-events.ts';
 import { finalBlock } from '../readers/finality.ts';
@@ -51,7 +53,7 @@ export class QueriedEvents implements EventSource {
     this.#provider = provider;
   }
 
-  async head(confirmations: number): Promise<Header> {
+  async head(confirmations: Confirmations): Promise<Header> {
     return this.#header(confirmations === 0 ? 'latest' : await finalBlock(this.#provider, confirmations));
   }
 

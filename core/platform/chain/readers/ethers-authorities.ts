@@ -2,15 +2,17 @@
  * Implements {@link AuthoritiesReader} with ethers. It reads the contract `Authorities`, which lists the key services of the companies that
  * run the network, and records the calls that a majority of them have signed.
  */
+
 import { isError, ZeroHash } from 'ethers';
 import type { Hex } from '../../../base/bytes.ts';
 import type { AuthoritiesReader } from '../../rules/authorities/reader.ts';
+import type { Confirmations } from '../../rules/network/network-file.ts';
 import type { ChainProvider } from '../connection/ethers-provider.ts';
 import { contractReader } from '../contracts/contract-calls.ts';
 import { withChainErrors } from '../contracts/contract-events.ts';
 import { finalStateTag } from './finality.ts';
 
-export function createAuthoritiesReader(provider: ChainProvider, address: Hex, confirmations: number): AuthoritiesReader {
+export function createAuthoritiesReader(provider: ChainProvider, address: Hex, confirmations: Confirmations): AuthoritiesReader {
   const read = contractReader(provider, 'authorities', address);
   const finalTag = () => finalStateTag(provider, confirmations);
   /**

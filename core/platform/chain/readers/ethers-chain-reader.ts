@@ -7,6 +7,7 @@ import { ZeroHash } from 'ethers';
 import { AppError } from '../../../base/app-error.ts';
 import { addressOf, type ContractAddresses, noContract } from '../../rules/chain/chain.ts';
 import type { ChainReader } from '../../rules/chain/chain-reader.ts';
+import type { Confirmations } from '../../rules/network/network-file.ts';
 import { setResponseTimeout } from '../../system/timeout.ts';
 import { retryRemedy, withMovedNetworkAdvice } from '../connection/chain-failure.ts';
 import type { ChainProvider } from '../connection/ethers-provider.ts';
@@ -18,7 +19,7 @@ import { finalStateTag } from './finality.ts';
 const responseTimeoutMs = 15_000;
 
 /** `confirmations` comes from the network file. */
-export function createEthersChainReader(provider: ChainProvider, addresses: ContractAddresses, confirmations: number): ChainReader {
+export function createEthersChainReader(provider: ChainProvider, addresses: ContractAddresses, confirmations: Confirmations): ChainReader {
   const registry = contractReader(provider, 'entityRegistry', addressOf(addresses, 'entityRegistry'));
   const records = contractReader(provider, 'dataRecords', addressOf(addresses, 'dataRecords'));
   const stateTag = () => finalStateTag(provider, confirmations);

@@ -2,6 +2,7 @@
  * Simulates, signs and sends transactions over Ethereum JSON-RPC with ethers.
  * The outbox (core/platform/rules/workflows/outbox.ts) decides which transactions to send, and stores each one before it is sent.
  */
+
 import { isError, Transaction, type TransactionReceipt, type TransactionRequest, Wallet } from 'ethers';
 import { AppError, afterEffect, isAppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex } from '../../../base/bytes.ts';
@@ -18,6 +19,7 @@ import {
   type TransactionSender,
 } from '../../rules/chain/chain.ts';
 import { AccountKey } from '../../rules/chain/signatures.ts';
+import type { Confirmations } from '../../rules/network/network-file.ts';
 import { poll } from '../../system/polling.ts';
 import { chainFailure } from '../connection/chain-failure.ts';
 import type { ChainProvider } from '../connection/ethers-provider.ts';
@@ -73,12 +75,17 @@ function contractError(data: string): string | undefined {
 export class EthersTransactionSender implements TransactionSender {
   readonly provider: ChainProvider;
   readonly #addresses: ContractAddresses;
-  readonly #confirmations: number;
+  readonly #confirmations: Confirmations;
   readonly #feeLimit: () => Promise<bigint>;
   readonly #unsent = new WeakSet<SignedTransaction>();
 
   /** @param feeLimit returns the most that one transaction may cost, in wei */
-  constructor(provider: ChainProvider, addresses: ContractAddresses, confirmations: number, feeLimit = async () => defaultFeeLimit()) {
+  constructor(
+    provider: ChainProvider,
+    addresses: ContractAddresses,
+    confirmations: Confirmations,
+    feeLimit = async () => defaultFeeLimit(),
+  ) {
     this.provider = provider;
     this.#addresses = addresses;
     this.#confirmations = confirmations;
@@ -185,7 +192,7 @@ export async function sendAndWait(
   provider: ChainProvider,
   wallet: Wallet,
   request: TransactionRequest,
-  confirmations: number,
+  confirmations: Confirmations,
 ): Promise<TransactionReceipt> {
   try {
     let next = request;

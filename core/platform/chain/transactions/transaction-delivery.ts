@@ -11,6 +11,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { accountInUse, type Replacing, type SignedTransaction } from '../../rules/chain/chain.ts';
 import { AccountKey } from '../../rules/chain/signatures.ts';
+import type { Confirmations } from '../../rules/network/network-file.ts';
 import { poll } from '../../system/polling.ts';
 import { isRefusal } from '../connection/chain-failure.ts';
 import type { ChainProvider } from '../connection/ethers-provider.ts';
@@ -41,7 +42,7 @@ const MISSES_MAX = 5;
 const REFUSED_MS = 1_000;
 
 interface Delivery {
-  readonly confirmations: number;
+  readonly confirmations: Confirmations;
   /** Whether the transaction was just signed, and has never been sent. */
   readonly isNew?: boolean;
   readonly signal?: AbortSignal | undefined;

@@ -62,7 +62,13 @@ export function describeChainNodeChange(present: readonly string[], { chain, agr
     agreement > 1
       ? say`Members trust an answer if ${agreement} of the ${next.length} chain nodes give it.`
       : say`Members trust the answers of every listed chain node.`;
-  return listed([...removed, ...added, ...(chain.genesisHash === null ? [trust] : [])], ' ');
+  return listed([...removed, ...added, ...(chain.genesisHash === null ? [trust, describeFinality(chain.confirmations)] : [])], ' ');
+}
+
+export function describeFinality(confirmations: Network['chain']['confirmations']): Sentence {
+  if (confirmations === 'finalized') return say`A payment counts once the chain has finalized its block.`;
+  if (confirmations === 0) return say`A payment counts at once, although the chain may still drop its block.`;
+  return say`A payment counts once its block is finalized, or the number of later blocks reaches ${confirmations}.`;
 }
 
 export function describeRateChange(present: Rates | undefined, next: Rates | undefined): Sentence {

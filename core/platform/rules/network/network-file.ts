@@ -62,6 +62,13 @@ const circuit = z.strictObject({
   verifyingKey: z.record(z.string(), z.unknown()),
 });
 
+/**
+ * When a transaction counts as final: after this number of later blocks, or only once the chain reports its block as `finalized`.
+ * The number is 0 on a chain with instant finality.
+ */
+export const confirmationsSchema = z.union([z.int().min(0).max(1000), z.literal('finalized')]);
+export type Confirmations = z.infer<typeof confirmationsSchema>;
+
 /** The fields that versions 1 and 2 of the network file have in common. */
 const common = {
   format: z.literal('vouchsafe-network'),
@@ -72,11 +79,7 @@ const common = {
     /** Hash of the genesis block, or null on an external EVM chain. */
     genesisHash: hexOf(32).nullable(),
     rpcUrls: z.array(serviceUrl).min(1).max(CHAIN_NODES_MAX),
-    /**
-     * The number of blocks that must follow a transaction's block before the transaction counts as final.
-     * The number is 0 on a chain with instant finality.
-     */
-    confirmations: z.int().min(0).max(1000),
+    confirmations: confirmationsSchema,
   }),
   pkg: z.strictObject({
     url: serviceUrl,

@@ -3,7 +3,13 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
-import { type NodeChange, nextAgreement, nextNodes, requireServingNodes } from '../../../platform/network-file/chain-nodes.ts';
+import {
+  type NodeChange,
+  nextAgreement,
+  nextNodes,
+  requireFinality,
+  requireServingNodes,
+} from '../../../platform/network-file/chain-nodes.ts';
 import { networkIn, renewedNetwork } from '../../../platform/network-file/renewal.ts';
 import { requireUpgraded } from '../../../platform/network-file/upgraded.ts';
 import type { Network } from '../../../platform/rules/network/network-file.ts';
@@ -25,12 +31,15 @@ export async function changeNodes(home: string, lock: DocumentLock, change: Node
     requireUpgraded(known);
     const rpcUrls = nextNodes(known.network, change);
     const agreement = nextAgreement(known.network, rpcUrls, change.agreement);
-    if (isDeepStrictEqual(rpcUrls, known.network.chain.rpcUrls) && agreement === known.network.agreement) return null;
+    const confirmations = change.confirmations ?? known.network.chain.confirmations;
+    const chain = { ...known.network.chain, rpcUrls, confirmations };
+    if (isDeepStrictEqual(chain, known.network.chain) && agreement === known.network.agreement) return null;
     await requireServingNodes(known.network, rpcUrls, agreement);
+    await requireFinality(known.network, chain);
     return {
       isFree: true,
-      intent: JSON.stringify({ rpcUrls, agreement }),
-      build: async (content) => ({ ...content, agreement, chain: { ...content.chain, rpcUrls } }),
+      intent: JSON.stringify({ rpcUrls, agreement, confirmations: change.confirmations }),
+      build: async (content) => ({ ...content, agreement, chain }),
     };
   });
 }

@@ -9,7 +9,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { AppError } from '../../../base/app-error.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../../base/bytes.ts';
 import { bareHost, isDialable, urlHost } from '../../../base/hosts.ts';
 import { networkNameMax } from '../../../base/limits.ts';
@@ -23,10 +23,11 @@ import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { chainIdMax, type GenesisDocument, genesisHash } from '../../../ledger/genesis.ts';
 import { addressOf } from '../../../network/authority/home.ts';
 import { openOperatorKeys } from '../../../network/company/operator-keys.ts';
-import { type NetworkSite, networkCircuits, publishCircuit } from '../../../network/founding/deployment.ts';
+import { finalHeight, type NetworkSite, networkCircuits, publishCircuit } from '../../../network/founding/deployment.ts';
 import { randomChainId, TREASURY_WEI } from '../../../network/founding/new-chain.ts';
 import { planInvalid } from '../../../network/rules/founding-file.ts';
 import { ChainProvider } from '../../../platform/chain/connection/ethers-provider.ts';
+import { withChainErrors } from '../../../platform/chain/contracts/contract-events.ts';
 import { waitUntilIncluded } from '../../../platform/chain/transactions/ethers-transaction-sender.ts';
 import { homeDocuments } from '../../../platform/home/home-documents.ts';
 import { HomeStore, shareHomeKey } from '../../../platform/home/home-store.ts';
@@ -38,13 +39,14 @@ import { readGenesisFile } from '../../../platform/ledger/genesis-file.ts';
 import { certifyServices } from '../../../platform/network-file/certificates.ts';
 import { type NetworkShape, networkFolders } from '../../../platform/network-file/folders.ts';
 import { makeMissingCircuits } from '../../../platform/proving/circuit-artifacts.ts';
-import { type Network, readNetworkFile } from '../../../platform/rules/network/network-file.ts';
+import { type Confirmations, type Network, readNetworkFile } from '../../../platform/rules/network/network-file.ts';
 import { firstProxies } from '../../../platform/rules/network/network-proxies.ts';
 import { QUALITY_CIRCUIT } from '../../../platform/rules/network/quality-keys.ts';
 import { systemWorld } from '../../../platform/scheduler/service-scheduler.ts';
 import { writeFileAtomically, writing } from '../../../platform/system/atomic-file.ts';
 import { freePorts, requireFreePorts } from '../../../platform/system/free-ports.ts';
 import { ALL_ADDRESSES } from '../../../platform/system/ip-addresses.ts';
+import { poll, retry } from '../../../platform/system/polling.ts';
 import { systemRandom } from '../../../platform/system/system-random.ts';
 import { textFile } from '../../../platform/system/text-file.ts';
 import { marketCircuits } from '../../../proofs/conditions/statements.ts';
@@ -57,6 +59,7 @@ import { makeValidatorHomes } from './validator-homes.ts';
 const EXTERNAL_FUNDING_WEI = 10n ** 21n;
 
 const PORT_MAX = 65_535;
+const FINAL_POLL_MS = 2000;
 
 /** A validator has one port for clients and one for its peers. */
 interface ValidatorPorts {
@@ -70,7 +73,7 @@ export interface NetworkPlan {
   readonly lock: DocumentLock;
   readonly name: string;
   /** The JSON-RPC address of an existing chain. If this field is absent, the network gets a chain of its own. */
-  readonly externalChain?: { readonly rpcUrl: string; readonly confirmations: number };
+  readonly externalChain?: { readonly rpcUrl: string; readonly confirmations: Confirmations };
   readonly chainId: number;
   /** The number of validators in each group. The minimum is four groups of three. Ignored on an external chain. */
   readonly groups: readonly number[];
@@ -166,9 +169,13 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
     const site = await prepareSite(plan, folders, ports, open);
     const colocated = plan.sharedPeers ? site.validators.map(({ folder }) => folder) : [];
     const file = await withServices([...site.validators, ...(founders ? [site.pkg] : [])], { ...site, colocated }, async () => {
+      if (plan.externalChain?.confirmations === 'finalized') await requireFinalizedTag(site.provider);
       if (plan.externalChain) await fundFromUnlockedAccount(site.provider, addressOfPrivateKey(fromHex(site.keys.treasuryKey)));
       enterStage(plan, 'contracts');
-      return founders ? foundTogether(site, founders, plan) : deployAlone(site, addressFor(listenSettingsAt(plan, ports.pkg)));
+      if (founders) return foundTogether(site, founders, plan);
+      const deployed = await deployAlone(site, addressFor(listenSettingsAt(plan, ports.pkg)));
+      if (site.network.chain.confirmations !== 0) await waitUntilFinal(site, plan);
+      return deployed;
     });
     enterStage(plan, 'file');
     await writeServiceSettings(plan, site, file);
@@ -178,6 +185,24 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
   } finally {
     for (const store of stores) await store.close();
   }
+}
+
+const requireFinalizedTag = withChainErrors(async (provider: ChainProvider) => {
+  if ((await provider.finalizedNumber()) > 0) return;
+  throw new AppError('NETWORK_PLAN_INVALID', {
+    what: 'This chain reports no finalized block, so Vouchsafe cannot tell when a payment is safe.',
+    consequence: 'Nothing was deployed; the keys that were made are kept.',
+    remedy: 'Add `--confirmations` with the number of later blocks after which this chain never drops a block.',
+  });
+});
+
+/** Services and members read only final blocks, so they cannot start before the contracts are in one. */
+async function waitUntilFinal(site: NetworkSite, { signal, onStep }: NetworkPlan): Promise<void> {
+  const deployedAt = await withChainErrors(() => site.provider.getBlockNumber())();
+  onStep?.(say`all contracts; waiting until block ${deployedAt} is final`);
+  const isFinal = async () => (await finalHeight(site)) >= deployedAt || undefined;
+  const attempt = () => retry(isFinal, (error) => isAppError(error, 'CHAIN_UNREACHABLE'), { everyMs: FINAL_POLL_MS, signal });
+  await poll(attempt, { everyMs: FINAL_POLL_MS, signal, awaited: 'the block with the contracts to become final' });
 }
 
 function enterStage({ onStage }: NetworkPlan, stage: CreationStage): void {

@@ -149,10 +149,11 @@ test('follows a redirect within the node, but not to another server', async () =
   expect(strayCalls).toBe(0);
 });
 
-test.each<[string, number, Reply, number, number | string]>([
+test.each<[string, number | 'finalized', Reply, number, number | string]>([
   ['no confirmations', 0, { result: { number: 936 } }, 1000, 'latest'],
   ['few confirmations', 3, { result: { number: 936 } }, 997, 997],
   ['a finalized block', 200, { result: { number: 936 } }, 936, 936],
+  ['only the tag', 'finalized', { result: { number: 5 } }, 5, 900],
   ['instant finality', 200, { result: { number: 1000 } }, 1000, 'latest'],
   ['no finalized block yet', 200, { result: null }, 800, 900],
   ['a node that does not know the tag', 200, { refusal: 'invalid block tag' }, 800, 900],
@@ -160,6 +161,12 @@ test.each<[string, number, Reply, number, number | string]>([
 ])('finds the final block and a block with state, given %s', async (_, confirmations, finalized, block, stateTag) => {
   const provider = await nodeThat(({ method }) => (method === 'eth_blockNumber' ? { result: 1000 } : finalized));
   expect([await finalBlock(provider, confirmations), await finalStateTag(provider, confirmations)]).toEqual([block, stateTag]);
+});
+
+test('takes no block as final if the network relies on the tag, and the node lacks it', async () => {
+  const provider = await nodeThat(({ method }) => (method === 'eth_blockNumber' ? { result: 1000 } : { refusal: 'invalid block tag' }));
+  for (const find of [finalBlock, finalStateTag])
+    await expect(find(provider, 'finalized')).rejects.toMatchObject({ code: 'CHAIN_UNREACHABLE' });
 });
 
 test.each([3, 200])('after the first look, finds the final block with one call, given %i confirmations', async (confirmations) => {
