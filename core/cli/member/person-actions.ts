@@ -26,7 +26,6 @@ import { textFile } from '../../platform/system/text-file.ts';
 import { type HomeOptions, lockOf, newLockOf, secretFrom, withDocuments, withMember } from '../homes/unlock.ts';
 import { addressArgument, argumentInvalid, formatCoins, wholeNumber } from '../input/arguments.ts';
 import { namesOfRoles, roleArgument, roleLabel, rolesText } from '../input/role-names.ts';
-import { printDifferences } from '../output/app-differences.ts';
 import { command as commandLine } from '../output/command-hints.ts';
 import {
   addError,
@@ -48,7 +47,7 @@ import { warnIfUsed } from './used-invitation.ts';
 interface ApplicantOptions {
   readonly name: string;
   readonly contact: string;
-  readonly roles: readonly string[];
+  readonly roles?: readonly string[];
 }
 
 interface JoinOptions extends HomeOptions, Omit<ApplicantOptions, 'name'> {
@@ -79,7 +78,6 @@ export async function join(options: JoinOptions, { forShare = false } = {}): Pro
   if (admission !== undefined && !restored && (await mustJoin(options.home))) await warnIfUsed(networkFile, admission, options);
 
   const applicant = named && { ...named, admission };
-  printDifferences({ roles: admission === undefined && !forShare && named?.roles.length === 2 });
   const lock = await (looksStandalone(options.home) ? lockOf(options) : newLockOf(options, 'New passphrase for this home: '));
   const phrase = restored ? await readPhrase(secretFrom(options.phraseFd, '--phrase-fd', 'Your 24 words: ')) : undefined;
   const joining = { home: options.home, lock, networkFile, ...(phrase === undefined ? {} : { phrase }) };
@@ -329,7 +327,7 @@ function printCompanies({ needed, companies }: AdmissionView): void {
 
 /** Validates the applicant's details before a home is created. */
 function parseApplicant({ name, contact, roles: names }: ApplicantOptions): RequestOf<'identity.apply'> {
-  const roles = names.map(roleArgument);
+  const roles = names?.map(roleArgument);
   const parsed = applicantSchema.omit({ roles: true }).safeParse({ name, contact });
   const invalidField = parsed.error?.issues[0]?.path[0];
   if (invalidField !== undefined)

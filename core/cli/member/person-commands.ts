@@ -16,7 +16,7 @@ const queueActions = lazyActions(() => import('./queue-actions.ts'));
 const withApplication = (command: Command) =>
   command
     .option('--contact <text>', 'how the operator reaches you', 'none given')
-    .option('--roles <names...>', 'your roles: owner (you provide data), buyer (you receive data), or both', ['owner', 'buyer']);
+    .option('--roles <names...>', 'your roles: owner (you provide data), buyer (you receive data), or both (default: both)');
 
 export function addPersonCommands(program: Command): void {
   homeCommand(

@@ -98,7 +98,8 @@ export const identityOperations = {
     z.strictObject({
       realName: z.string().min(1),
       contact: z.string().min(1),
-      roles: z.array(roleName).min(1),
+      /** The default is both roles. */
+      roles: z.array(roleName).min(1).optional(),
       admission: admissionSchema.optional(),
     }),
     admissionView,

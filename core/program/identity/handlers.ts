@@ -12,6 +12,7 @@ import { delegateWarning } from '../../platform/member/home/membership-errors.ts
 import { type Handlers, type MemberContext, whileOnline } from '../../platform/member/work/member-context.ts';
 import type { Caller } from '../../platform/member/work/progress.ts';
 import type { AdmissionView, IdentityView } from '../../platform/operations/identity.ts';
+import { roleName } from '../../platform/operations/shapes.ts';
 import { entityRoles } from '../../platform/rules/chain/chain-reader.ts';
 import { singleDocument } from '../../platform/rules/documents/documents.ts';
 import { isTransient } from '../../platform/scheduler/retry-policy.ts';
@@ -128,7 +129,7 @@ export function identityHandlers(member: MemberContext): Handlers<'identity.'> {
     },
     'identity.application': async () => admissionView(await membership.application()),
     'identity.startingCoins': () => openHome.pkg.startingCoins(),
-    'identity.apply': async ({ realName, contact, roles, admission }) => {
+    'identity.apply': async ({ realName, contact, roles = roleName.options, admission }) => {
       const person = { name: realName, contact, roles: roles.reduce((bits, role) => bits | entityRoles[role], 0) };
       const onChange = () => changed('identity');
       return admissionView(await membership.apply(person, onChange, admission).finally(onChange));
