@@ -387,6 +387,8 @@ export const contract = {
       host: host.exactOptional(),
       /** A TLS certificate for `host`. Without `tls`, the network creates its own certificate authority. */
       tls: z.strictObject({ certificate: fileToken, privateKey: fileToken }).exactOptional(),
+      /** Accepts that strangers can read the chain. Needed with `host`, unless `founding` is set, which makes a closed network. */
+      open: z.boolean().exactOptional(),
       /**
        * Set if several companies found the network together: this company's name, and the addresses of the other founders' nodes.
        * The call then returns once the others are invited.

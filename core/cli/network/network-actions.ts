@@ -32,6 +32,7 @@ import { command } from '../output/command-hints.ts';
 import { addEntries, addResult, formatSeconds, print, printError, printFields, printMessage } from '../output/output.ts';
 import { auditorAccess } from './auditor-access.ts';
 import { fetchChainId } from './external-chain-id.ts';
+import { parseConfirmations } from './network-file-actions.ts';
 import { qualityKeyTexts } from './quality-key-action.ts';
 import { withOperator } from './with-operator.ts';
 
@@ -39,7 +40,8 @@ interface CreateOptions extends HomeOptions, ReachOptions {
   readonly name: string;
   readonly chain?: string;
   readonly chainId: string;
-  readonly confirmations: string;
+  readonly confirmations?: string;
+  readonly open?: boolean;
   readonly groups: string;
   readonly groupSize: string;
   readonly storageNodes: string;
@@ -55,6 +57,7 @@ export async function create(options: CreateOptions): Promise<void> {
   const { founders, company } = options;
   if (founders === undefined && company !== undefined) throw argumentInvalid('--company needs --founders');
   const founding = founders === undefined ? undefined : { company, founders: founders.split(',').map((address) => address.trim()) };
+  const confirmations = parseConfirmations(options.confirmations);
   await newLockOf(options, 'New passphrase for the homes of the network: ');
 
   const plan = {
@@ -66,9 +69,8 @@ export async function create(options: CreateOptions): Promise<void> {
     firstPort: wholeNumber(options.firstPort, '--first-port'),
     ...reach,
     founding,
-    ...(options.chain
-      ? { externalChain: { rpcUrl: options.chain, confirmations: wholeNumber(options.confirmations, '--confirmations') } }
-      : {}),
+    open: options.open,
+    ...(options.chain ? { externalChain: { rpcUrl: options.chain, confirmations } } : {}),
   };
 
   const hint = 'They approve with `vouchsafe authorities approve`. You can interrupt this command and repeat it later.';
@@ -196,6 +198,7 @@ export async function show(file: string): Promise<void> {
     chain: `${content.chain.chainId} at ${content.chain.rpcUrls.join(', ')}`,
     genesis: content.chain.genesisHash ?? 'an existing chain',
     ...(content.checkpoint && { checkpoint: `block ${content.checkpoint.height}, ${content.checkpoint.hash}` }),
+    ...(content.chain.genesisHash === null && { confirmations: String(content.chain.confirmations) }),
     ...(content.agreement && { agreement: `${content.agreement} of ${content.chain.rpcUrls.length} chain nodes` }),
     market: content.contracts.tradeMarket ?? content.contracts.sharingMarket,
     PKG: content.pkg.url,

@@ -34,12 +34,16 @@ export function networkCommand(): Command {
     .option('--company <name>', 'with --founders: name of your company (default: the name of the network)')
     .option('--chain <url>', 'use an existing EVM chain over JSON-RPC instead of creating a chain')
     .option('--chain-id <number>', 'id of the new chain', String(DEFAULT_CHAIN_ID))
-    .option('--confirmations <number>', 'on an existing chain: the number of later blocks that make a transaction final', '0')
+    .option(
+      '--confirmations <number>',
+      'on an existing chain: the number of later blocks that make a transaction final (default: wait until the chain reports it as `finalized`)',
+    )
     .option('--groups <number>', 'number of validator groups of the new chain, at least 4', '4')
     .option('--group-size <number>', 'validators in each group, at least 3', '3')
     .option('--storage-nodes <number>', 'number of storage nodes, at least 2 * threshold - 1', String(networkDefaults.proxies))
     .option('--threshold <number>', 'number of storage nodes needed to deliver data', String(networkDefaults.threshold))
     .option('--host <name>', 'public host name or IP address of this machine (default: serve only this machine)')
+    .option('--open', 'accept that strangers can see all trades; needed with --host, or with a --chain on another machine')
     .option('--certificate <file>', 'certificate chain for --host (PEM); by default the network creates its own certificate authority')
     .option('--private-key <file>', 'private key of the certificate (PEM)')
     .option(
@@ -73,6 +77,7 @@ export function networkCommand(): Command {
     .option('--add <urls...>', 'add running nodes of this chain')
     .option('--remove <urls...>', 'remove these nodes from the network file')
     .option('--agreement <number>', 'on an external chain: how many nodes must give the same answer; choose a majority of them, or 1')
+    .option('--confirmations <number>', 'on an external chain: the number of later blocks that make a transaction final, or `finalized`')
     .action(async (options) => (await import('./network-file-actions.ts')).nodes(options));
   command(
     'checkpoint',

@@ -12,6 +12,7 @@ import { say } from '../../base/sentence.ts';
 import type { ChainProvider } from '../../platform/chain/connection/ethers-provider.ts';
 import { deployContracts, deployQualityKeys } from '../../platform/chain/contracts/contract-deployment.ts';
 import { withChainErrors } from '../../platform/chain/contracts/contract-events.ts';
+import { finalBlock } from '../../platform/chain/readers/finality.ts';
 import { sendAndWait } from '../../platform/chain/transactions/ethers-transaction-sender.ts';
 import type { HomeStore } from '../../platform/home/home-store.ts';
 import type { ArtifactFile } from '../../platform/proving/artifact-files.ts';
@@ -61,7 +62,7 @@ export function deployerAt({ provider, keys, onDeployed }: DeploymentSite) {
 }
 
 export const finalHeight = withChainErrors(async ({ provider, network }: NetworkSite) =>
-  Math.max(0, (await provider.getBlockNumber()) - network.chain.confirmations),
+  Math.max(0, await finalBlock(provider, network.chain.confirmations)),
 );
 
 /** Funds the authorities and deploys the contracts that depend on the network's new secret. Returns the network file. */
@@ -91,6 +92,8 @@ export async function deployNetwork(
     version: 2,
     serial: 1,
     ...site.network,
+    // Only nodes can check who reads the chain.
+    ...(site.network.nodes !== undefined && { closed: true as const }),
     development: true,
     firstBlock,
     ...(genesisHash !== null && { checkpoint: { height: 0, hash: genesisHash } }),

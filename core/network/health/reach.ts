@@ -4,8 +4,7 @@
  * This module does no input or output.
  */
 
-import { bareHost } from '../../base/hosts.ts';
-import { loopbackHosts } from '../../platform/http/server/http-service.ts';
+import { bareHost, loopbackHosts } from '../../base/hosts.ts';
 import type { Network, NetworkNode } from '../../platform/rules/network/network-file.ts';
 import type { OutsideReach } from '../operations/network-health.ts';
 import type { Reached } from './outside-reach.ts';

@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { authoritiesMax } from '../../base/limits.ts';
 import { noWindow, operator } from '../../platform/operations/operation.ts';
 import { address, done, id32, line, nothing, path, shortName } from '../../platform/operations/shapes.ts';
+import { confirmationsSchema } from '../../platform/rules/network/network-file.ts';
 import { foundingProgressSchema } from '../rules/nodes/founding-progress.ts';
 import { planProgressSchema } from '../rules/nodes/plan-progress.ts';
 
@@ -28,7 +29,10 @@ const newNetwork = reach.extend({
   firstPort: port.exactOptional(),
   /** The default is true, unless the variable `VOUCHSAFE_QUALITY_KEY` is `off`. */
   withQualityKey: z.boolean().exactOptional(),
-  externalChain: z.strictObject({ rpcUrl: z.string(), confirmations: z.int() }).exactOptional(),
+  /** Without `confirmations`, only the chain's tag `finalized` makes a block final. */
+  externalChain: z.strictObject({ rpcUrl: z.string(), confirmations: confirmationsSchema.optional() }).exactOptional(),
+  /** Accepts that strangers can read the chain. Needed with `host`, or with an external chain on another computer. */
+  open: z.boolean().optional(),
   founding: z.strictObject({ company: shortName.optional(), founders: authorityAddresses }).optional(),
 });
 

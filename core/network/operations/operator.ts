@@ -186,9 +186,10 @@ export const operatorOperations = {
   /**
    * Adds or removes authorities. A network of version 1 began with a single key service, which holds the whole master secret.
    * `split` divides that secret among the authorities, and is the default if the secret is still undivided.
+   * A repeated call only finishes an interrupted renewal. With `renewsAgain`, it starts a new one if that renewal has ended meanwhile.
    */
   'ownNetwork.changeAuthorities': operator.task(
-    z.strictObject({ change: authoritiesChange, split: z.boolean().optional() }),
+    z.strictObject({ change: authoritiesChange, split: z.boolean().optional(), renewsAgain: z.boolean().optional() }),
     views.changedAuthoritiesView,
     { cancellable: false, windowRequest: (request) => request.omit({ split: true }) },
   ),

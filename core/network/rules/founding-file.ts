@@ -40,6 +40,8 @@ export function matchesFounding(network: Network, proposal: Proposal, founded: F
   if (authorities === undefined || network.rates !== undefined || network.quality !== undefined) return false;
   if (network.agreement !== undefined || (network.checkpoint?.height ?? 0) > 0) return false;
   const { name, chain, authority, firstBlock, nodes, checkpoint } = network;
+  // A network of nodes is closed to strangers from its first file, and no other network can be.
+  if ((network.closed === true) !== (nodes !== undefined)) return false;
   const approved = termsOf(proposal);
   const stated = {
     ...approved,

@@ -7,7 +7,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { AppError, isAppError } from '../../base/app-error.ts';
-import { bareHost } from '../../base/hosts.ts';
+import { bareHost, loopbackHosts } from '../../base/hosts.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
@@ -19,7 +19,6 @@ import { homeDocuments } from '../../platform/home/home-documents.ts';
 import { closing, openNewHome } from '../../platform/hosting/open-home.ts';
 import { writeServiceDescription } from '../../platform/hosting/service-description.ts';
 import { askAll, askFirst } from '../../platform/http/connection/several-hosts.ts';
-import { loopbackHosts } from '../../platform/http/server/http-service.ts';
 import { readGenesisFile } from '../../platform/ledger/genesis-file.ts';
 import { companyNetwork } from '../../platform/network-file/renewal.ts';
 import { largestGroup } from '../../platform/rules/authorities/panel.ts';

@@ -26,7 +26,6 @@ import { ceremonyWatch } from '../../platform/ceremony/call-watch.ts';
 import { findCeremony } from '../../platform/ceremony/hosts.ts';
 import type { AuthorityOperatorClient } from '../../platform/clients/authority.ts';
 import { type CallContext, type Link, viewOfError } from '../../platform/hosting/link.ts';
-import { loopbackHosts } from '../../platform/http/server/http-service.ts';
 import { companyNetwork, networkIn } from '../../platform/network-file/renewal.ts';
 import type { DeepReadonly } from '../../platform/operations/shapes.ts';
 import { entityRoles } from '../../platform/rules/chain/chain-reader.ts';
@@ -127,14 +126,14 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
 
   const handlers: OperatorHandlers = {
     'ownNetwork.init': async (plan, context) => (await import('./founding/init.ts')).initNetwork({ ...plan, home, lock }, log, context),
-    'ownNetwork.initNode': async (node, context) => {
+    'ownNetwork.initNode': async (node) => {
       const { createNode } = await import('../../network/node/creation.ts');
-      await operator.whileClosed(() => createNode({ ...node, ...own, host: publicHost(node, context) }));
+      await operator.whileClosed(() => createNode({ ...node, ...own }));
       return {};
     },
     'ownNetwork.foundNode': async (node, context) => {
       const { foundNode } = await import('./founding/lone-node.ts');
-      await operator.whileClosed(() => foundNode({ ...node, home, lock, host: publicHost(node, context) }, log, context));
+      await operator.whileClosed(() => foundNode({ ...node, home, lock }, log, context));
       return {};
     },
     'ownNetwork.closeOldPorts': async () => {
@@ -142,8 +141,7 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
       await operator.whileClosed(() => closeOldPorts(home, lock));
       return {};
     },
-    'ownNetwork.initAuthority': async ({ tls, ...plan }, context) => {
-      const host = publicHost(plan, context);
+    'ownNetwork.initAuthority': async ({ host, tls, ...plan }) => {
       const reach = host === undefined ? undefined : { host, ...(tls && { tls }) };
       const { card, address } = await (await import('../../network/authority/home.ts')).createAuthorityHome({ ...plan, home, lock, reach });
       return { name: card.name, address, account: card.account };
@@ -173,19 +171,18 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     },
     'ownNetwork.awaitPlan': async ({ id }, context) => (await plans()).waitForPlan(await ownAuthority(), id as Hex, context),
 
-    // For a command, skip the members' account addresses, because commands do not print them.
-    'ownNetwork.applications': (_, { isCommand }) =>
+    'ownNetwork.applications': () =>
       operator.use(async (open) => {
-        const applications = await (isCommand ? open.applications() : open.members());
+        const applications = await open.members();
         const requests = await requestsAt(open.authority);
         return applications.map((application) => describeApplication(application, requests));
       }),
-    'ownNetwork.decide': ({ applicationId, outcome, reason, startingCoins }, { isCommand }) =>
+    'ownNetwork.decide': ({ applicationId, outcome, reason, startingCoins }) =>
       operator.use(async (open) => {
         const id = applicationId as Hex;
         if (outcome === 'approve' && startingCoins !== undefined) await open.startingCoins.promise(id, BigInt(startingCoins));
         const decided = await withReason(open.authority, reason, open.decide(id, outcome, reason));
-        const members = isCommand ? [] : await open.members();
+        const members = await open.members();
         return describeApplication(members.find((member) => member.applicationId === id) ?? decided, await requestsAt(open.authority));
       }),
     'ownNetwork.admit': async (order) => (await import('./admissions.ts')).admit(await ownAuthority(), await networkFile(), order),
@@ -339,16 +336,14 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
       const { companyAt } = await import('./inspection/company.ts');
       return Promise.all(addresses.map((address) => companyAt(address, signal)));
     },
-    'ownNetwork.changeAuthorities': async ({ change, split }, { onProgress, isCommand }) => {
+    'ownNetwork.changeAuthorities': async ({ change, split, renewsAgain }, { onProgress }) => {
       onProgress({ step: 'change-authorities', fraction: null });
       const { changeAuthorities } = await import('./changes/authorities.ts');
       const apply: typeof changeAuthorities =
         (split ?? (await mustSplit())) ? (await import('./changes/pkg-split.ts')).splitPkg : changeAuthorities;
       const propose = () => operator.whileClosed(() => apply(home, lock, change, signal));
       const first = await propose();
-      // `renew` asks for new shares of the network's secret. If an earlier renewal was interrupted, the first call may only report that it
-      // has finished. That is right for a repeated command, but a user of the app wants a new renewal, so propose again.
-      const { network: _, ...changed } = change.renew && !first.isNew && !isCommand ? await propose() : first;
+      const { network: _, ...changed } = change.renew && renewsAgain && !first.isNew ? await propose() : first;
       return changed;
     },
     'ownNetwork.proposals': async () => (await (await ownAuthority()).history()).map(describeProposalForOperator),
@@ -382,14 +377,6 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     'ownNetwork.giveUpCeremony': async () => (await import('./node-ceremony.ts')).giveUpNodeCeremony(home, await ownAuthority()),
   };
   return { handlers, operator };
-}
-
-/**
- * Returns the public host name, or undefined for a service on this machine only.
- * The app always sends a host, so a loopback host from the app means the same as a command without `--host`.
- */
-function publicHost({ host }: { readonly host?: string | undefined }, { isCommand }: CallContext): string | undefined {
-  return !isCommand && loopbackHosts.includes(host ?? '') ? undefined : host;
 }
 
 /** The public names and additional roles that members have requested after joining. */

@@ -4,11 +4,13 @@
  * services, or a node, which bundles one company's services (node-services.ts). A network starts when the app is unlocked, and runs until
  * the user stops it or the app quits. A network or group that the user has stopped stays stopped until the user starts it.
  */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { AppError, isAppError } from '../../../core/base/app-error.ts';
 import { utf8 } from '../../../core/base/bytes.ts';
+import { loopbackHosts } from '../../../core/base/hosts.ts';
 import { english, say } from '../../../core/base/sentence.ts';
 import { hasSchedule } from '../../../core/network/company/backup-schedule.ts';
 import type { OperatorRequest } from '../../../core/network/operations/operator.ts';
@@ -151,8 +153,14 @@ export class Networks {
   }
 
   /** Creates and starts a node or an authority that has not joined a network yet. A failure leaves no files. */
-  async #createCompany(method: string, plan: { readonly name: string }, finish?: OperatorStep): Promise<string> {
+  async #createCompany(
+    method: string,
+    typed: { readonly name: string; readonly host?: string | undefined },
+    finish?: OperatorStep,
+  ): Promise<string> {
     const { services, appFolders } = this.#ports;
+    // The form always asks for a host, and a loopback host means that the company serves only this computer.
+    const plan = loopbackHosts.includes(typed.host ?? '') ? { ...typed, host: undefined } : typed;
     const id = newLocalId();
     const shape = { id, groups: [], proxies: 0 };
     const make = async () => {
@@ -227,7 +235,8 @@ export class Networks {
   async #resume(id: string, { signal, onProgress }: CallContext = silent): Promise<void> {
     const { services } = this.#ports;
     const { plan } = this.#record(id);
-    if (plan !== undefined) await this.#build(id, plan, { signal, onProgress });
+    // An older release began this network, when it needed no consent to be open.
+    if (plan !== undefined) await this.#build(id, { ...plan, open: true }, { signal, onProgress });
     const failures: unknown[] = [];
     const startAll = (plans: readonly ServicePlan[], onStarted: () => void) =>
       Promise.all(

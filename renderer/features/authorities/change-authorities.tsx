@@ -43,7 +43,7 @@ export function ChangeAuthorities({ network, seen, change: { kind, name }, onClo
   const change = { add, remove: name === undefined ? [] : [name], renew: kind === 'renew', ...(ownName !== null && { name: ownName }) };
   const propose = async () => {
     try {
-      const { faulty } = await changing.run({ networkId, change });
+      const { faulty } = await changing.run({ networkId, change, ...(change.renew && { renewsAgain: true }) });
       toast({ kind: 'success', text: t('changed') });
       for (const company of faulty) toast({ kind: 'danger', text: t('faulty', { name: company }) });
     } catch (error) {

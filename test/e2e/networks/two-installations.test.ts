@@ -37,7 +37,7 @@ afterAll(() => Promise.all([operator.close(), buyer.close()]));
 
 test('the operator of single services for other computers gets a profile', async () => {
   const { app, window } = operator;
-  const plan = { name: 'Valley Works', proxies: 3, threshold: 2 };
+  const plan = { name: 'Valley Works', proxies: 3, threshold: 2, open: true };
   await expect(ask(window, 'ownNetwork.create', { ...plan, host: 'not a name' })).rejects.toThrow('NETWORK_PLAN_INVALID');
   const { networkId } = await ask(window, 'ownNetwork.create', { ...plan, host: '127.0.0.2' });
   const person = { name: 'Ada', realName: 'Ada Pumps Ltd', contact: 'ada@example.org', restore: false };

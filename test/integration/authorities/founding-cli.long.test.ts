@@ -44,7 +44,7 @@ test('founds a network although the command is killed twice', async () => {
     addresses.push((await json(`authorities init --name ${name} --host localhost --port 0`, name)).address);
     await start(name);
   }
-  const line = `network create --company Alder --host localhost --first-port 0 --founders ${addresses.join()}`;
+  const line = `network create --company Alder --host localhost --open --first-port 0 --founders ${addresses.join()}`;
   const killAt = async (text: string) => {
     const command = begin([...line.split(' '), '--home', at('Alder')], run);
     await command.says(text);

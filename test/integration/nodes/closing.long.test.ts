@@ -1,4 +1,4 @@
-/** Two companies close their network. A third company then joins, and restores its node. The tests build on each other. */
+/** Two companies close a network that began open. A third company then joins, and restores its node. The tests build on each other. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -43,10 +43,13 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('a network with several founders starts open', async () => {
-  alder = await start('Alder');
+test('a network of single services stays open when it moves to nodes', async () => {
+  const home = join(folder, 'alder');
+  await cli({ home, program }, 'network', 'create', '--host', '127.0.0.1', '--open', '--first-port', '0');
+  alder = await start('Alder', { home });
   birch = await start('Birch');
-  await agree(['node', 'found', birch.address], alder, birch);
+  await agree(['node', 'add', birch.address, '--hand-over'], alder, birch);
+  await expectWorking(birch, release, release);
   nina = await admitAtNodes([alder, birch], 'Nina', program);
   expect(await cli(alder, 'node', 'status')).toMatchObject({ chain: 'open' });
   expect(await statusOfHead(alder)).toBe(200);

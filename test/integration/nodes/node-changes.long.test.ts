@@ -8,7 +8,7 @@ import { backupState } from '../../../core/network/company/backup-state.ts';
 import { plansAt } from '../../../core/network/node/plans.ts';
 import { providerOf } from '../../../core/platform/chain/connection/connect.ts';
 import { askValidators } from '../../../core/platform/chain/validators/epoch-reader.ts';
-import { networkIn } from '../../../core/platform/network-file/renewal.ts';
+import { companyNetwork, networkIn } from '../../../core/platform/network-file/renewal.ts';
 import { freePorts } from '../../../core/platform/system/free-ports.ts';
 import { surveyAuthorities } from '../../../core/program/operator/inspection/authorities.ts';
 import { openOwnAuthority } from '../../../core/program/operator/operator.ts';
@@ -67,7 +67,7 @@ async function untilDone(id: Hex, ...nodes: TestNode[]): Promise<void> {
 
 /** Shows each service as the first letter of its company. */
 async function layoutAt({ home }: TestNode) {
-  const { network } = await networkIn(join(home, 'pkg'));
+  const { network } = await companyNetwork(home);
   const ownerOf = (key: string) =>
     network.nodes?.find((node) => [...node.validators, ...node.storage].includes(key as Hex))?.name[0] ?? '?';
   const letters = (keys: string[]) => keys.map(ownerOf).sort().join('');
@@ -228,7 +228,7 @@ describe('a network of one operator', () => {
 
   it('becomes a network of two nodes', async () => {
     const home = join(folder, 'first');
-    await run({ home }, 'network', 'create', '--name', 'Forest', '--host', '127.0.0.1', '--first-port', '0');
+    await run({ home }, 'network', 'create', '--name', 'Forest', '--host', '127.0.0.1', '--open', '--first-port', '0');
     alder = await start('Alder', { home });
     birch = await start('Birch');
     const impossible = await attempt(alder, 'node', 'remove', 'Oak', '--successor', birch.address, '--hand-over');

@@ -11,12 +11,13 @@ import { providerOf } from '../../../core/platform/chain/connection/connect.ts';
 import { askValidators } from '../../../core/platform/chain/validators/epoch-reader.ts';
 import { probeCertificate } from '../../../core/platform/http/certificates/certificate-probe.ts';
 import { readGenesisFile } from '../../../core/platform/ledger/genesis-file.ts';
-import { networkIn } from '../../../core/platform/network-file/renewal.ts';
+import { companyNetwork, networkIn } from '../../../core/platform/network-file/renewal.ts';
 import type { Network, TradeMarket } from '../../../core/platform/rules/network/network-file.ts';
 import { jsonCli } from '../../kit/commands/cli-member.ts';
 import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
 import { paperQualityKeys } from '../../kit/networks/network-file.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
+import { callChain } from '../../kit/nodes/stranger.ts';
 import { startWebhookServer } from '../../kit/services/webhook-server.ts';
 
 const COIN = 10n ** 18n;
@@ -65,8 +66,13 @@ test('founds the network by itself after one approval and a restart', async () =
   await expect.poll(() => cli(birch, 'authorities', 'approve'), { timeout: 60_000, interval: 500 }).toMatchObject([{ id, state: 'done' }]);
 });
 
+test('shows a stranger no block, from the first network file on', async () => {
+  expect((await networkIn(alder.home)).network).toMatchObject({ serial: 1, closed: true });
+  for (const { card } of [alder, birch]) await expect.poll(async () => (await callChain(card, 'vouchsafe_head')).status).toBe(401);
+});
+
 test('the companies share the validators and the treasury, and have coins for their accounts', async ({ onTestFinished }) => {
-  const { network } = await networkIn(birch.home);
+  const { network } = await companyNetwork(birch.home);
   const contract = network.pkg.enrolmentAddress;
   const provider = providerOf(network);
   onTestFinished(() => provider.destroy());
@@ -78,7 +84,7 @@ test('the companies share the validators and the treasury, and have coins for th
     for (const account of [card.operatorAccount, card.authority.account]) expect(await provider.getBalance(account)).toBe(COIN);
 });
 
-test('a founder signs no first file with other storage nodes, proving keys or pins, or without the checkpoint', async () => {
+test('a founder signs no first file with other storage nodes, proving keys or pins, without the checkpoint, or open to strangers', async () => {
   const { network } = await networkIn(birch.home);
   const { chainId, timestamp } = await readGenesisFile(join(birch.home, 'pkg', 'genesis.json'));
   const settings = { name: network.name, cards: [alder.card, birch.card], circuits: network.circuits };
@@ -92,6 +98,7 @@ test('a founder signs no first file with other storage nodes, proving keys or pi
     { nodes: undefined },
     { nodes: network.nodes?.slice(1) },
     { checkpoint: undefined },
+    { closed: undefined },
     { quality: [paperQualityKeys('a1')] },
   ])
     expect(matches(change)).toBe(false);

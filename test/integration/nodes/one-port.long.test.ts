@@ -34,7 +34,7 @@ afterAll(async () => {
 });
 
 test('`node up --found` refuses a running network, and converts a stopped one', async () => {
-  await cli(operator, 'network', 'create', '--host', '127.0.0.1', '--first-port', `${firstPort}`);
+  await cli(operator, 'network', 'create', '--host', '127.0.0.1', '--open', '--first-port', `${firstPort}`);
   const network = await serve(['network', 'start', '--home', home], storyServices, current);
   const found = ['node', 'up', '--found', '--name', 'Maker', '--port', `${firstPort + 29}`, '--validator-port', `${firstPort + 30}`];
   try {

@@ -8,15 +8,15 @@ import { protocol } from '../../../core/base/release.ts';
 import type { Finding } from '../../../core/network/operations/network-health.ts';
 import { begin, type Run } from '../../kit/commands/command-line.ts';
 import { bundleWithProtocol } from '../../kit/commands/other-protocol.ts';
-import { nodePassphrase, startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
+import { chainTokenOf, nodePassphrase, startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
 import { callChain } from '../../kit/nodes/stranger.ts';
 import { agree, type Company, cli } from '../../kit/released/released-nodes.ts';
 
 type Node = TestNode & { program: Run };
 const patiently = { timeout: 600_000, interval: 2000 };
 
-async function chainCall({ card }: Node, method: string, params: unknown[] = []) {
-  return JSON.parse((await callChain(card, method, params)).text).result;
+async function chainCall(node: Node, method: string, params: unknown[] = []) {
+  return JSON.parse((await callChain(node.card, method, params, await chainTokenOf(node))).text).result;
 }
 
 const heightAt = async (node: Node) => Number(await chainCall(node, 'eth_blockNumber'));

@@ -2,7 +2,10 @@
 
 import { join } from 'node:path';
 import { createNode } from '../../../core/network/node/creation.ts';
+import { authorityKeysIn } from '../../../core/network/node/homes.ts';
+import { HomeStore } from '../../../core/platform/home/home-store.ts';
 import type { ServiceLog } from '../../../core/platform/http/server/http-service.ts';
+import { chainToken } from '../../../core/platform/rules/chain/chain-access.ts';
 import { systemWorld } from '../../../core/platform/scheduler/service-scheduler.ts';
 import { type RunningNode, startNode } from '../../../core/program/node-runtime/manager.ts';
 import { foundNode } from '../../../core/program/operator/founding/lone-node.ts';
@@ -11,6 +14,12 @@ import { cheapCost } from '../runner/cheap-passphrase.ts';
 export const nodePassphrase = 'the passphrase of a node';
 
 export type TestNode = Awaited<ReturnType<typeof startTestNode>>;
+
+/** Returns a token for the node's closed chain, as its authority would issue it. */
+export async function chainTokenOf({ home, lock }: Pick<TestNode, 'home' | 'lock'>): Promise<string> {
+  const { requestKey } = await authorityKeysIn(HomeStore.openToRead(join(home, 'pkg'), lock));
+  return chainToken(requestKey, Date.now());
+}
 
 /** Founds and starts a network of one company. Its name resolves nowhere unless `host` gives another. */
 export async function foundTestNode(folder: string, name: string, host = 'maker.invalid') {

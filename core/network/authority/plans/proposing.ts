@@ -5,9 +5,9 @@
  */
 
 import type { Hex } from '../../../base/bytes.ts';
+import { loopbackHosts } from '../../../base/hosts.ts';
 import { say } from '../../../base/sentence.ts';
 import { withChainErrors } from '../../../platform/chain/contracts/contract-events.ts';
-import { loopbackHosts } from '../../../platform/http/server/http-service.ts';
 import { deadlineAfter } from '../../../platform/rules/authorities/approvals.ts';
 import { requireJudgeStays } from '../../../platform/rules/authorities/split.ts';
 import { authorityNodeCard } from '../../company/node-cards.ts';

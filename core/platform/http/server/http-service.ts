@@ -7,7 +7,7 @@ import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest }
 import type { z } from 'zod';
 import { AppError, type ErrorText } from '../../../base/app-error.ts';
 import type { ErrorCode } from '../../../base/error-codes/index.ts';
-import { hostAndPort, urlHost } from '../../../base/hosts.ts';
+import { hostAndPort, loopbackHosts, urlHost } from '../../../base/hosts.ts';
 import type { Clock } from '../../../base/ports.ts';
 import { protocol } from '../../../base/release.ts';
 import { english, type LocalizedText, plainly, type Sentence, say } from '../../../base/sentence.ts';
@@ -108,8 +108,6 @@ const droppedBodyBytesMax = 16 * 2 ** 20;
 
 /** The name under which a server keeps its listen address. */
 const LISTEN_ADDRESS = 'listenAddress';
-
-export const loopbackHosts: readonly string[] = ['127.0.0.1', 'localhost', '::1', '[::1]'];
 
 /** Returns the public base URL for a listen address. */
 export function addressFor({

@@ -8,6 +8,7 @@
 import { Wallet } from 'ethers';
 import { z } from 'zod';
 import { fromHex, type Hex } from '../../../base/bytes.ts';
+import { loopbackHosts } from '../../../base/hosts.ts';
 import { networkNameMax } from '../../../base/limits.ts';
 import { withoutJoiners } from '../../../base/names.ts';
 import { say } from '../../../base/sentence.ts';
@@ -29,7 +30,6 @@ import { createEthersChainReader } from '../../../platform/chain/readers/ethers-
 import { sendAndWait } from '../../../platform/chain/transactions/ethers-transaction-sender.ts';
 import { homeDocuments } from '../../../platform/home/home-documents.ts';
 import type { HomeStore } from '../../../platform/home/home-store.ts';
-import { loopbackHosts } from '../../../platform/http/server/http-service.ts';
 import { withProvider } from '../../../platform/network-file/home-provider.ts';
 import { renewedNetwork } from '../../../platform/network-file/renewal.ts';
 import { storeNetworkFile } from '../../../platform/network-file/stored-files.ts';

@@ -6,13 +6,13 @@
 
 import { assert } from '../../../base/assert.ts';
 import { fromHex } from '../../../base/bytes.ts';
+import { loopbackHosts } from '../../../base/hosts.ts';
 import { storageQuorum } from '../../../base/quorums.ts';
 import { say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { openOperatorKeys } from '../../../network/company/operator-keys.ts';
 import { deployMarket } from '../../../platform/chain/contracts/contract-deployment.ts';
 import type { HomeStore } from '../../../platform/home/home-store.ts';
-import { loopbackHosts } from '../../../platform/http/server/http-service.ts';
 import { FOLLOW_MS } from '../../../platform/network-file/followed-network.ts';
 import { withProvider } from '../../../platform/network-file/home-provider.ts';
 import { refuseChange, requireReachable } from '../../../platform/network-file/proxy-clients.ts';
