@@ -147,7 +147,13 @@ export const canaries: readonly Canary[] = [
   },
   {
     name: 'a member whose log was truncated votes without recovering its lost votes',
-    edits: [{ file: runtime, find: 'restored, needsRecovery: this.#needsRecovery });', replace: 'restored, needsRecovery: false });' }],
+    edits: [
+      {
+        file: runtime,
+        find: 'restored, needsRecovery: this.#needsRecovery, isOwnCompany });',
+        replace: 'restored, needsRecovery: false });',
+      },
+    ],
     caughtAs: /^S(1|6|7|9)/,
     seedsMax: 100,
   },
