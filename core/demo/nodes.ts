@@ -11,7 +11,7 @@ import { majorityOf } from '../base/quorums.ts';
 import { providerOf } from '../platform/chain/connection/connect.ts';
 import { askValidators } from '../platform/chain/validators/epoch-reader.ts';
 import type { OpenHome } from '../platform/member/home/open-home.ts';
-import { networkIn } from '../platform/network-file/renewal.ts';
+import { companyNetwork } from '../platform/network-file/renewal.ts';
 import { entityRoles } from '../platform/rules/chain/chain-reader.ts';
 import { poll } from '../platform/system/polling.ts';
 import { createMemberHome } from '../program/home/home-opening.ts';
@@ -65,7 +65,7 @@ export async function playNodes(story: NodeStory): Promise<void> {
  * Uses the first company's network file, and the verified list of validators.
  */
 export async function checkLayout({ operators, listener }: NodeStory, companies: readonly string[]): Promise<void> {
-  const { network } = await networkIn(join(operators.homeOf(companies[0] as string), 'pkg'));
+  const { network } = await companyNetwork(operators.homeOf(companies[0] as string));
   const { nodes = [], authorities, proxies, chain } = network;
   const provider = providerOf(network);
   const epoch = await askValidators(provider, network).finally(() => provider.destroy());

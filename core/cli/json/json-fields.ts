@@ -63,6 +63,7 @@ import { scheduleView } from '../../platform/operations/unattended.ts';
 import { viewerOutline, viewerStatistics } from '../../platform/operations/viewer.ts';
 import { webhookView } from '../../platform/operations/webhook.ts';
 import { auditorSchema } from '../../platform/rules/chain/auditors.ts';
+import { confirmationsSchema } from '../../platform/rules/network/network-file.ts';
 import { evidenceView } from '../../program/operations/evidence.ts';
 import { activityView, outboxView, personView } from '../../program/operations/history.ts';
 import { holderView } from '../../program/operations/holders.ts';
@@ -426,8 +427,8 @@ const declarations = {
   'network validators remove': epoch,
   'network validators replace': epoch,
   'network chain-nodes': object(
-    { nodes: texts, agreement: int.optional(), ...distributed },
-    '`agreement` appears on an external chain. `changed` and `behind` appear with `--add`, `--remove` or `--agreement`. `behind` lists the services that lack the new network file.',
+    { nodes: texts, agreement: int.optional(), confirmations: confirmationsSchema.optional(), ...distributed },
+    '`agreement` and `confirmations` appear on an external chain. `changed` and `behind` appear with an option that changes something. `behind` lists the services that lack the new network file.',
   ),
   'network checkpoint': object(
     { ...pick(operator.checkpointView, 'state', 'checkpoint', 'mayPublish', 'steps'), ...distributed },

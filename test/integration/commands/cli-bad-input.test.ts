@@ -298,10 +298,11 @@ describe('the command line', () => {
     await isRefused(creating('--first-port 65533'), 'NETWORK_PLAN_INVALID');
     await isRefused(creating('--first-port 0 --chain-id 0'), 'NETWORK_PLAN_INVALID');
     await isRefused(creating('--first-port 0 --threshold 4'), 'NETWORK_PLAN_INVALID');
+    await isRefused(creating('--first-port 0 --host localhost'), 'NETWORK_PLAN_INVALID');
     expect(existsSync(place)).toBe(false);
     await isRefused(`network create --home ${csv(rows)} --first-port 0`, 'DISK_NOT_WRITABLE');
     await isRefused(creating('--host localhost --certificate alone.pem'), 'ARGUMENT_INVALID');
-    await isRefused(creating('--host localhost --certificate none.pem --private-key none.pem'), 'SERVICE_CERTIFICATE_UNUSABLE');
+    await isRefused(creating('--host localhost --open --certificate none.pem --private-key none.pem'), 'SERVICE_CERTIFICATE_UNUSABLE');
   });
 
   test("refuses a folder without a network, and a transfer that exceeds the operator's balance", async () => {

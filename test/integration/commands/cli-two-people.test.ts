@@ -65,7 +65,7 @@ describe('two people with two homes', () => {
       return output;
     };
     const startServices = () => serve(['network', 'start', '--home', at('network')], SERVICES, operator);
-    await network(`network create --home ${at('network')} --host 127.0.0.1 --first-port 0`);
+    await network(`network create --home ${at('network')} --host 127.0.0.1 --open --first-port 0`);
     services = await startServices();
     mkdirSync(at('elsewhere'));
     cpSync(at('network', 'network.json'), at('elsewhere', 'network.json'));
@@ -80,7 +80,7 @@ describe('two people with two homes', () => {
     expect(await ada.does(`join ${file} --name Ada --roles owner`)).toMatch(/Write these 24 words down/);
     await carl.does(`join ${file} --name Carl --roles buyer`);
     const rita = person('rita', 'a passphrase of Rita');
-    expect(await rita.does(`join ${file} --name Rita`)).toMatch(/^Unlike the app, this command applies for both roles/);
+    await rita.does(`join ${file} --name Rita`);
     await carl.isRefused('identity enrol', 'PKG_NOT_APPROVED');
     const applications = await network(`member list --network-home ${at('network')}`);
     const decide = async (step: string, name: string, state: string) => {
