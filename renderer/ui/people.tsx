@@ -1,7 +1,7 @@
 /**
- * Displays the members of a network, who are identified by pseudonyms (addresses). A member can have three kinds of names: a confirmed
- * name, which the network's authorities have checked; a private name, which the user has given it; and an unconfirmed name, which the
- * member stated in an invitation. A member without a name appears as, for example, "Owner 46AF".
+ * Displays the members of a network, who are identified by pseudonyms (addresses). A member can have two kinds of names: a confirmed
+ * name, which the network's authorities have checked, and a private name, which the user has given it.
+ * A member without a name appears as, for example, "Owner 46AF".
  */
 import { BadgeCheck } from 'lucide-react';
 import type { ConfirmedNameView } from '../../core/platform/operations/confirmed-names.ts';
@@ -12,11 +12,9 @@ import styles from './people.module.css';
 import { Copyable, Identicon } from './values.tsx';
 
 export interface Person {
-  /** The private name, "You", an unconfirmed name with its note, or a role with four digits of the address, such as "Owner 46AF". */
+  /** The private name, "You", or a role with four digits of the address, such as "Owner 46AF". */
   readonly label: string;
   readonly hasPrivateName: boolean;
-  /** What the member calls itself in an invitation. Null if it has a private name. */
-  readonly unconfirmedName: string | null;
   readonly mine: boolean;
   /** Undefined until the confirmed names have loaded. */
   readonly confirmed: ConfirmedNameView | null | undefined;
@@ -24,18 +22,13 @@ export interface Person {
 
 export function usePerson(): (address: string, side?: RoleName) => Person {
   const t = useTexts('ui');
-  const ofNames = useTexts('names');
   const people = useCall('person.names', {}).data;
   const confirmed = useCall('person.confirmed', {}).data;
   return (address, side) => {
-    const { name = null, mine = false, unconfirmedName: claimed = null } = people?.find((person) => person.address === address) ?? {};
-    const unconfirmedName = name === null && !mine ? claimed : null;
+    const { name = null, mine = false } = people?.find((person) => person.address === address) ?? {};
     const code = address.slice(2, 6).toUpperCase();
-    const stranger =
-      unconfirmedName === null ? t(`person.${side ?? 'member'}`, { code }) : ofNames('unconfirmed', { name: unconfirmedName });
     return {
-      label: name ?? (mine ? t('person.me') : stranger),
-      unconfirmedName,
+      label: name ?? (mine ? t('person.me') : t(`person.${side ?? 'member'}`, { code })),
       hasPrivateName: name !== null,
       mine,
       confirmed: confirmed && (confirmed.find((person) => person.address === address) ?? null),
@@ -72,16 +65,6 @@ export function ConfirmedName({ name, privateName }: { readonly name: string; re
   );
 }
 
-/** Shows a name with a note that it is unconfirmed. A long name is truncated, so it cannot push that note out of sight. */
-function UnconfirmedName({ name }: { readonly name: string }) {
-  const t = useTexts('names');
-  return (
-    <span className={styles.unconfirmed}>
-      <span>{t('unconfirmed.name', { name })}</span> <span>{t('unconfirmed.note')}</span>
-    </span>
-  );
-}
-
 interface PersonProps {
   readonly address: string;
   readonly side?: RoleName;
@@ -93,14 +76,14 @@ interface PersonProps {
 /** Unless `plain` is set, a click copies the pseudonym's address. */
 export function PersonName({ address, side, plain = false, showsOwnName = false }: PersonProps) {
   const t = useTexts('ui');
-  const { label, hasPrivateName, unconfirmedName, mine, confirmed } = usePerson()(address, side);
+  const { label, hasPrivateName, mine, confirmed } = usePerson()(address, side);
   const content =
     confirmed && (showsOwnName || !mine) ? (
       <ConfirmedName name={confirmed.name} privateName={hasPrivateName ? label : undefined} />
     ) : (
       <span className={styles.person}>
         <Identicon value={address} />
-        {unconfirmedName === null ? <span>{label}</span> : <UnconfirmedName name={unconfirmedName} />}
+        <span>{label}</span>
       </span>
     );
   if (plain) return content;

@@ -58,7 +58,7 @@ async function deliveries(): Promise<void> {
     for (const kind of ['sealed', 'unsealed'] as const) {
       await writeHour(kind);
       const series = SERIES.map((title) => ({ series: `${kind}.${title}`, title }));
-      await share(sides, kind, { source: 'plant', series });
+      await share(sides, kind, { source: 'plant', series, fromMs: 0 });
     }
     // The first pair starts the prover, and does not count.
     for (let pair = 0; pair <= pairs; pair++)

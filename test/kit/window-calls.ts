@@ -104,7 +104,7 @@ export const windowCalls: { readonly [Name in DataChannel]: readonly [command: s
   'feed.pause': ['feed pause', { name }],
   'feed.periods': ['feed show', { name }],
   'feed.plan': ['feed add', feed],
-  'feed.resume': ['feed resume', { name }],
+  'feed.resume': ['feed resume', { name, skipsPaused: true }],
   'fees.get': ['fees', {}],
   'fees.setLimit': ['fees', { limit: '1' }],
   'file.advise': ['request publish', { file, words }],

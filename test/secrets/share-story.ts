@@ -142,7 +142,7 @@ async function addSources(call: Call): Promise<ShareChoice[]> {
     ['tank', columns['the unsealed feed'], true],
   ] as const) {
     await addSource(call, source);
-    choices.push({ source, series: [{ series: `${source}.value`, ...column }], unsealed });
+    choices.push({ source, series: [{ series: `${source}.value`, ...column }], fromMs: 0, unsealed });
   }
   return choices;
 }

@@ -28,7 +28,7 @@ test("the command line calls every action of a member's program", () => {
     .join('');
   const actions = Object.entries(operations).flatMap(([name, { kind }]) => (kind === 'action' ? [name] : []));
   const purchaseSteps = ['purchase.fetch', 'purchase.receive', 'purchase.confirm'];
-  const putTogether = [...purchaseSteps, 'feed.pause', 'feed.resume', 'feed.end', 'subscription.resume', 'subscription.stop'];
+  const putTogether = [...purchaseSteps, 'feed.pause', 'feed.end', 'subscription.resume', 'subscription.stop'];
   // 'ceremony.check' includes the check of the keys. `createGateway` calls 'delegate.add', and `inviteCustomers` those of customers.
   // Only the app queues and later makes shares and listings, because a command fails offline.
   expect(actions.filter((name) => !source.includes(`'${name}'`))).toEqual([

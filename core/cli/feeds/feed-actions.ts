@@ -6,7 +6,6 @@
 
 import type { Hex } from '../../base/bytes.ts';
 import { roundsToZero } from '../../base/coins.ts';
-import { DAY_SECONDS } from '../../base/durations.ts';
 import { feedSettingList, gapWaitSetting, settingText } from '../../base/feed-settings.ts';
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
@@ -34,7 +33,6 @@ import {
   describeSlots,
   printWithoutTests,
 } from '../listings/listing-text.ts';
-import { printDifferences } from '../output/app-differences.ts';
 import { command, shellWord, whileRunning } from '../output/command-hints.ts';
 import { coins, iso } from '../output/formats.ts';
 import { describeFlow } from '../output/health-text.ts';
@@ -42,6 +40,7 @@ import { addEntries, addResult, print, printFields, printMessage, warn } from '.
 import { type PartyNames, partyNames } from '../output/party-names.ts';
 import { describeSum, periodState, sumField } from '../output/price-text.ts';
 import { describeTerms } from '../requests/catalogue-actions.ts';
+import { titleNamed, titlesOf } from './column-names.ts';
 import { coverageLines } from './coverage-output.ts';
 import {
   type AddOptions,
@@ -51,9 +50,12 @@ import {
   parseDifferences,
   parseFeedChange,
   parseFeedChoice,
+  parseTitledColumns,
+  withColumnOptions,
 } from './feed-options.ts';
 import { changesTests, parseTests, testTrialLines } from './feed-tests.ts';
 import { hoursOf } from './hours-options.ts';
+import { type PausedOptions, sendsPaused } from './paused-periods.ts';
 import { answerNeeded, templateColumns } from './template-columns.ts';
 
 export async function add(name: string, options: AddOptions): Promise<void> {
@@ -63,11 +65,11 @@ export async function add(name: string, options: AddOptions): Promise<void> {
   await withMember(options, async (call) => {
     const { template } = chosen;
     const source = nameArgument(options.source);
-    const columns = await (template
-      ? templateColumns(call, template, options)
-      : parseColumns(call, source, options.columns ?? [], options));
-    const titles = titlesOf(columns);
-    const choice = { ...chosen, columns, tests: parseTests(options, titles), acceptUnsealed: options.acceptUnsealed };
+    const columns = template
+      ? await templateColumns(call, template, options)
+      : withColumnOptions(await parseTitledColumns(call, source, options.columns ?? []), options);
+    const between = titledRanges(chosen.between, columns);
+    const choice = { ...chosen, columns, between, tests: parseTests(options, columns), acceptUnsealed: options.acceptUnsealed };
     const plan = await call('feed.plan', choice);
 
     const mustAgree = template !== undefined && !options.yes;
@@ -78,8 +80,7 @@ export async function add(name: string, options: AddOptions): Promise<void> {
         ...describeSentData(template, choice),
         `To stop sending at any time, run: ${command(`feed end ${shellWord(name)}`, options.home)}`,
       );
-    show(...planLines(plan, chosen.between.length === 0), ...testTrialLines(plan, titles));
-    if (!template) printOwnDifferences(choice, plan);
+    show(...planLines(plan, chosen.between.length === 0), ...testTrialLines(plan, titlesOf(columns)));
     for (const line of adviceLines(plan, choice)) warn(line);
     if (options.dryRun) return addResult('feed add', plan);
     if (mustAgree && !(await confirms('Start this feed?')))
@@ -92,18 +93,9 @@ export async function add(name: string, options: AddOptions): Promise<void> {
   });
 }
 
-const titlesOf = (columns: FeedChoice['columns']) => columns.map(({ series, title }) => title ?? series ?? '');
-
-function printOwnDifferences(choice: FeedChoice, { periods, suggestedPromise, testTrial }: FeedPlanView): void {
-  printDifferences({
-    feedProofs: !choice.checkOnDelivery,
-    laterChart: choice.chart && !choice.chartLater && periods.every(({ state }) => state !== 'waiting'),
-    completeness: !choice.coverage && !choice.maxGapSeconds && (suggestedPromise.coverage ?? suggestedPromise.maxGapSeconds) !== null,
-    feedTests: !choice.tests && testTrial?.suggested.some(({ isSafe }) => isSafe),
-    midnight: choice.periodSeconds === DAY_SECONDS && choice.zone === undefined,
-    titles: choice.columns.some(({ title }) => title === undefined),
-  });
-}
+/** Lets `--between` name a column by its series too. */
+const titledRanges = (between: FeedChoice['between'], columns: FeedChoice['columns']) =>
+  between.map((range) => ({ ...range, title: titleNamed(columns, range.title) }));
 
 /** Lists which readings a feed with a template will send, to whom, and at what price. */
 function describeSentData({ name, columns, cadence, recordWithinSeconds }: Template, choice: FeedChoice): string[] {
@@ -146,14 +138,23 @@ export async function change(name: string, options: ChangeOptions): Promise<void
   await withMember(options, async (call) => {
     const before = await call('feed.get', { name: nameArgument(name) });
     const { source, keepDays, cadence } = before;
-    const added = await parseColumns(call, source, options.addColumns ?? [], options);
+    const { addColumns: texts = [] } = options;
+    // Under a template, a series can fill the column of the same name, so the operation chooses the titles.
+    const isPlain = texts.length > 0 && before.template === null && options.template === undefined;
+    const parsed = await (isPlain ? parseTitledColumns(call, source, texts, titlesOf(before.columns)) : parseColumns(call, source, texts));
+    const added = withColumnOptions(parsed, options);
     const differences = parseDifferences(added, options.difference);
     const addColumns = added.map((column) => ({ ...column, isDifference: differences.get(column) }));
     const hours = changesHours ? hoursOf(options, cadence.hours) : undefined;
     if (hours === null && options.zone !== undefined) throw argumentInvalid('--zone needs --hours. The zone of the periods cannot change');
     const { publicConditions, acceptUnsealed } = options;
-    const tests = parseTests(options, titlesOf([...before.columns, ...added]), before.tests);
-    const feed = await call('feed.change', { name, ...changes, addColumns, hours, tests, publicConditions, acceptUnsealed });
+    const columns = [...before.columns, ...added];
+    const promises = {
+      between: changes.between && titledRanges(changes.between, columns),
+      dropRanges: changes.dropRanges?.map((title) => titleNamed(columns, title)),
+      tests: parseTests(options, columns, before.tests),
+    };
+    const feed = await call('feed.change', { name, ...changes, ...promises, addColumns, hours, publicConditions, acceptUnsealed });
 
     await report(call, feed, options);
     warn(...feed.warnings.map(english));
@@ -222,13 +223,18 @@ async function suggestTests(call: Call, feed: FeedView): Promise<void> {
   print(...(lines.length > 0 ? lines : ['The source has no measurement with enough past readings for a suggestion.']));
 }
 
-export async function changeState(
-  step: 'pause' | 'resume' | 'end',
-  name: string,
-  options: HomeOptions & { readonly skipPaused?: boolean },
-): Promise<void> {
-  const request = { name: nameArgument(name), ...(options.skipPaused && { skipsPaused: true }) };
+export async function changeState(step: 'pause' | 'end', name: string, options: HomeOptions): Promise<void> {
+  const request = { name: nameArgument(name) };
   await withMember(options, async (call) => report(call, await call(`feed.${step}`, request), options));
+}
+
+export async function resume(typed: string, options: HomeOptions & PausedOptions): Promise<void> {
+  const name = nameArgument(typed);
+  await withMember(options, async (call) => {
+    const { state, cadence } = await call('feed.get', { name });
+    const withPaused = await sendsPaused(options, state === 'paused' && cadence.firstMs <= Date.now());
+    await report(call, await call('feed.resume', { name, skipsPaused: !withPaused }), options);
+  });
 }
 
 export async function approve(name: string, buyer: string, options: HomeOptions & { readonly refuse?: boolean }): Promise<void> {
@@ -255,7 +261,7 @@ export async function importTimeRange(
   const pseudonymIndex = wholeNumber(options.pseudonym, '--pseudonym');
 
   const { datasetId, name, rows, columns, rounded, warnings } = await withMember(options, async (call) => {
-    const chosen = options.columns && (await parseColumns(call, source, options.columns, options));
+    const chosen = options.columns && withColumnOptions(await parseColumns(call, source, options.columns), options);
     return call('source.import', { ...asked, columns: chosen, pseudonymIndex });
   });
 

@@ -73,10 +73,27 @@ export const differenceOption = () =>
   );
 export const withoutOption = () => new Option('--without <title...>', "the template's optional columns for which you send no readings");
 
+export const withPausedOptions = (command: Command) =>
+  command
+    .addOption(new Option('--with-paused', 'also send the periods of the pause').conflicts('skipPaused'))
+    .option('--skip-paused', 'never send the periods of the pause, including the current one');
+
 function addTemplateOptions(add: Command): void {
-  const fixed = ['period', 'every', 'take', 'columnTake', 'between', 'coverage', 'maxGap', 'minRows', 'checkOnDelivery', 'recordWithin'];
+  const fixed = [
+    'period',
+    'every',
+    'take',
+    'columnTake',
+    'between',
+    'coverage',
+    'maxGap',
+    'minRows',
+    'checkOnDelivery',
+    'proveAll',
+    'recordWithin',
+  ];
   const help =
-    "a buyer's template file, which sets the period and the columns; you are asked which of your series fills each column; the defaults become --price 0 --unlisted --no-chart";
+    "a buyer's template file, which sets the period and the columns; you are asked which of your series fills each column; the defaults become --price 0 --unlisted";
   add
     .addOption(new Option('--template <file>', help).conflicts([...fixed, 'test']))
     .addOption(new Option('--listed', 'with --template: show the feed in the catalogue').conflicts('unlisted'))
@@ -105,8 +122,9 @@ export function feedCommand(): Command {
     .optionsGroup('Promises:')
     .option(
       '--check-on-delivery',
-      'do not prove in advance that every reading meets your promises; buyers check the readings after delivery',
+      'do not prove in advance that every reading meets your promises; buyers check the readings after delivery (default: only if the proofs would take more than ten minutes a day)',
     )
+    .addOption(new Option('--prove-all', 'prove every reading in advance, however long that takes').conflicts('checkOnDelivery'))
     .option(
       '--record-within <length>',
       'promise to record each period on the blockchain within this time after the period ends, such as 2h; a period that misses this deadline is never sent',
@@ -114,13 +132,9 @@ export function feedCommand(): Command {
     .optionsGroup('Listing:')
     .option('--ask-me', 'sell only to buyers whom you approve')
     .option('--unlisted', 'sell only to those who have the link')
-    .option('--no-chart', 'show no chart of a past period in the listing')
-    .addOption(
-      new Option(
-        '--chart-later',
-        "if no past period is suitable for the listing's chart, publish a chart of the first future period that is",
-      ).conflicts('chart'),
-    );
+    .option('--chart', 'show a chart of one period in the listing; if no past period is suitable, of the first future one that is')
+    .addOption(new Option('--chart-later', 'the same as --chart').conflicts('chart'))
+    .option('--no-chart', 'show no chart (the default)');
   addTemplateOptions(add);
   withPromises(add)
     .optionsGroup('Working hours:')
@@ -167,10 +181,10 @@ export function feedCommand(): Command {
     .option('--coverage', "show how complete each column's readings are and which gaps they have, and which of these figures are proved")
     .option('--suggest-tests', 'also suggest quality tests, and say how many past periods they would have withheld')
     .action(actions.show);
-  const stateCommand = (step: 'pause' | 'resume' | 'end', description: string) =>
+  const stateCommand = (step: 'pause' | 'end', description: string) =>
     named(step, description).action((name, options) => actions.changeState(step, name, options));
   stateCommand('pause', 'pause a feed, so that no new periods are sent; the source keeps collecting readings');
-  stateCommand('resume', 'resume a paused feed').option('--skip-paused', 'never send the periods of the pause, including the current one');
+  withPausedOptions(named('resume', 'resume a paused feed; you are asked whether to send the periods of the pause')).action(actions.resume);
   stateCommand('end', 'end a feed permanently; periods that have already been bought are still delivered');
   named('approve', 'approve a buyer who wants to subscribe; needed if you created the feed with --ask-me')
     .argument('<buyer>', 'address of the buyer, from feed show')

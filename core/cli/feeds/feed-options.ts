@@ -12,6 +12,7 @@ import { say } from '../../base/sentence.ts';
 import { takes } from '../../dataset/table/cut-choice.ts';
 import { intervalUnits } from '../../dataset/table/intervals.ts';
 import { type ColumnChoice, type FeedChoice, settingsForTemplate, templateChoice } from '../../features/feeds/operations/feeds.ts';
+import { withDefaultTitles } from '../../features/feeds/rules/readable-titles.ts';
 import { readTemplate } from '../../features/feeds/rules/template.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
 import { textFile } from '../../platform/system/text-file.ts';
@@ -19,6 +20,7 @@ import { parseInterval } from '../datasets/cut-action.ts';
 import type { UnsealedOptions } from '../datasets/unsealed-option.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
 import { argumentInvalid, numberArgument, parseCoins, timeArgument, wholeNumber, zoneArgument } from '../input/arguments.ts';
+import { findColumn } from './column-names.ts';
 import type { TestOptions } from './feed-tests.ts';
 import { type HoursOptions, hoursOf } from './hours-options.ts';
 
@@ -53,7 +55,8 @@ export interface AddOptions extends PromiseOptions, UnsealedOptions, Partial<Rec
   readonly checkOnDelivery?: boolean;
   readonly askMe?: boolean;
   readonly unlisted?: boolean;
-  readonly chart: boolean;
+  readonly proveAll?: boolean;
+  readonly chart?: boolean;
   readonly chartLater?: boolean;
   readonly pseudonym: string;
   readonly dryRun?: boolean;
@@ -70,8 +73,7 @@ export async function parseFeedChoice(name: string, options: AddOptions): Promis
   if (options.zone !== undefined && (options.hours ?? options.daysOff ?? options.from) === undefined)
     throw argumentInvalid('--zone needs --hours. The template sets the zone of the periods');
   const template = await templateFile(options.template);
-  const discreet = { ...options, unlisted: !options.listed, chart: options.chartLater === true };
-  const own = await ownChoice(name, discreet, template.cadence.periodSeconds);
+  const own = await ownChoice(name, { ...options, unlisted: !options.listed }, template.cadence.periodSeconds);
   return { ...own, ...templateChoice(template), ...settingsForTemplate(template, own) };
 }
 
@@ -90,9 +92,8 @@ async function ownChoice(name: string, options: AddOptions, periodSeconds: numbe
     every: parseInterval(options),
     fromMs: parseIfGiven(options.from, (text) => timeArgument(text, '--from', 'start', zone).atMs),
     between: promises.between ?? [],
-    checkOnDelivery: options.checkOnDelivery === true,
-    chart: options.chart,
-    chartLater: options.chartLater,
+    checkOnDelivery: options.proveAll ? false : options.checkOnDelivery,
+    chart: options.chart ?? options.chartLater,
     recordWithinSeconds: parseRecordWithin(options),
     ...parseSettings(options),
     admits: options.unlisted ? 'link' : options.askMe ? 'approved' : 'all',
@@ -178,12 +179,7 @@ export function parseRange(text: string): FeedChoice['between'][number] {
 }
 
 /** Parses each `SERIES=TITLE`. A series' name may contain `=`, so the series is the longest prefix that names one. */
-export async function parseColumns(
-  call: Call,
-  source: string,
-  texts: readonly string[],
-  options: Pick<PromiseOptions, 'unit' | 'columnTake'>,
-) {
+export async function parseColumns(call: Call, source: string, texts: readonly string[]): Promise<ColumnChoice[]> {
   const columns: ColumnChoice[] = [];
   for (const text of texts) {
     const ends = [...text.matchAll(/=/g)].map(({ index }) => index);
@@ -193,6 +189,17 @@ export async function parseColumns(
       throw argumentInvalid(`A column is SERIES or SERIES=TITLE, each of at most 300 characters, not "${text}"`);
     columns.push({ series: text.slice(0, end), title: end === text.length ? undefined : text.slice(end + 1) });
   }
+  return columns;
+}
+
+/** Like `parseColumns`, but fills in a feed's default titles, so that other options can name them. */
+export async function parseTitledColumns(call: Call, source: string, texts: readonly string[], taken: readonly string[] = []) {
+  const { kind } = await call('source.get', { name: source });
+  return withDefaultTitles(await parseColumns(call, source, texts), kind, taken);
+}
+
+/** Applies `--unit` and `--column-take`. */
+export function withColumnOptions(columns: ColumnChoice[], options: Pick<PromiseOptions, 'unit' | 'columnTake'>): ColumnChoice[] {
   for (const [column, unit] of parseColumnValues(columns, '--unit', 'UNIT', options.unit)) column.unit = unit;
   for (const [column, which] of parseColumnValues(columns, '--column-take', 'WHICH', options.columnTake)) {
     column.take = takes.find((take) => take === which);
@@ -221,7 +228,7 @@ export function parseColumnValues<Column extends Partial<ColumnChoice>>(
   const values = new Map<Column, string>();
   for (const text of texts) {
     const end = text.lastIndexOf('=');
-    const column = end < 0 ? undefined : columns.find(({ series, title = series }) => title === text.slice(0, end));
+    const column = end < 0 ? undefined : findColumn(columns, text.slice(0, end));
     if (column === undefined || text.length - end > 100)
       throw argumentInvalid(`${option} takes TITLE=${placeholder} with the title of a chosen column, not "${text}"`);
     if (values.has(column)) throw argumentInvalid(`${option} names the column "${text.slice(0, end)}" twice`);

@@ -1,10 +1,11 @@
 /** Parses the options for a feed's quality tests, and prints what such tests would have done to its past periods. */
-import type { FeedPlanView, FeedTest } from '../../features/feeds/operations/feeds.ts';
+import type { FeedChoice, FeedPlanView, FeedTest } from '../../features/feeds/operations/feeds.ts';
 import { plain } from '../../proofs/conditions/columns-asked.ts';
 import { testsOf } from '../../proofs/conditions/further-conditions.ts';
 import { argumentInvalid, numberArgument } from '../input/arguments.ts';
 import { shellWord } from '../output/command-hints.ts';
 import { type FurtherOptions, parseFurtherConditions } from '../requests/condition-options.ts';
+import { titleNamed, titlesOf } from './column-names.ts';
 
 export interface TestOptions extends FurtherOptions {
   readonly test?: readonly string[];
@@ -21,13 +22,17 @@ export function changesTests(options: TestOptions): boolean {
   return hasTest || dropTests !== undefined;
 }
 
-/** Returns all tests of the feed after the change, or undefined if the options change none. `titles` are those of the feed's columns. */
-export function parseTests(options: TestOptions, titles: readonly string[], earlier: readonly FeedTest[] = []): FeedTest[] | undefined {
+/** Returns all tests of the feed after the change, or undefined if the options change none. */
+export function parseTests(
+  options: TestOptions,
+  columns: FeedChoice['columns'],
+  earlier: readonly FeedTest[] = [],
+): FeedTest[] | undefined {
   if (!changesTests(options)) return undefined;
   const { test: named = [], dropTests = [], whileAbove } = options;
   const tests = parseFurtherConditions(options).flatMap(testsOf);
   const columnOf = (title: string) => {
-    const column = titles.findIndex((other) => plain(other) === plain(title));
+    const column = titlesOf(columns).findIndex((other) => plain(other) === plain(titleNamed(columns, title)));
     if (column >= 0) return column;
     throw argumentInvalid(`the feed has no column with the title "${title}"`);
   };

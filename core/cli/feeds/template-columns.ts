@@ -45,7 +45,7 @@ export async function templateColumns(
   suggest: Suggest = suggestedSeries,
 ): Promise<FeedChoice['columns']> {
   const { items: all } = await call('source.series', { name: options.source });
-  const chosen = givenSeries(template, await parseColumns(call, options.source, options.columns ?? [], {}), all);
+  const chosen = givenSeries(template, await parseColumns(call, options.source, options.columns ?? []), all);
   for (const title of options.without ?? []) {
     const column = template.columns.find((each) => each.optional && each.title === title.normalize('NFC'));
     if (column === undefined) throw argumentInvalid(`the template has no optional column "${title}"`);

@@ -51,7 +51,7 @@ export function correct(fleet: string, name: string, options: CorrectOptions): P
 async function namedColumns(call: Call, template: Template, machine: SuppliedMachineView, flags: MatchFlags): Promise<MatchedColumn[]> {
   const { source } = machine;
   const { columns = [], without = [], unit = [] } = flags;
-  const given = await parseColumns(call, source, columns, {});
+  const given = await parseColumns(call, source, columns);
   const replaced = [...without, ...given.map(({ series, title = series }) => title)].map((title) => title.normalize('NFC'));
   const withUnit = [...parseColumnValues(template.columns, '--unit', 'UNIT', unit).keys()].map(({ title }) => title);
   const withDifference = [...parseDifferences(template.columns, flags.difference).keys()].map(({ title }) => title);

@@ -19,7 +19,6 @@ import { nameArgument } from '../feeds/feed-options.ts';
 import { withMember } from '../homes/unlock.ts';
 import { argumentInvalid, parseCoins, statedNameArgument, wholeNumber } from '../input/arguments.ts';
 import { warnOfAddress } from '../network/address-warning.ts';
-import { printDifferences } from '../output/app-differences.ts';
 import { command, shellWord, whileRunning } from '../output/command-hints.ts';
 import { addResult, print, warn } from '../output/output.ts';
 import type { ExtrasOptions } from '../shares/invitation-extras.ts';
@@ -68,7 +67,6 @@ export async function invite(typed: string, names: readonly string[], options: I
 
     print('', 'Each invitation works only once, so send each file only to its customer.');
     if (letter === undefined) print('For a letter that tells each customer where to get the program and what to do, add --letter URL.');
-    printDifferences({ admission: networkHome === undefined });
     print(`Each customer will ask you by phone for this code: ${invitations[0]?.code}`);
     print(...whileRunning("Your customers' machines are added automatically", home));
     print(`See who has accepted: ${command(`fleet customers ${shellWord(name)}`, home)}`);

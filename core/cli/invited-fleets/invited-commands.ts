@@ -7,7 +7,7 @@
 import { type Command, Option } from 'commander';
 import { invitationDefaults } from '../../base/defaults.ts';
 import { licenceNames } from '../../base/licences.ts';
-import { differenceOption, withoutOption } from '../feeds/feed-commands.ts';
+import { differenceOption, withoutOption, withPausedOptions } from '../feeds/feed-commands.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { lazyActions } from '../lazy-actions.ts';
 import { exportOptions } from '../subscriptions/subscription-commands.ts';
@@ -142,9 +142,7 @@ function addSuppliedCommands(supplied: Command): void {
     .option('--machines <names...>', 'only these machines')
     .action(async (fleet, file, options) => (await import('./sent-actions.ts')).exportSent(fleet, file, options));
   machines('pause', 'pause sending; the source keeps collecting readings').action(customer.pause);
-  machines('resume', 'resume sending after a pause')
-    .option('--with-paused', 'also send the readings that were collected during the pause (default: they are never sent)')
-    .action(customer.resume);
+  withPausedOptions(machines('resume', 'resume sending; you are asked whether to send the periods of the pause')).action(customer.resume);
   machines('end', 'stop sending, unless you add the machine again; the maker keeps the data that it has received').action(customer.end);
   const answer = about(
     'answer',

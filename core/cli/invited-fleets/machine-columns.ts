@@ -37,7 +37,7 @@ export async function matchMachine(
   flags: MatchFlags,
 ): Promise<MatchedColumn[]> {
   const { source } = machine;
-  const given = await parseColumns(call, source, flags.columns ?? [], {});
+  const given = await parseColumns(call, source, flags.columns ?? []);
   const isGiven = (title: string) => flags.without?.includes(title) || given.some((column) => (column.title ?? column.series) === title);
   const all = await call('supply.suggest', machine);
   const suggestionFor = ({ title }: TemplateColumn) => all.find((each) => each.title === title);

@@ -12,6 +12,7 @@ import { extremesOf } from '../../features/feeds/rules/template-extremes.ts';
 import { pauseNote, recordsNote, type SupplyView } from '../../features/fleets/operations/invited-fleets.ts';
 import { nameKey } from '../../features/fleets/rules/invitation.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
+import { type PausedOptions, sendsPaused } from '../feeds/paused-periods.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, timeArgument } from '../input/arguments.ts';
 import { announce, ask, confirms } from '../input/questions.ts';
@@ -62,16 +63,15 @@ export async function pause(fleet: string, names: readonly string[], options: Ma
   report(view, options);
 }
 
-export async function resume(fleet: string, names: readonly string[], options: MachineOptions & { withPaused?: boolean }): Promise<void> {
+export async function resume(fleet: string, names: readonly string[], options: MachineOptions & PausedOptions): Promise<void> {
   const chosen = parseMachines(fleet, names, options);
-  const withPaused =
-    options.withPaused ?? (await confirms('Also send the readings that were collected during the pause? Press Enter for no.'));
-  report(await withMember(options, (call) => call('supply.resume', { ...chosen, withPaused })), options);
-  print(
-    withPaused
-      ? 'The readings that were collected during the pause are sent too.'
-      : 'The readings that were collected during the pause are never sent. This includes the current period.',
-  );
+  const view = await withMember(options, async (call) => {
+    const machines = matchingSupplies(await call('supply.list', {}), chosen).flatMap((supply) => supply.machines);
+    const feeds = await call('feed.list', {});
+    const isPaused = feeds.some(({ name, state }) => state === 'paused' && machines.some(({ feed }) => feed === name));
+    return call('supply.resume', { ...chosen, withPaused: await sendsPaused(options, isPaused) });
+  });
+  report(view, options);
 }
 
 export async function end(fleet: string, names: readonly string[], options: MachineOptions): Promise<void> {

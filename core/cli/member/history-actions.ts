@@ -6,10 +6,8 @@
 
 import { resolve } from 'node:path';
 import { roundedCoins } from '../../base/coins.ts';
-import { english } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { suppliedMachineName } from '../../features/fleets/operations/invited-fleets.ts';
-import { describePrivateName } from '../../platform/operations/confirmed-names.ts';
 import { type ActivityView, activityKind, kindLabel } from '../../program/operations/history.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { addressArgument, argumentInvalid, offerIdArgument, wholeNumber } from '../input/arguments.ts';
@@ -111,13 +109,10 @@ export async function listPeople(options: ListOptions): Promise<void> {
   await withMember(options, async (call) => {
     const { items } = await call('person.list', asked);
     addEntries('people list', items);
-    for (const { address, name, unconfirmedName, confirmedName, mine, roles, trades } of items) {
-      const label = describePrivateName({ name, unconfirmedName });
+    for (const { address, name, confirmedName, mine, roles, trades } of items) {
       const parts = [address, rolesText(roles).padEnd(14), `${trades} ${trades === 1 ? 'trade' : 'trades'}`];
       print(
-        [...parts, confirmedName && `${confirmedName} (confirmed name)`, label && english(label), mine && '(yours)']
-          .filter(Boolean)
-          .join('  '),
+        [...parts, confirmedName && `${confirmedName} (confirmed name)`, name && `"${name}"`, mine && '(yours)'].filter(Boolean).join('  '),
       );
     }
     if (items.length === 0) print('Nobody.');

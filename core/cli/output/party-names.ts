@@ -1,20 +1,20 @@
 /**
  * Turns the addresses of other members into names for a command's output.
  * A *confirmed* name is a company name that the network's operators have verified, and takes precedence.
- * A *private* name is one that the user has given to the address, or an unconfirmed one from an invitation.
+ * A *private* name is one that the user has given to the address.
  */
-import { english, type Sentence } from '../../base/sentence.ts';
+import { english } from '../../base/sentence.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
-import { type ConfirmedNameView, describeConfirmedName, describePrivateName } from '../../platform/operations/confirmed-names.ts';
+import { type ConfirmedNameView, describeConfirmedName } from '../../platform/operations/confirmed-names.ts';
 import type { ResponseOf } from '../../platform/operations/table.ts';
 import type { OfferView } from '../../trade/operations/offers.ts';
 
 export class PartyNames {
   readonly #confirmed: ReadonlyMap<string, ConfirmedNameView>;
-  readonly #private: ReadonlyMap<string, Sentence | null>;
+  readonly #private: ReadonlyMap<string, string | null>;
 
   constructor(confirmed: readonly ConfirmedNameView[], people: ResponseOf<'person.names'>) {
-    this.#private = new Map(people.map((person) => [person.address, describePrivateName(person)]));
+    this.#private = new Map(people.map((person) => [person.address, person.name]));
     this.#confirmed = new Map(confirmed.map((view) => [view.address, view]));
   }
 
@@ -29,10 +29,10 @@ export class PartyNames {
     return confirmed === undefined ? (this.privateLabel(address) ?? 'an unnamed member') : english(describeConfirmedName(confirmed));
   }
 
-  /** Returns the user's name for an address, or otherwise the unconfirmed one from an invitation. */
+  /** Returns the user's name for an address, in quotation marks. */
   privateLabel(address: string): string | undefined {
-    const label = this.#private.get(address);
-    return label ? english(label) : undefined;
+    const name = this.#private.get(address);
+    return name ? `"${name}"` : undefined;
   }
 
   /**

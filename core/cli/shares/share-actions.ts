@@ -7,6 +7,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Hex } from '../../base/bytes.ts';
+import { DAY_SECONDS } from '../../base/durations.ts';
 import { english, verbatim } from '../../base/sentence.ts';
 import { typedHexDigits } from '../../base/typed-text.ts';
 import { Zone } from '../../dataset/import/time/zones.ts';
@@ -20,9 +21,8 @@ import { findColumnPosition, parseInterval } from '../datasets/cut-action.ts';
 import { currentId } from '../datasets/dataset-actions.ts';
 import { durationArgument, nameArgument, parseColumns } from '../feeds/feed-options.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
-import { argumentInvalid, endArgument, idByPrefix, parseCoins, timeArgument } from '../input/arguments.ts';
+import { argumentInvalid, endArgument, idByPrefix, parseCoins, timeArgument, zoneArgument } from '../input/arguments.ts';
 import { warnOfAddress } from '../network/address-warning.ts';
-import { printDifferences } from '../output/app-differences.ts';
 import { command } from '../output/command-hints.ts';
 import { addEntries, addResult, print, warn } from '../output/output.ts';
 import { printProgress } from '../output/progress.ts';
@@ -30,9 +30,12 @@ import { type ExtrasOptions, parseExtras } from './invitation-extras.ts';
 import { dataLines, indented, limitLines, printInvitation, printShare } from './share-output.ts';
 import { confirmWithDecision, type SinceBackupOption } from './since-backup.ts';
 
-interface AddOptions extends ExtrasOptions, Partial<Record<'out' | 'from' | 'until' | 'price' | 'period' | 'every' | 'take', string>> {
+interface AddOptions
+  extends ExtrasOptions,
+    Partial<Record<'out' | 'from' | 'until' | 'zone' | 'price' | 'period' | 'every' | 'take', string>> {
   readonly with: string;
   readonly columns?: readonly string[];
+  readonly past?: boolean;
   readonly original?: boolean;
   readonly ranges?: boolean;
   readonly unsealed?: boolean;
@@ -59,11 +62,6 @@ export async function add(data: string, options: AddOptions): Promise<void> {
     addResult('share add', plan);
     warn(...plan.warnings.map(english));
     print(`Columns: ${plan.columns.join(', ')}`, ...plan.becomesPublic.map(english), ...limitLines(plan), '');
-    printDifferences({
-      titles: choice.series?.some(({ title }) => title === undefined) === true,
-      times: choice.datasetId === undefined && (options.from ?? options.until) !== undefined,
-      admission: (options.networkHome ?? options.admission) === undefined,
-    });
     if (path === undefined) {
       if (plan.needsConsent !== null) warn(`${english(plan.needsConsent)} To agree, add --public-conditions.`);
       return print(...dataLines(plan), 'Nothing was shared.');
@@ -93,10 +91,13 @@ async function warnOfEarlier(call: Call, added: ResponseOf<'share.save'>, home: 
 async function parseShareChoice(call: Call, data: string, options: AddOptions): Promise<ShareChoice> {
   const { from, until, price, period, original, ranges, unsealed, publicConditions } = options;
   const { zone: zoneName, ...subject } = await findSharedData(call, data, options);
-  const zone = Zone.named(zoneName ?? 'UTC') ?? undefined;
+  const zone =
+    options.zone === undefined ? ((zoneName === null ? null : Zone.named(zoneName)) ?? undefined) : zoneArgument(options.zone, '--zone');
+  if (zone === undefined) for (const [option, text] of Object.entries({ '--from': from, '--until': until })) requireOffset(text, option);
+  if (options.past && subject.datasetId !== undefined) throw argumentInvalid('--past is only for a feed or source');
   return {
     ...subject,
-    fromMs: from === undefined ? undefined : timeArgument(from, '--from', 'start', zone).atMs,
+    fromMs: from === undefined ? (options.past ? 0 : undefined) : timeArgument(from, '--from', 'start', zone).atMs,
     untilMs: until === undefined ? undefined : endArgument(until, '--until', zone),
     price: price === undefined ? undefined : String(parseCoins(price, '--price')),
     periodSeconds: period === undefined ? undefined : durationArgument(period, '--period'),
@@ -108,19 +109,26 @@ async function parseShareChoice(call: Call, data: string, options: AddOptions): 
   };
 }
 
-/** Finds the feed, source or dataset that `data` names. `zone` is the time zone for dates in `--from` and `--until`. */
+/** Refuses a time without a zone. Neither UTC nor this computer's zone need be the plant's, and a guess would send hours of another day. */
+function requireOffset(text: string | undefined, option: string): void {
+  if (text === undefined || /T.*[Z+-]/.test(timeArgument(text, option, 'start').written)) return;
+  throw argumentInvalid(`${option} ${text} needs a time zone; add, for example, --zone Europe/Berlin or --zone UTC`);
+}
+
+/** Finds the feed, source or dataset that `data` names. `zone` is its time zone, if it has one. */
 async function findSharedData(call: Call, data: string, options: AddOptions): Promise<ShareChoice & { readonly zone: string | null }> {
   const { columns, period, every, home } = options;
   const feeds = (await call('feed.list', {})).filter(({ state }) => state !== 'ended');
   const feed = feeds.find(({ name, listingId }) => [name, listingId].includes(data));
   const hasSourceOptions = (columns ?? period ?? every) !== undefined;
-  if (feed !== undefined && !hasSourceOptions) return { feed: feed.name, zone: feed.cadence.zone };
+  if (feed !== undefined && !hasSourceOptions)
+    return { feed: feed.name, zone: feed.cadence.zone ?? (feed.cadence.periodSeconds === DAY_SECONDS ? 'UTC' : null) };
   const source = (await call('source.list', {})).find(({ name }) => [name, `source:${name}`].includes(data))?.name;
   // Refuse these options for a feed, unless sharing a source has created that feed.
   // Such a feed has the source's name, and the same command must work a second time.
   if (feed !== undefined && !(feed.partnersOnly && feed.source === source))
     throw argumentInvalid(`the columns, period and rows of a feed are fixed; to choose others, share source:${feed.source}`);
-  if (source !== undefined) return { source, series: columns && (await parseColumns(call, source, columns, {})), zone: null };
+  if (source !== undefined) return { source, series: columns && (await parseColumns(call, source, columns)), zone: null };
   const digits = typedHexDigits(data);
   if (digits === null) throw argumentInvalid(`"${data}" is neither the id of a dataset, nor the name of a feed or source`);
   if (digits.length < 64) {
@@ -129,7 +137,11 @@ async function findSharedData(call: Call, data: string, options: AddOptions): Pr
   }
   const datasetId = await currentId(call, `0x${digits}`, home);
   const dataset = await call('dataset.get', { datasetId });
-  return { datasetId, columns: columns?.map((name) => findColumnPosition(dataset.columns, name, '--columns')), zone: dataset.zone ?? null };
+  return {
+    datasetId,
+    columns: columns?.map((name) => findColumnPosition(dataset.columns, name, '--columns')),
+    zone: dataset.zone ?? 'UTC',
+  };
 }
 
 function reportSaved(saved: ResponseOf<'share.save'>, home: string): void {

@@ -18,18 +18,6 @@ export function describeConfirmedName({ name, confirmedBy, authorities }: Confir
   return say`${name} (name confirmed by ${confirmedBy} of ${authorities} authorities)`;
 }
 
-/**
- * Formats a member's name that nobody has confirmed, or returns null if there is none.
- * The name that the user gave takes precedence over the one that the member wrote into an invitation.
- */
-export function describePrivateName(person: {
-  readonly name: string | null;
-  readonly unconfirmedName?: string | undefined;
-}): Sentence | null {
-  if (person.name !== null) return say`"${person.name}"`;
-  return person.unconfirmedName === undefined ? null : say`"${person.unconfirmedName}" (unconfirmed)`;
-}
-
 export function recordedBy(confirmed: ConfirmedNameView | null): Sentence {
   return confirmed === null ? say`Recorded by an unnamed member` : say`Recorded by ${describeConfirmedName(confirmed)}`;
 }

@@ -75,8 +75,6 @@ export const personView = z.strictObject({
   address,
   /** The private name that the user has given this member, directly or when sharing data with it. */
   name: line(80).nullable(),
-  /** What this member calls itself in an invitation. Nobody has checked it. */
-  unconfirmedName: line(80).exactOptional(),
   confirmedName: confirmedNameView.shape.name.nullable(),
   mine: z.boolean(),
   roles: z.array(line(20)),
@@ -121,8 +119,8 @@ export const historyOperations = {
     'requirements',
     'people',
   ]),
-  /** The own pseudonyms, and the addresses with a private or an unconfirmed name. This query needs no network. */
-  'person.names': vault.query(nothing, z.array(personView.pick({ address: true, name: true, unconfirmedName: true, mine: true })), [
+  /** The own pseudonyms, and the addresses with a private name. This query needs no network. */
+  'person.names': vault.query(nothing, z.array(personView.pick({ address: true, name: true, mine: true })), [
     'requirements',
     'shares',
     'people',

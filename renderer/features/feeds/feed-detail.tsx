@@ -7,13 +7,14 @@ import { Play } from 'lucide-react';
 import { useState } from 'react';
 import { Link } from 'wouter';
 import type { FeedView } from '../../../core/features/feeds/operations/feeds.ts';
-import { call, useAction, useCall } from '../../api/client.ts';
+import { call, useCall } from '../../api/client.ts';
 import { sourceRoute } from '../../app/item-routes.ts';
 import { useLanguage, useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import { localDuration } from '../../model/figures.ts';
 import {
   Button,
+  Checkbox,
   ConfirmDialog,
   Count,
   DetailPane,
@@ -110,8 +111,7 @@ export function FeedDetail({ feed, onClose }: Shown & { readonly onClose: () => 
 
 function Actions({ feed }: Shown) {
   const t = useTexts('feeds');
-  const [open, setOpen] = useState<'change' | 'conditions' | 'hours' | 'extend' | 'supply' | 'skip' | 'end' | null>(null);
-  const resuming = useAction('feed.resume');
+  const [open, setOpen] = useState<'change' | 'conditions' | 'hours' | 'extend' | 'supply' | 'resume' | 'end' | null>(null);
   const { name, state } = feed;
   const close = () => setOpen(null);
   const pause = {
@@ -122,13 +122,11 @@ function Actions({ feed }: Shown) {
   };
   const conditions = { id: 'conditions', label: t('conditions'), detail: t('conditions.help'), onAction: () => setOpen('conditions') };
   const supply = { id: 'supply', label: t('supply'), onAction: () => setOpen('supply') };
-  const skip = { id: 'skip', label: t('skip'), onAction: () => setOpen('skip') };
   return (
     <>
       {state === 'paused' && (
-        <Button kind="primary" icon={<Play />} busy={resuming.running} onPress={() => void resuming.run({ name }).catch(toastError)}>
-          {/* An invited machine's paused hours leave only if its owner says so. */}
-          {t(feed.gapWaitSeconds === null ? 'resume' : 'resume.all')}
+        <Button kind="primary" icon={<Play />} onPress={() => setOpen('resume')}>
+          {t('resume')}
         </Button>
       )}
       <ShareButton dialog={(onClose) => <ShareFeed name={name} onClose={onClose} />} />
@@ -140,7 +138,7 @@ function Actions({ feed }: Shown) {
           { id: 'hours', label: t('hours.change'), onAction: () => setOpen('hours') },
           { id: 'extend', label: t('extend'), onAction: () => setOpen('extend') },
           ...(feed.columns.some(({ series }) => series === null) ? [supply] : []),
-          state === 'running' ? pause : skip,
+          ...(state === 'running' ? [pause] : []),
           { id: 'end', label: t('end'), danger: true, onAction: () => setOpen('end') },
         ]}
       />
@@ -149,15 +147,7 @@ function Actions({ feed }: Shown) {
       {open === 'hours' && <ChangeHours feed={feed} onClose={close} />}
       {open === 'extend' && <AddSeries feed={feed} onClose={close} />}
       {open === 'supply' && <SupplyColumns feed={feed} onClose={close} />}
-      <ConfirmDialog
-        isOpen={open === 'skip'}
-        onClose={close}
-        title={t('skip.title')}
-        confirmLabel={t('skip.confirm')}
-        onConfirm={() => call('feed.resume', { name, skipsPaused: true })}
-      >
-        {t('skip.text')}
-      </ConfirmDialog>
+      {open === 'resume' && <Resume name={name} onClose={close} />}
       <ConfirmDialog
         isOpen={open === 'end'}
         onClose={close}
@@ -169,6 +159,19 @@ function Actions({ feed }: Shown) {
         {t('end.text')}
       </ConfirmDialog>
     </>
+  );
+}
+
+function Resume({ name, onClose }: { readonly name: string; readonly onClose: () => void }) {
+  const t = useTexts('feeds');
+  const [withPaused, setWithPaused] = useState(false);
+  const resume = () => call('feed.resume', { name, skipsPaused: !withPaused });
+  return (
+    <ConfirmDialog isOpen onClose={onClose} title={t('resume.title')} confirmLabel={t('resume')} onConfirm={resume}>
+      <Checkbox isSelected={withPaused} onChange={setWithPaused} help={t('resume.paused.help')}>
+        {t('resume.paused')}
+      </Checkbox>
+    </ConfirmDialog>
   );
 }
 

@@ -15,12 +15,12 @@ import {
   settingsForTemplate,
   templateChoice,
 } from '../../../core/features/feeds/operations/feeds.ts';
+import { readableTitles } from '../../../core/features/feeds/rules/readable-titles.ts';
 import type { Template, TemplateColumn } from '../../../core/features/feeds/rules/template.ts';
 import { type SeriesAnswers, seriesFit } from '../../../core/features/feeds/rules/template-series.ts';
 import type { Admitted } from '../../../core/features/listings/operations/listings.ts';
 import type { SourceSeriesView } from '../../../core/features/sources/operations/sources.ts';
 import { SLOTS_MAX } from '../../../core/proofs/conditions/requirement.ts';
-import { readableTitles } from '../../model/readable-titles.ts';
 import { localZone, weiOf } from '../listings/typed.ts';
 import { decimalMarkOf } from '../my-requests/decimal-input.ts';
 import { type HoursDraft, hoursDraftOf, parseHoursDraft } from './hours-draft.ts';
@@ -55,6 +55,8 @@ export interface FeedDraft {
   readonly matches: readonly (Match | undefined)[];
   readonly columns: readonly ColumnDraft[];
   readonly periodSeconds: number;
+  /** Whether daily periods begin at midnight in `zoneOfDays`, and not in UTC. */
+  readonly hasLocalDays?: boolean;
   /** The interval that each row covers. With 0, the readings are not combined into intervals. */
   readonly everyMs: number;
   readonly take: Take;
@@ -76,7 +78,8 @@ export interface FeedDraft {
   readonly price: string;
   readonly admits: Admitted;
   readonly needsApproval: boolean;
-  readonly checkOnDelivery: boolean;
+  /** Missing until the user has chosen. */
+  readonly checkOnDelivery?: boolean;
   readonly chart: boolean;
   readonly description: string;
   readonly terms: string | null;
@@ -100,7 +103,7 @@ export function emptyFeed(source: string): FeedDraft {
     price: '',
     admits: 'all',
     needsApproval: false,
-    chart: true,
+    chart: false,
     description: '',
     terms: null,
     ...feedSuggestions,
@@ -110,6 +113,8 @@ export function emptyFeed(source: string): FeedDraft {
 export const settingsOf = (draft: FeedDraft) => settingsForTemplate(draft.template, draft.settings);
 
 export const hasDeadline = (draft: FeedDraft) => (draft.template ?? draft).recordWithinSeconds !== null;
+
+export const zoneOfDays = (draft: FeedDraft) => parseHoursDraft(draft.hours)?.zone ?? localZone();
 
 export const titleOf = ({ series, title, suggested = series }: ColumnDraft) => title.trim() || suggested;
 
@@ -161,7 +166,7 @@ export function plannedChoice(draft: FeedDraft, language: string): Omit<FeedChoi
   const { source, template, fromMs, admits, chart } = draft;
   const name = draft.name.trim();
   const hours = parseHoursDraft(draft.hours);
-  const shape = template === null ? ownShape(draft, hours?.zone ?? localZone(), language) : templateShape(template, draft.matches);
+  const shape = template === null ? ownShape(draft, language) : templateShape(template, draft.matches);
   if (name === '' || shape === null || hours === undefined) return null;
   return {
     name,
@@ -169,7 +174,6 @@ export function plannedChoice(draft: FeedDraft, language: string): Omit<FeedChoi
     ...shape,
     admits,
     chart,
-    chartLater: chart,
     price: weiOf(draft.price, language) ?? '0',
     ...(admits === 'link' && draft.needsApproval && { needsApproval: true }),
     ...(hours !== null && { hours }),
@@ -178,7 +182,7 @@ export function plannedChoice(draft: FeedDraft, language: string): Omit<FeedChoi
   };
 }
 
-function ownShape(draft: FeedDraft, zone: string, language: string) {
+function ownShape(draft: FeedDraft, language: string) {
   const { columns, periodSeconds, everyMs, take, recordWithinSeconds, checkOnDelivery } = draft;
   const minRows = readCount(draft.minRows, decimalMarkOf(language));
   const between = rangesOf(columns, language);
@@ -186,10 +190,10 @@ function ownShape(draft: FeedDraft, zone: string, language: string) {
   return {
     periodSeconds,
     between,
-    checkOnDelivery,
+    ...(checkOnDelivery !== undefined && { checkOnDelivery }),
     columns: columns.map((column) => columnChoiceOf(column, everyMs > 0)),
     ...(minRows.ok && { minRows: minRows.value }),
-    ...(periodSeconds === 86_400 && { zone }),
+    ...(periodSeconds === 86_400 && draft.hasLocalDays && { zone: zoneOfDays(draft) }),
     ...(everyMs > 0 && { every: { ms: everyMs, take } }),
     ...(recordWithinSeconds !== null && { recordWithinSeconds }),
   };

@@ -40,11 +40,21 @@ import { Lines, useFacts, usePriceText as usePeriodPrice } from '../listings/fac
 import { AdmitsField, CheckField, CoinsField, DescriptionField, Fields } from '../listings/fields.tsx';
 import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import { PeriodStrip } from '../listings/period-strip.tsx';
-import { localZone, weiOf } from '../listings/typed.ts';
+import { weiOf } from '../listings/typed.ts';
 import type { TickedSeries } from '../machines/connect-machine.tsx';
 import { SupplyLinks } from '../supplies/supply-links.tsx';
 import { CompletenessFields } from './completeness-fields.tsx';
-import { emptyFeed, type FeedDraft, hasDeadline, plannedChoice, settingsOf, withRanges, withTakes, withTitles } from './feed-draft.ts';
+import {
+  emptyFeed,
+  type FeedDraft,
+  hasDeadline,
+  plannedChoice,
+  settingsOf,
+  withRanges,
+  withTakes,
+  withTitles,
+  zoneOfDays,
+} from './feed-draft.ts';
 import { feedRowsMs, PeriodField, RowFields, SettingFields } from './feed-settings.tsx';
 import { parseHoursDraft } from './hours-draft.ts';
 import { shownPeriod } from './periods.ts';
@@ -81,7 +91,7 @@ export function NewFeed({ sources, first, ticked }: NewFeedProps) {
   const change = (changed: Partial<FeedDraft>) => setDraft((before) => ({ ...before, ...changed }));
   const { name, source, columns, template, matches } = draft;
   const needsApproval = draft.needsApproval || draft.admits === 'approved';
-  const opening = useTemplateFile((read) => change({ template: read, matches: [], admits: 'link', needsApproval, chart: false }));
+  const opening = useTemplateFile((read) => change({ template: read, matches: [], admits: 'link', needsApproval }));
   const awaited = useAwaited(draft, template === null && ticked.length > 0 && ticked.length <= TICKED_MAX && source === first);
   const choice = plannedChoice(draft, useLanguage());
   const planning = useSuggestedPlan(awaited.length === 0 ? choice : null, draft);
@@ -156,7 +166,7 @@ export function NewFeed({ sources, first, ticked }: NewFeedProps) {
             <FeedTestFields read={planning.read} trial={planning.trial} onChange={(tests) => change({ tests })} />
           </Section>
         )}
-        <Sale draft={draft} change={change} />
+        <Sale draft={draft} change={change} plan={planning.plan} />
         {awaited.length === 0 ? <Start draft={draft} change={change} planning={planning} /> : <Waiting name={source} awaited={awaited} />}
       </Stack>
     </Page>
@@ -190,11 +200,17 @@ function Rhythm({ draft, change }: Editing) {
   return (
     <Section title={t('deliveries')}>
       <Fields>
-        {template === null && (
-          <PeriodField
-            value={periodSeconds}
-            onChange={(seconds) => change({ periodSeconds: seconds })}
-            help={periodSeconds === 86_400 ? ofListings('zone', { zone: parseHoursDraft(draft.hours)?.zone ?? localZone() }) : undefined}
+        {template === null && <PeriodField value={periodSeconds} onChange={(seconds) => change({ periodSeconds: seconds })} />}
+        {template === null && periodSeconds === 86_400 && (
+          <Select
+            label={t('midnight')}
+            value={draft.hasLocalDays ? 'local' : 'utc'}
+            onChange={(id) => change({ hasLocalDays: id === 'local' })}
+            options={[
+              { id: 'utc', label: 'UTC' },
+              { id: 'local', label: zoneOfDays(draft) },
+            ]}
+            help={t('midnight.help')}
           />
         )}
         <Select
@@ -223,7 +239,7 @@ function Rhythm({ draft, change }: Editing) {
   );
 }
 
-function Sale({ draft, change }: Editing) {
+function Sale({ draft, change, plan }: Editing & { readonly plan: FeedPlanView | undefined }) {
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');
   return (
@@ -242,7 +258,7 @@ function Sale({ draft, change }: Editing) {
           {t('chart')}
         </Checkbox>
         {draft.template === null && (
-          <CheckField value={draft.checkOnDelivery} onChange={(checkOnDelivery) => change({ checkOnDelivery })} />
+          <CheckField value={draft.checkOnDelivery ?? plan?.proofs === 0} onChange={(checkOnDelivery) => change({ checkOnDelivery })} />
         )}
         <TermsField value={draft.terms} onChange={(terms) => change({ terms })} />
       </Stack>
@@ -257,7 +273,7 @@ function Start({ draft, change, planning }: Editing & { readonly planning: Sugge
   const queries = useQueryClient();
   const adding = useTask('feed.add');
   const discard = useDiscardForm();
-  const keep = useKeepRunningChoice();
+  const keep = useKeepRunningChoice(false);
   const choice = plannedChoice(draft, language);
   const { advice, plan, error, planned } = planning;
   const { description, terms, columns } = draft;
@@ -380,7 +396,7 @@ function Plan({ plan, draft }: { readonly plan: FeedPlanView; readonly draft: Fe
         items={[
           ...summary,
           ...consentFacts,
-          facts.promises(conditions, { ...plan, everyReading: !draft.checkOnDelivery }),
+          facts.promises(conditions, { ...plan, everyReading: proofs > 0 }),
           ...(proofs === 0 ? [] : [{ label: t('plan.proofs'), value: t('plan.proofs.time', { time }) }]),
           { label: t('plan.public'), value: <Lines lines={becomesPublic.map(localize)} /> },
         ]}

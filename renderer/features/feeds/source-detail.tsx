@@ -7,12 +7,12 @@ import { Plus } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
 import { DAY_MS } from '../../../core/base/durations.ts';
+import { readableTitles } from '../../../core/features/feeds/rules/readable-titles.ts';
 import type { SourceView } from '../../../core/features/sources/operations/sources.ts';
 import { call } from '../../api/client.ts';
 import { machineRoute } from '../../app/item-routes.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
-import { readableTitles } from '../../model/readable-titles.ts';
 import { routePart } from '../../model/route-part.ts';
 import {
   Button,

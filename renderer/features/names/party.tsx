@@ -36,11 +36,11 @@ export function useConfirmation(): (confirmed: ConfirmedNameView | null) => stri
 
 export function Party({ address, side }: { readonly address: string; readonly side: RoleName }) {
   const confirmationOf = useConfirmation();
-  const { confirmed, mine, unconfirmedName } = useParty(address, side);
+  const { confirmed, mine } = useParty(address, side);
   return (
     <div>
       <PersonName address={address} side={side} showsOwnName />
-      {(confirmed || (!mine && unconfirmedName === null)) && <Hint>{confirmed === undefined ? '…' : confirmationOf(confirmed)}</Hint>}
+      {(confirmed || !mine) && <Hint>{confirmed === undefined ? '…' : confirmationOf(confirmed)}</Hint>}
     </div>
   );
 }

@@ -18,8 +18,8 @@ interface NamingProps {
 
 export function Naming({ address, side, onDone }: NamingProps) {
   const t = useTexts('people');
-  const { label: who, hasPrivateName, unconfirmedName, mine } = usePerson()(address, side);
-  const [typed, setTyped] = useState(hasPrivateName ? who : (unconfirmedName ?? ''));
+  const { label: who, hasPrivateName, mine } = usePerson()(address, side);
+  const [typed, setTyped] = useState(hasPrivateName ? who : '');
   const naming = useAction('person.name');
   const save = async () => {
     await naming.run({ address, name: typed.trim() });

@@ -7,7 +7,7 @@ import { shownObstacle } from '../../../core/features/shares/operations/share-ob
 import type { InvitationView, ShareView } from '../../../core/features/shares/operations/shares.ts';
 import { shareRoute } from '../../app/item-routes.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Badge, formatTime, Notice, type Tone, usePersonName } from '../../ui/index.ts';
+import { Badge, formatTime, Notice, type Tone, usePerson, usePersonName } from '../../ui/index.ts';
 import { MachineBadge, MachineNotice } from '../fleets/machine-state.tsx';
 import { usePriceText } from '../listings/facts.tsx';
 import { Obstacle } from '../queue/notices.tsx';
@@ -61,6 +61,8 @@ export function useShareFormat() {
   const language = useLanguage();
   const priceOf = usePriceText();
   const nameOf = usePersonName();
+  const personOf = usePerson();
+  const localize = useLocalizedText();
   return {
     price: ({ price, periodSeconds }: Pick<ShareView, 'price' | 'periodSeconds'>): string =>
       priceOf(price, periodSeconds === null ? null : { periodSeconds }),
@@ -74,8 +76,10 @@ export function useShareFormat() {
      * The name that the owner typed for its partner is lost in a restore from the recovery phrase, so there is a fallback.
      */
     party: (share: AnyShare): string => {
-      if (!('with' in share)) return nameOf(share.owner.address, 'owner');
-      return share.with || (share.partner === null ? t('partner') : nameOf(share.partner.address));
+      if ('with' in share) return share.with || (share.partner === null ? t('partner') : nameOf(share.partner.address));
+      const { owner, ownerLabel } = share;
+      const isNamed = owner.name !== null || personOf(owner.address).hasPrivateName;
+      return isNamed || ownerLabel === null ? nameOf(owner.address, 'owner') : localize(ownerLabel);
     },
   };
 }

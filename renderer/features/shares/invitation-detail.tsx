@@ -6,7 +6,7 @@ import { Pencil } from 'lucide-react';
 import { useState } from 'react';
 import type { InvitationView } from '../../../core/features/shares/operations/shares.ts';
 import { call, useCall, useTask } from '../../api/client.ts';
-import { useLanguage, useTexts } from '../../app/texts.ts';
+import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
   Button,
   Card,
@@ -92,14 +92,14 @@ export function InvitationFacts({ invitation }: InvitationProps) {
   const ofCatalogue = useTexts('catalogue');
   const format = useShareFormat();
   const seal = useSealFacts();
-  const { owner, terms, code, sealed, isConfirmed, isVouched, state } = invitation;
+  const { terms, code, sealed, isConfirmed, isVouched, state } = invitation;
   // Keep showing the code after the confirmation.
   // An attacker who swapped the invitation could confirm without a phone call, so the real owner may still call and ask for the code.
   const keepsCode = code !== null && sealed && isConfirmed && !isVouched && state !== 'ended';
   return (
     <KeyValueList
       items={[
-        { label: t('owner'), value: <Owner address={owner.address} /> },
+        { label: t('owner'), value: <Owner invitation={invitation} /> },
         seal.folded(invitation),
         ...(keepsCode ? [{ label: t('code.own'), value: code }] : []),
         { label: t('time'), value: format.time(invitation) },
@@ -110,13 +110,16 @@ export function InvitationFacts({ invitation }: InvitationProps) {
   );
 }
 
-function Owner({ address }: { readonly address: string }) {
+function Owner({ invitation: { owner, ownerLabel } }: InvitationProps) {
+  const { address } = owner;
+  const localize = useLocalizedText();
   const t = useTexts('people');
   const [isNaming, setNaming] = useState(false);
   const { label: who, hasPrivateName } = usePerson()(address, 'owner');
   if (isNaming) return <Naming address={address} side="owner" onDone={() => setNaming(false)} />;
   return (
-    <Row>
+    <Row wrap>
+      {ownerLabel !== null && !hasPrivateName && owner.name === null && <Text>{localize(ownerLabel)}</Text>}
       <Party address={address} side="owner" />
       <IconButton label={t(hasPrivateName ? 'changeName' : 'giveName', { who })} icon={<Pencil />} onPress={() => setNaming(true)} />
     </Row>

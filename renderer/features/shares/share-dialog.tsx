@@ -103,7 +103,13 @@ export function ShareDataset({ dataset, columns, ...opened }: Opened & { readonl
 
 export function ShareFeed({ name, ...opened }: Opened & { readonly name: string }) {
   return (
-    <ShareDialog {...opened} name={name} subject={{ feed: name, inDelegate: true }} zone={computerZone()} keep={useKeepRunningChoice()} />
+    <ShareDialog
+      {...opened}
+      name={name}
+      subject={{ feed: name, inDelegate: true }}
+      zone={computerZone()}
+      keep={useKeepRunningChoice(false)}
+    />
   );
 }
 
@@ -124,7 +130,7 @@ export function ShareSource({ name, columns: shown = [], rhythm, ...opened }: So
   const series = columns.map((column) => columnChoiceOf(column, hasIntervals));
   const subject = { source: name, inDelegate: true, periodSeconds, every, ...(series.length > 0 && { series }) };
   return (
-    <ShareDialog {...opened} name={name} subject={subject} zone={computerZone()} keep={useKeepRunningChoice()}>
+    <ShareDialog {...opened} name={name} subject={subject} zone={computerZone()} keep={useKeepRunningChoice(false)}>
       <Fields>
         <PeriodField value={periodSeconds} onChange={setPeriodSeconds} />
         <RowFields rows={rows} rowsMs={feedRowsMs} onChange={(changed) => setRows({ ...rows, ...changed })} />
@@ -161,7 +167,11 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
   const [draft, setDraft] = useField('share.draft', () => shareDraftOf(range, zone, language));
   const limits = parseShareLimits(draft, zone, language);
   const [unsealed, setUnsealed] = useState(false);
-  const { plan, error, planned } = usePlan(limits && { ...subject, ...limits, ...(unsealed && { unsealed }) });
+  const [withPast, setWithPast] = useState(false);
+  const beginsNow = subject.datasetId === undefined && draft.from.trim() === '';
+  const { plan, error, planned } = usePlan(
+    limits && { ...subject, ...limits, ...(beginsNow && withPast && { fromMs: 0 }), ...(unsealed && { unsealed }) },
+  );
   const conditions = useConditionsConsent(error === null ? plan : undefined);
   const save = async (choice: ShareChoice, shown: SharePlanView) => {
     const { exposure } = shown;
@@ -208,6 +218,11 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
           {!isOffline && sender.field}
         </Fields>
         {!adding.running && !adding.value && <EarlierShares partner={partner.trim()} datasetId={subject.datasetId ?? null} />}
+        {beginsNow && (
+          <Checkbox isSelected={withPast} onChange={setWithPast} help={t('past.help')}>
+            {t('past')}
+          </Checkbox>
+        )}
         <Disclosure title={t('options')}>
           <Stack gap={3}>
             <Fields>
@@ -314,7 +329,7 @@ export function useAdmission(area: 'shares' | 'customers'): { readonly field: Re
   const t = useTexts(area);
   const profile = useProfile();
   const trust = useCall('network.file', {}).data?.trust;
-  const [isWanted, setWanted] = useState(true);
+  const [isWanted, setWanted] = useState(false);
   if (!profile?.networkId || profile.networkName === sampleNetworkName) return { field: null, isWanted: false };
   const needsOthers = (trust?.authorities.length ?? 1) > 1;
   const field = (

@@ -1,6 +1,6 @@
 /**
  * Prefills and parses the optional fields of the dialog that shares data with a partner: start time, end time and price.
- * An empty field sets no limit.
+ * An empty field leaves the operation's default.
  */
 import type { Zone } from '../../../core/dataset/import/time/zones.ts';
 import type { ShareChoice } from '../../../core/features/shares/operations/shares.ts';

@@ -177,7 +177,7 @@ function shareFeeds(programs: Programs, owner: Call, { links }: Scene): Promise<
   const path = programs.at('invitation');
   return withHome(programs, 'all', async ({ call }) => {
     for (const machine of plants.partner) {
-      const { shareId, title } = await owner('share.add', { source: 'plant', series: columnsOf(machine), with: 'buyer', path });
+      const { shareId, title } = await owner('share.add', { source: 'plant', series: columnsOf(machine), fromMs: 0, with: 'buyer', path });
       await owner('feed.change', { name: title, ...closingRules });
       const invitation = readFileSync(path, 'utf8');
       rmSync(path);

@@ -1,5 +1,5 @@
 /**
- * Measures an owner's `run` whose feeds prove every reading, as `feed add` does by default. The proofs are real.
+ * Measures an owner's `run` whose feeds prove every reading, as with `feed add --prove-all`. The proofs are real.
  * Two feeds each deliver one hour to three subscribers. The first must start the prover, and the second finds it running, as in a busy plant.
  * With one proved series, the owner makes 4 proofs of readings and 3 of conditions. With four series, it makes 10 and 3.
  */

@@ -65,6 +65,7 @@ test('an owner starts a feed with all defaults, and the computer stays awake', a
   await window.getByText('oven.heat', { exact: true }).click();
   await hands.type({ Name: 'Oven heat', 'Price per period': '0.5' });
   await check('new-feed');
+  await window.getByRole('main').getByText('Keep running while locked', { exact: true }).click();
   await hands.button('Start the feed').scrollIntoViewIfNeeded();
   await check('new-feed-plan');
   await hands.press('Start the feed');

@@ -67,6 +67,7 @@ test('a maker invites a list of customers with admissions, after correcting a na
   await screen.sees('“ACME” is named twice.');
   await screen.press('Read a CSV list');
   await screen.sees('3 customers');
+  await screen.window.getByText('Let each customer join the network with its file').click();
   await screen.check('invited-dialog');
   await screen.agree('Choose the folder');
   await screen.window.getByRole('dialog').getByText(MAKER_CODE).waitFor();

@@ -52,7 +52,10 @@ test('an owner pauses, resumes and ends a feed, which then opens without its sou
   await expectCalls(screen, 'feed.pause', { name });
   await screen.respond({ 'feed.list': [{ ...kiln, state: 'paused' }] });
   await screen.press('Resume');
-  await expectCalls(screen, 'feed.resume', { name });
+  await screen.sees('Also send the periods of the pause');
+  await screen.check('feed-resume');
+  await confirm(screen, 'Resume');
+  await expectCalls(screen, 'feed.resume', { name, skipsPaused: true });
   await screen.pick(MENU, 'End the feed');
   await confirm(screen, 'End the feed');
   await expectCalls(screen, 'feed.end', { name });
@@ -147,7 +150,10 @@ test('a sealed share of a feed with conditions needs consent to making them publ
   await screen.type({ Partner: 'Carl' });
   await screen.sees(/^Conditions are not sealed.*Heat/);
   expect(await screen.button('Save the invitation').isDisabled()).toBe(true);
+  expect(screen.calls('share.plan').at(-1)?.fromMs).toBeUndefined();
+  await clickText(screen, 'Also share the earlier readings');
   await clickText(screen, 'Allow public conditions');
+  await screen.check('share-feed');
   await screen.agree('Save the invitation');
-  await expectCalls(screen, 'share.add', { feed: name, with: 'Carl', publicConditions: true });
+  await expectCalls(screen, 'share.add', { feed: name, fromMs: 0, with: 'Carl', publicConditions: true });
 });

@@ -27,7 +27,13 @@ test('an owner promises a deadline, and is warned what a missed one means', asyn
   await screen.sees('You promise to record each period');
   await checkAt(screen, 'new-feed-deadline', 'A period that misses its deadline');
   await screen.press('Start the feed');
-  await expectCalls(screen, 'feed.add', { name: 'Oven heat', source: 'Hall', price: String(COIN / 2n), recordWithinSeconds: 7200 });
+  await expectCalls(screen, 'feed.add', {
+    name: 'Oven heat',
+    source: 'Hall',
+    price: String(COIN / 2n),
+    recordWithinSeconds: 7200,
+    chart: false,
+  });
   await checkAt(screen, 'feed-deadline', '2 hours after each period');
 });
 

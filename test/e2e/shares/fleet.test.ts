@@ -69,6 +69,7 @@ test("a fleet from a template's file goes on receiving after a restart, and its 
   await picture(app, 'restart-maker');
   await press('Invite customers');
   await type({ Customers: 'Acme' });
+  await window.getByText('Let each customer join the network with its file').click();
   await willChoose(app, folder);
   await agree('Choose the folder');
   code = await window

@@ -92,6 +92,7 @@ test('Home leads to an invitation that names one port and carries an admission',
     await says(owner, 'What others can see');
     await says(owner, /^127.0.0.2 is a loopback address/);
     await type({ Partner: 'Acme' });
+    await owner.window.getByText('Let the partner join the network with this file').click();
     await bilingualPicture(owner, 'host-share');
     await press('Save the invitation');
     await press('Copy the mail');
@@ -129,7 +130,7 @@ test('one call with one code for each side confirms the share, after at most 14 
     await handsAt(owner.window).press('Confirm');
   });
   await customer.window.locator('canvas').first().waitFor(patience);
-  expect(clicks).toBe(12);
+  expect(clicks).toBe(13);
   expect(await admissions()).toMatchObject([{ state: 'withdrawn' }, { state: 'used', usedBy: { name: 'Acme Ltd' } }]);
 });
 

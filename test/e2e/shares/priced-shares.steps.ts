@@ -67,6 +67,7 @@ test('sharing a paused feed says so, and its price needs a budget', async () => 
   await ask(owner.window, 'share.add', {
     inDelegate: true,
     source: 'Kiln',
+    fromMs: 0,
     with: 'Lab',
     price: String(10n ** 18n),
     acceptUnsealed: true,
@@ -78,6 +79,7 @@ test('sharing a paused feed says so, and its price needs a budget', async () => 
   await plant.choose(/Kiln/, 'Sources');
   await plant.press('Share');
   await plant.type({ Partner: 'Maker' });
+  await owner.window.getByText('Also share the earlier readings').click();
   await says(owner, /^The feed "Kiln" is paused/);
   expect(await owner.window.getByText('Your other share').count()).toBe(0);
   await bilingualPicture(owner, 'share-paused-plan');
@@ -96,6 +98,9 @@ test('sharing a paused feed says so, and its price needs a budget', async () => 
   await confirm();
   await plant.press('Show');
   await plant.press('Resume');
+  const resuming = owner.window.getByRole('dialog');
+  await resuming.getByText('Also send the periods of the pause').click();
+  await resuming.getByRole('button', { name: 'Resume' }).click();
   await chart();
   expect(await ask(partner.window, 'subscription.list', {})).toContainEqual(expect.objectContaining({ budget: String(3n * 10n ** 18n) }));
   await maker.open('Purchases');
@@ -112,7 +117,7 @@ test('readings that the delegate has sealed leave the vault only if the owner ag
   await sendLines({ port, token: source?.token ?? '' }, `dryer heat=1 ${first}\ndryer heat=2 ${first + 600}`);
   await expect.poll(() => ask(window, 'source.get', { name: 'Dryer' }), patience).toMatchObject({ series: 1 });
   await willSaveTo(app, join(folder, 'dryer.vouchsafe-share'));
-  await ask(window, 'share.add', { source: 'Dryer', with: 'Lab', inDelegate: true });
+  await ask(window, 'share.add', { source: 'Dryer', fromMs: 0, with: 'Lab', inDelegate: true });
   const stretch = { name: 'Dryer', datasetName: 'Drying', fromMs: 1000 * first, toMs: 1000 * (first + HOUR), pseudonymIndex: 0 };
   const drying = { datasetId: (await ask(window, 'source.import', stretch)).datasetId };
   const question = window.getByRole('dialog', { name: 'Send sealed readings without a seal?' });

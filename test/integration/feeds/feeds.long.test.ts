@@ -78,7 +78,20 @@ afterAll(async () => {
 });
 
 test('the commands plan, add and show a feed, and import a time range', async () => {
-  const add = ['feed', 'add', name, '--source', 'plant', '--columns', 'm.heat=heat', 'm.load', '--unit', 'heat=°C', '--price', '0.1'];
+  const add = [
+    'feed',
+    'add',
+    name,
+    '--source',
+    'plant',
+    '--columns',
+    'm.heat=heat',
+    'm.load=m.load',
+    '--unit',
+    'heat=°C',
+    '--price',
+    '0.1',
+  ];
   const rules = ['--between', 'heat=-5..100', '--check-on-delivery', '--grace', '0s', '--wait', '1d', '--keep-days', '2'];
   const plan = await cli(...add, '--period', '1h', ...rules, '--dry-run');
   expect(plan.periods.map(({ state }: { state: string }) => state)).toEqual(['waiting', 'outside', 'waiting', 'no-data', 'waiting']);
@@ -86,8 +99,7 @@ test('the commands plan, add and show a feed, and import a time range', async ()
   expect((await run(...add, '--period', '1h', '--description', 'x'.repeat(3000))).errors).toContain('description of 2000');
   expect(await cli('feed', 'list')).toEqual([]);
   ({ link } = await cli(...add, '--period', '1h', ...rules, '--licence', 'CC-BY-4.0'));
-  expect((await buyer.call('listing.get', { listing: link })).priced).toMatchObject({ version: 1, preview: 'chart' });
-  expect(await buyer.call('listing.preview', { listing: link })).not.toBeNull();
+  expect((await buyer.call('listing.get', { listing: link })).priced).toMatchObject({ version: 1, preview: null });
   const shown = await run('feed', 'show', name);
   expect(shown.output).toContain(`${at(3)}  no-data`);
   expect(shown.errors).toContain('vouchsafe run');
@@ -99,7 +111,7 @@ test('periods close, history fills a gap, and nothing is recorded without a subs
   owner = await start(await net.reopen('owner'));
   await reach('open', 'open', 'open', 'no-data', 'open');
   await expect(owner.call('source.remove', { name: 'plant' })).rejects.toThrow('feed');
-  await owner.call('feed.resume', { name });
+  await owner.call('feed.resume', { name, skipsPaused: false });
   await reach('waiting', 'outside', 'waiting', 'no-data', 'open');
   await write('heat=22', 3);
   await reach('waiting', 'outside', 'waiting', 'waiting', 'open');
@@ -160,7 +172,11 @@ test('a subscriber gets a series that has no readings, and keeps its price after
   await expect.poll(async () => (await periods())[2], patiently).toMatchObject({ state: 'waiting', rows: 3, late: 1 });
   await owner.close();
   owner = await start(await net.reopen('owner'));
-  const changed = await owner.call('feed.change', { name, price: String(10n ** 18n), addColumns: [{ series: 'm.flow', unit: 'L/s' }] });
+  const changed = await owner.call('feed.change', {
+    name,
+    price: String(10n ** 18n),
+    addColumns: [{ series: 'm.flow', title: 'm.flow', unit: 'L/s' }],
+  });
   expect(changed.version).toBe(2);
   await write('heat=23,flow=1.5', 5);
   // The subscriber is away and gets no second offer, but the period is recorded.
@@ -190,7 +206,7 @@ test('a restored backup adopts the records of the lost home, and closes no perio
   await expect.poll(async () => (await periods())[0], patiently).toMatchObject({ state: 'waiting', rows: 3, late: 8 });
   expect(await periodDatasets()).toHaveLength(5);
   await vi.waitFor(async () => expect((await owner.call('feed.get', { name })).obstacle?.code).toBe('FEED_COLUMN_LOST'), patiently);
-  const repaired = await owner.call('feed.change', { name, addColumns: [{ series: 'm.flow', unit: 'L/s' }] });
+  const repaired = await owner.call('feed.change', { name, addColumns: [{ series: 'm.flow', title: 'm.flow', unit: 'L/s' }] });
   expect(repaired).toMatchObject({ version: 2, price: String(10n ** 18n), obstacle: null });
   expect(faults.filter((line) => !line.startsWith('The owner has changed this feed.'))).toEqual([]);
 });
@@ -213,5 +229,5 @@ test("after a clock jump, retention waits for the owner's confirmation, and then
   await vi.waitFor(() => expect(left().map((file) => file.split('-')[0])).toEqual(['dataset', 'lineage']), patiently);
   expect([files('datasets').length, files('ciphertexts')]).toEqual([1, ['download.lock']]);
   expect(await owner.call('source.remove', { name: 'plant' })).toEqual({});
-  await expect(owner.call('feed.resume', { name })).rejects.toMatchObject({ code: 'FEED_ENDED' });
+  await expect(owner.call('feed.resume', { name, skipsPaused: false })).rejects.toMatchObject({ code: 'FEED_ENDED' });
 });

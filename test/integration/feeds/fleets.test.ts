@@ -128,7 +128,7 @@ test('machines join by link and by invitation, while another has used up its bud
   await Promise.all([send('a', 2, 22), send('b', 0, 30), send('c', 0, 40.25)]);
   await buyer.cli('fleet', 'add', 'presses', await addFeed('b', ...byTemplate()), '--as', '=SN/18', '--budget', '5', ...from);
   await addFeed('c', ...byTemplate());
-  const share = ['share', 'add', 'c', '--with', 'maker', '--price', '0', '--out', at('c.vouchsafe-share')];
+  const share = ['share', 'add', 'c', '--with', 'maker', '--price', '0', '--past', '--out', at('c.vouchsafe-share')];
   expect(await owner.cli(...share, '--public-conditions')).toMatchObject({ sealed: true });
   const { code } = await buyer.cli('fleet', 'add', 'presses', at('c.vouchsafe-share'), '--as', 'SN-19');
   await expect.poll(() => owner.cli('share', 'confirm', 'maker', '--code', code), patiently).toMatchObject({ state: 'active' });

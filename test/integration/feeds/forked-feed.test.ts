@@ -49,7 +49,7 @@ beforeAll(async () => {
   const port = await freePortsInARow(1);
   const { token } = await plant.cli('source', 'add', 'press', `influx://127.0.0.1:${port}`);
   for (const hour of [0, 1]) await sendLines({ port, token }, `press heat=${70 + hour} ${3600 * (firstHour + hour)}`);
-  const added = await share('Maker');
+  const added = await share('Maker', '--past');
   ({ listingId, shareId: makerShareId } = added);
   await plant.cli('feed', 'change', 'press', '--grace', '1s');
   await plant.stop();

@@ -50,7 +50,15 @@ async function addGateway(name: string, plant: Person, partners: readonly Person
     sendLines(source, partners.map((_, index) => `press heat${index}=${hour} ${(firstHour + hour) * 3600}`).join('\n'));
   await send(0);
   for (const [index, partner] of partners.entries()) {
-    const options = ['--columns', `press.heat${index}`, '--with', `P${index}`, '--out', scene.at(`${name}-${index}.vouchsafe-share`)];
+    const options = [
+      '--columns',
+      `press.heat${index}=heat${index}`,
+      '--past',
+      '--with',
+      `P${index}`,
+      '--out',
+      scene.at(`${name}-${index}.vouchsafe-share`),
+    ];
     const { file, title } = await gateway.cli('share', 'add', 'source:press', ...options);
     await gateway.cli('feed', 'change', title, '--grace', '1s');
     const { code } = await partner.cli('share', 'accept', file);
@@ -160,7 +168,7 @@ describe('a sealed share', () => {
     const port = await freePortsInARow(1);
     source = { port, token: (await owner.cli('source', 'add', 'mill', `influx://127.0.0.1:${port}`)).token };
     await send(0);
-    const invited = await invite(owner, 'source:mill', 'Mill', '--columns', 'mill.heat=heat');
+    const invited = await invite(owner, 'source:mill', 'Mill', '--columns', 'mill.heat=heat', '--past');
     feed = invited;
     await owner.cli('feed', 'change', 'mill', '--grace', '1s');
     await owner.cli('share', 'confirm', 'Mill', '--code', invited.code);

@@ -177,7 +177,7 @@ test('machines from a withdrawn invitation do not count towards the limit of the
 test('the hours of a pause stay skipped if the machine is supplied again with --past', async () => {
   const { supplyId } = await supply('press');
   await acme.cli('fleet', 'supplied', 'pause', supplyId, 'press');
-  await acme.cli('fleet', 'supplied', 'resume', supplyId, 'press');
+  await acme.cli('fleet', 'supplied', 'resume', supplyId, 'press', '--skip-paused');
   const [earlier] = (await acme.cli('fleet', 'supplied', 'end', supplyId, 'press')).machines;
   const [later] = (await supply('press', '--past', '--accept-changes')).machines;
   const listings = (await inHome(acme, storedListings)).map(newestListing);

@@ -196,7 +196,7 @@ test('the maker sees that a machine is paused or ended, and an ended machine con
   await acme.cli('fleet', 'supplied', 'pause', 'presses', 'press1');
   await acme.cli('fleet', 'supplied', 'end', 'presses', 'press2');
   expect((await customer('Acme')).machines).toMatchObject([{ state: 'paused' }, { state: 'ended' }]);
-  await acme.cli('fleet', 'supplied', 'resume', 'presses', '--all');
+  await acme.cli('fleet', 'supplied', 'resume', 'presses', '--all', '--skip-paused');
   await send(acme, 3, 'press2 t=59,p=3,rpm=9');
   await supply(acme, 'presses', '--machine', 'press2');
   await expect.poll(rows, patiently).toContain('Acme/press2 3 15 3 9 met');

@@ -137,8 +137,8 @@ test('if a partner is confirmed by name, all sides see that this relies on the a
   const port = await freePortsInARow(1);
   source = { port, token: (await plant.cli('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
   for (const hour of [0, 1]) await send(hour);
-  const forMaker = await share('press', maker, 'Service');
-  const forLab = await share('press', lab, 'Lab');
+  const forMaker = await share('press', maker, 'Service', '--past');
+  const forLab = await share('press', lab, 'Lab', '--past');
   feedId = forMaker.listingId;
   await plant.cli('feed', 'change', 'press', '--grace', '1s');
   await plant.cli('share', 'confirm', 'Service', '--code', forMaker.code);
@@ -154,7 +154,7 @@ test('if a partner is confirmed by name, all sides see that this relies on the a
 
   for (const { table } of [forMaker, forLab]) await expect.poll(() => rowsIn(table), patiently).toHaveLength(2);
   for (const { words } of await offersOf(feedId)) expect(deliveryIn(words)).toMatchObject({ units: [], columns: columnsHash([]) });
-  expect(isInTraffic('spindleheat')).toBe(false);
+  expect(isInTraffic('pindleheat')).toBe(false);
   expect(await plant.tries('feed', 'change', 'press', '--price', '1')).toMatchObject({ error: { code: 'LISTING_INVALID' } });
   const promise = ['feed', 'change', 'press', '--between', `${(await plant.cli('feed', 'show', 'press')).columns[0].title}=0..9`];
   expect(await plant.tries(...promise)).toMatchObject({ error: { code: 'SHARE_NEEDS_CONSENT' } });

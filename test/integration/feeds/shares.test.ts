@@ -122,7 +122,8 @@ test("both sides see each other's names, and the holder of a forwarded invitatio
 
   const { owner } = await maker.share(part.shareId);
   expect((await maker.run('share', 'list')).output).toContain(`from "plant" (unconfirmed), ${owner}`);
-  expect(await maker.cli('people', 'list', '--search', 'plant')).toMatchObject([{ name: null, unconfirmedName: 'plant' }]);
+  expect(await maker.cli('people', 'list', '--search', 'plant')).toEqual([]);
+  expect((await maker.run('purchase', 'received')).output).not.toContain('"plant"');
   await maker.cli('people', 'name', owner, 'North');
   expect((await maker.run('purchase', 'received')).output).toContain('Recorded by "North"');
 
@@ -154,6 +155,26 @@ test('a partner gets only whole periods within the shared time range, even if it
   expect(await maker.cli('subscription', 'list')).toMatchObject([{ keepDays: 30 }]);
   await maker.cli('share', 'accept', forMaker.file, '--no-keep-days');
   expect(await maker.cli('subscription', 'list')).toMatchObject([{ keepDays: null, into: scene.at('feed.csv') }]);
+});
+
+test('a share begins with the next period although its feed holds older ones, unless the owner chooses the past', async () => {
+  const plan = (data: string, ...options: string[]) => plant.tries('share', 'add', data, '--with', 'Next', '--dry-run', ...options);
+  for (const data of ['press', 'source:press']) {
+    const beforeMs = Date.now();
+    const { from, title, columns } = await plan(data);
+    expect([Date.parse(from) >= beforeMs, title, columns]).toEqual([true, 'press', ['Heat']]);
+    expect(await plan(data, '--past')).toMatchObject({ from: timeOf(0) });
+  }
+  const day = new Date(Date.now() + 5 * 86_400_000).toISOString().slice(0, 10);
+  expect(await plan('press', '--from', day)).toMatchObject(failure('ARGUMENT_INVALID'));
+  expect(await plan('press', '--from', day, '--zone', '-05:00')).toMatchObject({ from: `${day}T05:00:00.000Z` });
+});
+
+test('a script must say whether the periods of a pause are sent', async () => {
+  expect(await plant.cli('feed', 'resume', 'press')).toMatchObject({ state: 'running' });
+  await plant.cli('feed', 'pause', 'press');
+  expect(await plant.tries('feed', 'resume', 'press')).toMatchObject(failure('ANSWER_NEEDED'));
+  expect(await plant.cli('feed', 'resume', 'press', '--with-paused')).toMatchObject({ state: 'running' });
 });
 
 test('a named partner signs for its delegate, and nobody else can use or replace that signature', async () => {
@@ -198,8 +219,8 @@ test("a share with a price needs the partner's consent, even if the invitation w
   });
   const { code } = await lab.cli('share', 'accept', priced.file, '--price', '2');
   await plant.cli('share', 'confirm', 'Priced', '--code', code);
-  await expect.poll(() => plant.cli('offer', 'list'), patiently).toContainEqual(expect.objectContaining({ datasetId, state: 'open' }));
-  await expect.poll(() => plant.share(priced.shareId), patiently).toMatchObject({ delivery: { state: 'waiting', cause: 'partner' } });
+  const waiting = { openOffers: 1, delivery: { state: 'waiting', cause: 'partner' } };
+  await expect.poll(() => plant.share(priced.shareId), patiently).toMatchObject(waiting);
 });
 
 test('ending a share takes back its open offers, notifies the partner, and does not affect other partners', async () => {

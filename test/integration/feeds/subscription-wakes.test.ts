@@ -70,7 +70,7 @@ beforeAll(async () => {
     ids[name] = (await buyer.call('subscription.add', { listing: link, ...limits })).subscriptionId;
   }
   const path = join(net.folder, 'invitation');
-  ids.invitation = (await owner.call('share.add', { feed: 'oven', with: 'buyer', path })).shareId;
+  ids.invitation = (await owner.call('share.add', { feed: 'oven', fromMs: 0, with: 'buyer', path })).shareId;
   ids.shared = (await buyer.call('invitation.accept', { invitation: readFileSync(path, 'utf8') })).subscriptionId ?? '';
   ids.dataset = await shareDataset();
   await buyer.close();

@@ -117,7 +117,7 @@ test('the hours since a backup are skipped unless the customer agrees, although 
   const { version } = await acme.cli('feed', 'show', listingId);
   const { summary } = await saveBackup(await openForBackup(acme.home, lock), scene.at('backup'), lock.passphrase, { cost: lock.cost });
   await acme.cli('fleet', 'supplied', 'pause', 'raw', '--all');
-  const databases = await listingDatabases(() => acme.cli('fleet', 'supplied', 'resume', 'raw', '--all'));
+  const databases = await listingDatabases(() => acme.cli('fleet', 'supplied', 'resume', 'raw', '--all', '--skip-paused'));
 
   async function skippedAfter(...confirmation: string[]) {
     hideVersions(databases, listingId, version);

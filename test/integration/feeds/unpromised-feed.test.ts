@@ -68,7 +68,7 @@ test('each feed name creates a separate feed, without public conditions', async 
       { series: 'press.heat', title: 'Temperature', unit: '°F' },
       { series: null, title: 'Force' },
     ];
-    const choice = { source: 'hall', template, series, unpromised: true, with: 'Maker', path: scene.at('press1.share') };
+    const choice = { source: 'hall', template, series, unpromised: true, fromMs: 0, with: 'Maker', path: scene.at('press1.share') };
     await expect(program.call('share.add', { ...choice, price: '1' })).rejects.toMatchObject({ code: 'SHARE_INVALID' });
     const other = await program.call('share.add', { ...choice, feedName: 'press2' });
     const added = await program.call('share.add', { ...choice, feedName: 'press1' });

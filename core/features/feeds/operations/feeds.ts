@@ -63,7 +63,10 @@ export function readersOfHours(admits: Admitted): LocalizedText {
 
 const feedRef = z.strictObject({ name: shortName });
 
-/** A series as a column. The title defaults to the series' name, and the unit to the one that the source knows. */
+/**
+ * A series as a column. The unit defaults to the one that the source knows.
+ * In a feed, the title defaults to the end of the series' name (readable-titles.ts), and in a dataset to the whole name.
+ */
 export const columnChoice = z.strictObject({
   series: seriesName,
   title: z.string().max(300).optional(),
@@ -123,11 +126,10 @@ export const feedChoice = feedRef.extend({
   every: z.strictObject({ ms: z.int().min(1), take: z.enum(takes) }).optional(),
   /** A time within the feed's first period. The default is the first whole period that the source has stored. */
   fromMs: z.int().optional(),
-  checkOnDelivery: z.boolean(),
-  /** Whether the listing shows a chart of a past period. The default is true. */
+  /** By default, the feed proves every reading if the proofs of one day fit the budget for proofs. */
+  checkOnDelivery: z.boolean().optional(),
+  /** Whether the listing shows a chart of one period: the newest suitable one, or otherwise the first that closes. The default is false. */
   chart: z.boolean().optional(),
-  /** If no past period is suitable for the chart, add the chart later, from the first suitable period. */
-  chartLater: z.boolean().optional(),
   /** Promises to record each period within this time after its end. The first period then defaults to the current one. */
   recordWithinSeconds: z.int().optional(),
   ...chosenSettings,
@@ -345,8 +347,8 @@ export const feedOperations = {
   ),
   /** A paused feed closes no period and makes no offer. */
   'feed.pause': delegate.action(feedRef, feedView),
-  /** Resumes a paused feed. With `skipsPaused`, the periods that overlap the pause are never sent. */
-  'feed.resume': delegate.action(feedRef.extend({ skipsPaused: z.boolean().optional() }), feedView),
+  /** Resumes a paused feed. With `skipsPaused`, the periods that overlap the pause are never sent. The owner must choose. */
+  'feed.resume': delegate.action(feedRef.extend({ skipsPaused: z.boolean() }), feedView),
   'feed.end': delegate.task(feedRef, feedView, { cancellable: false, funds: 'feed' }),
   'feed.approve': delegate.action(feedRef.extend({ buyer: address, approved: z.boolean() }), feedView),
   /**

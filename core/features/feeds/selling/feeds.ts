@@ -26,12 +26,14 @@ import { footprintOfSeries } from '../../listings/rules/seals/exposure.ts';
 import { requireNoTests } from '../../listings/rules/without-tests.ts';
 import { currentListing, loadListing, requireListing } from '../../listings/selling/own-listings.ts';
 import { periodRange } from '../../periods/rules/periods.ts';
+import { requireSource } from '../../sources/stored-sources.ts';
 import { type FeedChoice, type FeedView, type feedOperations, feedSettings } from '../operations/feeds.ts';
+import { withDefaultTitles } from '../rules/readable-titles.ts';
 import { feedError, invalidChoice, requireTimeToRecord } from './choice.ts';
 import { Feed, type FeedPorts } from './feed.ts';
 import { demandOf, feedSubject } from './health.ts';
 import { type ListingContent, lostColumnError, publishFeed, removeExample } from './listing.ts';
-import { type Plan, type PlannedChoice, planFeed, proofCost, requireFitInOffers } from './plan.ts';
+import { fitsProvingBudget, type Plan, type PlannedChoice, planFeed, proofCost, requireFitInOffers } from './plan.ts';
 import { type FeedColumn, feedDocument, isAdapted, type StoredFeed, seriesOf, settingsOf, soldColumns, storedSettings } from './records.ts';
 import { pausedPeriods, revisedColumns, revisedConditions, revisedHours } from './revision.ts';
 import { addStretch, tableOfStretch } from './source-import.ts';
@@ -183,11 +185,31 @@ export class OpenFeeds implements Feature<Operation> {
 
   async #planUnchecked(choice: PlannedChoice, kept?: FeedColumn[]): Promise<Plan> {
     const { member, sources } = this.#ports;
-    const plan = await planFeed(await sources.journalOf(choice.source), choice, member.openHome.clock.nowMs(), kept);
-    const { promised, view, typicalRows } = plan;
-    if (promised.tests === undefined) return plan;
-    const tested = withTestRecords(member.openHome, orderedConditions(promised), promised.everyReading);
-    return { ...plan, view: { ...view, testedConditions: tested, ...proofCost(tested, promised.everyReading, typicalRows) } };
+    const titled = { ...choice, columns: await this.withTitles(choice, choice.columns) };
+    const plan = await planFeed(await sources.journalOf(choice.source), titled, member.openHome.clock.nowMs(), kept);
+    const { promised, view, typicalRows, cadence } = plan;
+    const orderOf = (isProved: boolean) =>
+      promised.tests === undefined ? promised.conditions : withTestRecords(member.openHome, orderedConditions(promised), isProved);
+    const isOpen = choice.checkOnDelivery === undefined && choice.template === undefined;
+    const everyReading = isOpen ? fitsProvingBudget(orderOf(true), typicalRows, cadence.periodSeconds) : promised.everyReading;
+    const order = orderOf(everyReading);
+    return {
+      ...plan,
+      promised: { ...promised, everyReading },
+      view: { ...view, ...(promised.tests && { testedConditions: order }), ...proofCost(order, everyReading, typicalRows) },
+    };
+  }
+
+  /** Gives the chosen columns their default titles. A series that has the name of a template's column fills that column. */
+  async withTitles(
+    { source, template }: Pick<FeedChoice, 'source' | 'template'>,
+    chosen: FeedChoice['columns'],
+    earlier: readonly FeedColumn[] = [],
+  ): Promise<FeedChoice['columns']> {
+    const { kind } = await requireSource(this.#ports.member.openHome.documents, source);
+    const asked = template?.columns.map(({ title }) => title) ?? [];
+    const matched = chosen.map((column) => ({ ...column, title: column.title ?? asked.find((title) => title === column.series) }));
+    return withDefaultTitles(matched, kind, [...asked, ...earlier.map(({ title }) => title)]);
   }
 
   /**
@@ -206,6 +228,8 @@ export class OpenFeeds implements Feature<Operation> {
       ...plan,
       pseudonymIndex: choice.pseudonymIndex,
       ...feedSettings.parse(choice),
+      // An invited machine sends its history through a channel, a few periods at a time.
+      historyPeriods: choice.unpromised ? 0 : plan.historyPeriods,
       ...(isSealed && { sealedData: true as const }),
     };
     const warnings = await this.#checkRoom(size, plan.typicalRows);
@@ -283,7 +307,7 @@ export class OpenFeeds implements Feature<Operation> {
     try {
       await sources.use(source, stored.listingId, 0, soldColumns(columns), name);
       const listed = { ...promised, price, admits, needsApproval, description, keywords, terms, rows, hours: choice.hours ?? undefined };
-      await publishFeed(openHome, selling, stored, { ...listed, ...shared }, choice.chart === false ? null : example);
+      await publishFeed(openHome, selling, stored, { ...listed, ...shared }, choice.chart ? example : null);
     } finally {
       await this.resume(stored);
       member.changed('feeds', 'sources');
@@ -306,7 +330,7 @@ export class OpenFeeds implements Feature<Operation> {
    * Returns the feed as running. With `skipsPaused`, the periods of the pause are never sent.
    * The skipped periods are published in the listing, so they stay skipped even if the owner restores an earlier backup.
    */
-  async #resumed(stored: StoredFeed, skipsPaused = false): Promise<StoredFeed> {
+  async #resumed(stored: StoredFeed, skipsPaused: boolean): Promise<StoredFeed> {
     const { pausedAtMs: _, ...resumed } = { ...requireUnended(stored), state: 'running' as const };
     if (!skipsPaused || stored.state !== 'paused') return resumed;
     const newestClosed = this.#requireFeed(stored.listingId).closed.numbers.at(-1) ?? -1;
@@ -337,8 +361,9 @@ export class OpenFeeds implements Feature<Operation> {
         say`Leave that setting out.`,
       );
     const followed = { ...stored, ...(template && { template }), ...(gapWaitSeconds !== undefined && { unpromised: { gapWaitSeconds } }) };
+    const titled = await this.withTitles(followed, addColumns, stored.columns);
     const columns =
-      addColumns.length > 0 || template ? await revisedColumns(journal, followed, before, addColumns, request.addedFromMs) : stored.columns;
+      addColumns.length > 0 || template ? await revisedColumns(journal, followed, before, titled, request.addedFromMs) : stored.columns;
     const revised = { ...followed, ...storedSettings(settings), name, columns: requireFitInOffers(columns) };
     const lost = lostColumnError(revised, before);
     if (lost !== null) throw lost;

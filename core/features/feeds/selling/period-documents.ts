@@ -10,7 +10,7 @@ import { periodId } from '../../../platform/member/home/period-names.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
 import { periodAt } from '../../periods/rules/periods.ts';
-import { type ClosedPeriod, maxPeriods, periodDocument, type StoredFeed } from './records.ts';
+import { type ClosedPeriod, periodDocument, type StoredFeed } from './records.ts';
 
 type Home = Pick<LocalHome, 'documents' | 'record'>;
 
@@ -112,17 +112,13 @@ export class PeriodDocuments {
     this.#sort();
   }
 
-  /**
-   * Returns the periods to delete: those that closed more than `keepDays` ago, and the oldest ones beyond the feed's maximum number of
-   * periods.
-   */
+  /** Returns the periods to delete: those that closed more than `keepDays` ago. */
   async expired(feed: Pick<StoredFeed, 'keepDays' | 'cadence'>, nowMs: number): Promise<number[]> {
-    const numbers = this.#numbers;
     const limitMs = nowMs - feed.keepDays * DAY_MS;
-    const expired = numbers.slice(0, Math.max(0, numbers.length - maxPeriods(feed)));
+    const expired: number[] = [];
     // A period closes only after it has ended, so periods that end after the limit cannot have expired.
     const last = periodAt(feed.cadence, Math.max(0, limitMs));
-    for (const period of numbers.slice(expired.length)) {
+    for (const period of this.#numbers) {
       if (period > last) break;
       const closedAtMs = this.#closedAtMs.get(period) ?? (await this.get(period))?.closedAtMs ?? Infinity;
       this.#closedAtMs.set(period, closedAtMs);

@@ -12,13 +12,14 @@ import { decimalText, indexOfFact } from '../../../dataset/table/facts.ts';
 import { greater, lesser, powerOfTen } from '../../../dataset/table/integers.ts';
 import { intervalText } from '../../../dataset/table/intervals.ts';
 import { RUN_VALUES_MIN } from '../../../dataset/table/preview.ts';
+import { PROVING_BUDGET_SECONDS } from '../../../proofs/conditions/proof-plan.ts';
 import { provingSeconds } from '../../../proofs/conditions/proving-time.ts';
 import { provedTests, type Requirement } from '../../../proofs/conditions/requirement.ts';
 import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
 import { qualityProofCount } from '../../../proofs/quality/statements.ts';
 import { absenceNote } from '../../listings/rules/column-notes.ts';
 import { conversionExample } from '../../listings/rules/conversion-notes.ts';
-import { type PeriodPromise, summaryOf } from '../../listings/rules/coverage.ts';
+import { type PeriodPromise, rowInterval, summaryOf } from '../../listings/rules/coverage.ts';
 import { fitsInOffers } from '../../listings/rules/delivery.ts';
 import { testedConditions } from '../../listings/rules/listed-tests.ts';
 import { roundRange } from '../../listings/rules/suggestion.ts';
@@ -34,7 +35,7 @@ import { isChartable } from './later-chart.ts';
 import { listedAdaptions, listedColumns } from './listing.ts';
 import { periodTable } from './period-table.ts';
 import { rangeWarnings } from './present-values.ts';
-import { measureRates } from './rates.ts';
+import { cellInterval, measureRates } from './rates.ts';
 import { type FeedColumn, type StoredFeed, seriesOf } from './records.ts';
 import { shiftAdvice } from './shift-advice.ts';
 import { requireFit, templatedColumns, templatedLayout, templatedView } from './template-plan.ts';
@@ -55,12 +56,17 @@ const deadlineWarnings = [
 type Shape = Pick<StoredFeed, 'columns' | 'cadence' | 'firstPeriod' | 'unpromised'>;
 
 /** The owner's settings. `unpromised` marks a feed that promises no conditions, and is set only when a source is shared with a partner. */
-export interface PlannedChoice extends FeedChoice, Pick<StoredFeed, 'unpromised'> {}
+export interface PlannedChoice extends FeedChoice, Pick<StoredFeed, 'unpromised'> {
+  /** The start of the share for which the feed is made. Earlier periods are not uploaded. */
+  readonly sharedFromMs?: number;
+}
 
 export interface Plan extends Shape {
   readonly promised: PeriodPromise;
   readonly view: FeedPlanView;
   readonly typicalRows: number;
+  /** The past periods that the feed would send, from the first to the last one with readings. */
+  readonly historyPeriods: number;
   /** The table of the newest past period that meets the conditions. It is used for the listing's preview chart. */
   readonly example: MadeTable | null;
   /** Whether the chart waits for a period that closes later. */
@@ -111,9 +117,12 @@ export async function planFeed(
 
   const newest = Math.min(periodAt(cadence, nowMs) - 1, periodAt(cadence, Math.max(0, ...chosen.map(({ lastMs }) => lastMs))));
   const { periods, facts, example, tried } = await pastPeriods(journal, shape, promised, newest, choice);
-  const chartLater = choice.chartLater === true && choice.chart !== false && example === null;
+  const chartLater = choice.chart === true && example === null;
+  const firstMs = Math.max(choice.sharedFromMs ?? 0, Math.min(nowMs, ...chosen.map((series) => series.firstMs)));
+  const historyPeriods = Math.max(0, newest + 1 - Math.max(shape.firstPeriod, periodAt(cadence, firstMs)));
   const counts = periods.flatMap(({ rows }) => (rows === 0 ? [] : rows)).sort((left, right) => left - right);
-  const typicalRows = counts[counts.length >> 1] ?? (cadence.every ? (1000 * cadence.periodSeconds) / cadence.every.ms : 1);
+  const rowMs = cadence.every?.ms ?? rowInterval(measured.rates.map((rate) => cellInterval(rate, cadence)));
+  const typicalRows = counts[counts.length >> 1] ?? (rowMs === null ? 1 : Math.ceil((1000 * cadence.periodSeconds) / rowMs));
 
   const shifts = shiftAdvice(choice.hours, cadence, promise, nowMs);
   const view = {
@@ -135,9 +144,9 @@ export async function planFeed(
     ],
     notes: [...columnExamples(columns, known), ...withholdingNotes(between.length > 0, unpromised)],
     ...proofCost(promised.conditions, promised.everyReading, typicalRows),
-    becomesPublic: becomesPublic(choice, example !== null && choice.chart !== false, chartLater),
+    becomesPublic: becomesPublic(choice, choice.chart === true && example !== null, chartLater),
   };
-  return { ...shape, promised, view: template ? templatedView(view, layout) : view, typicalRows, example, chartLater };
+  return { ...shape, promised, view: template ? templatedView(view, layout) : view, typicalRows, historyPeriods, example, chartLater };
 }
 
 /** Returns the promised ranges, without those for optional columns of the buyer's template that this machine leaves empty. */
@@ -186,6 +195,12 @@ export function proofCost(order: Requirement, everyReading: boolean, rows: numbe
   return { proofs, proofSeconds: provingSeconds(rows, { columns, tests }, 1) };
 }
 
+/** Whether the proofs of one day's periods fit the budget that the app has for one trade. */
+export function fitsProvingBudget(order: Requirement, rows: number, periodSeconds: number): boolean {
+  const seconds = provingSeconds(rows, { columns: order.slots.length, tests: provedTests(order).length });
+  return (seconds * DAY_SECONDS) / periodSeconds <= PROVING_BUDGET_SECONDS;
+}
+
 /**
  * Tries the settings on recent periods.
  * Returns a view of each period, the statistics of their columns (`facts`), a table for the preview chart, and the periods
@@ -213,7 +228,7 @@ async function pastPeriods(journal: JournalReader, shape: Shape, promised: Perio
     const state = made === null ? emptyState : reason === null ? 'waiting' : 'outside';
     periods.unshift({ startMs, endMs, state, rows, sales: 0, late: 0, reason, ...summaryOf(made?.check?.columns ?? []) });
     if (made?.table) facts.push(made.check.known);
-    if (state === 'waiting' && made?.table && (!choice.chartLater || isChartable(made.check))) example ??= made.table;
+    if (state === 'waiting' && made?.table && (!choice.chart || isChartable(made.check))) example ??= made.table;
   }
   return { periods, facts, example, tried };
 }

@@ -160,8 +160,8 @@ export type ClosedPeriod = z.infer<typeof periodSchema>;
 
 export const feedDocument = documentFamily('feed-', feedSchema);
 
-/** Returns the number of closed periods that a feed keeps at most. */
-export function maxPeriods({ keepDays, cadence }: Pick<StoredFeed, 'keepDays' | 'cadence'>): number {
+/** Returns how many periods end within a feed's retention time. The history with which it began comes on top. */
+export function periodsInRetention({ keepDays, cadence }: Pick<StoredFeed, 'keepDays' | 'cadence'>): number {
   return (keepDays * DAY_SECONDS) / cadence.periodSeconds;
 }
 

@@ -11,7 +11,8 @@ import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import type { NodeLimits } from '../../../platform/rules/market/messages.ts';
 import { responseTimeout } from '../../../platform/system/timeout.ts';
 import { sealedLength } from '../../listings/rules/seals/payload.ts';
-import { maxPeriods, type StoredFeed } from './records.ts';
+import { invalidChoice } from './choice.ts';
+import { periodsInRetention, type StoredFeed } from './records.ts';
 
 /** The estimated size of one table cell after compression, for noisy readings. */
 const CELL_BYTES = 4;
@@ -22,18 +23,20 @@ export interface FeedSize extends Pick<StoredFeed, 'cadence' | 'keepDays'> {
   readonly bytes: number;
   /** The number of periods that the feed keeps now. */
   readonly closed: number;
+  /** The past periods with which a new feed begins. They all close at once, and are kept as long as any other. */
+  readonly historyPeriods: number;
   readonly hasEnded: boolean;
 }
 
-export type Sized = Pick<StoredFeed, 'cadence' | 'keepDays' | 'columns' | 'sealedData'>;
+export type Sized = Pick<StoredFeed, 'cadence' | 'keepDays' | 'columns' | 'sealedData'> & { readonly historyPeriods?: number };
 
 /**
  * Estimates the size of a feed that has no periods yet.
  * A sealed (end-to-end encrypted) period is padded, which can make a short one several times larger.
  */
-export function sizeOf({ cadence, keepDays, columns, sealedData }: Sized, rows: number): FeedSize {
+export function sizeOf({ cadence, keepDays, columns, sealedData, historyPeriods = 0 }: Sized, rows: number): FeedSize {
   const payloadBytes = CELL_BYTES * rows * (columns.length + 1);
-  return { cadence, keepDays, bytes: sealedData ? sealedLength(payloadBytes) : payloadBytes, closed: 0, hasEnded: false };
+  return { cadence, keepDays, bytes: sealedData ? sealedLength(payloadBytes) : payloadBytes, closed: 0, historyPeriods, hasEnded: false };
 }
 
 export interface Nodes {
@@ -56,11 +59,20 @@ export async function fetchLimits({ world, network, keysOf }: OpenHome, pseudony
   };
 }
 
-const periodsOf = (feed: FeedSize) => (feed.hasEnded ? feed.closed : maxPeriods(feed));
+const periodsOf = (feed: FeedSize) => (feed.hasEnded ? feed.closed : feed.historyPeriods + periodsInRetention(feed));
 const megabytes = (bytes: number) => Math.round(bytes / 1e6);
 
-/** Returns warnings if the nodes may lack room. Too many bytes cause only a warning, because they are an estimate. */
+/**
+ * Returns warnings if the nodes may lack room for future periods. That is no reason to refuse, because room may become free until then.
+ * @throws AppError `FEED_INVALID` if the feed's history does not fit
+ */
 export function checkRoom(nodes: Nodes, feed: FeedSize, others: readonly FeedSize[]): LocalizedText[] {
+  const lack = shortage(nodes, (overhead) => feed.historyPeriods * (feed.bytes + overhead));
+  if (lack !== undefined)
+    throw invalidChoice(
+      say`The ${feed.historyPeriods} past periods need about ${Math.ceil(lack.needed / 1e6)} MB at each storage node, but only ${megabytes(lack.free)} MB are free.`,
+      say`Begin with a later period, choose fewer series or rows, or ask the operator for more room.`,
+    );
   return [...listingWarnings(nodes), ...byteWarnings(nodes, feed, others)];
 }
 
@@ -72,14 +84,16 @@ function listingWarnings({ limits, spare }: Nodes): LocalizedText[] {
   ];
 }
 
+/** Returns what the deciding node lacks, if too many nodes lack room. `bytesWith` gets a node's overhead for each dataset. */
+function shortage({ limits, spare }: Nodes, bytesWith: (overhead: number) => number) {
+  const all = limits.flatMap((each) => (each === 'unknown' ? [] : { needed: bytesWith(each.datasetOverheadBytes), free: each.freeBytes }));
+  return all.filter(({ needed, free }) => needed > free).sort((left, right) => left.free - right.free)[spare];
+}
+
 function byteWarnings(nodes: Nodes, feed: FeedSize, others: readonly FeedSize[]): LocalizedText[] {
-  const shortages = nodes.limits.flatMap((limits) => {
-    if (limits === 'unknown') return [];
-    const growthOf = (each: FeedSize) => Math.max(0, periodsOf(each) - each.closed) * (each.bytes + limits.datasetOverheadBytes);
-    const needed = others.reduce((sum, other) => sum + growthOf(other), growthOf(feed));
-    return needed > limits.freeBytes ? { needed, free: limits.freeBytes } : [];
-  });
-  const decisive = shortages.sort((left, right) => left.free - right.free)[nodes.spare];
+  const decisive = shortage(nodes, (overhead) =>
+    [feed, ...others].reduce((sum, each) => sum + Math.max(0, periodsOf(each) - each.closed) * (each.bytes + overhead), 0),
+  );
   if (decisive === undefined) return [];
   return [
     say`Your feeds may need about ${megabytes(decisive.needed)} MB more at each storage node, and ${megabytes(decisive.free)} MB are free. Deliveries stop when the nodes are full. Keep the periods for fewer days, or ask the operator for more room.`,

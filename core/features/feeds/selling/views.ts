@@ -25,7 +25,7 @@ import { feedSubject, readMachineState } from './health.ts';
 import { lostColumnError } from './listing.ts';
 import { chosenTests } from './period-tests.ts';
 import { PERIODS_SHOWN } from './plan.ts';
-import { gapWaitEndMs, maxPeriods, settingsOf } from './records.ts';
+import { gapWaitEndMs, periodsInRetention, settingsOf } from './records.ts';
 import { shiftAdvice } from './shift-advice.ts';
 import { misfitWarnings } from './template-plan.ts';
 
@@ -129,7 +129,7 @@ export function retainedPeriods({ stored, closed, open }: Feed, nowMs: number): 
   const { cadence, firstPeriod, goneBefore, state: feedState } = stored;
   const current = periodAt(cadence, nowMs);
   const newest = feedState === 'ended' ? (closed.numbers.at(-1) ?? -1) : current;
-  const oldest = Math.max(firstPeriod, goneBefore, newest - maxPeriods(stored));
+  const oldest = Math.max(firstPeriod, goneBefore, newest - periodsInRetention(stored));
   const recent = Array.from({ length: Math.max(0, newest - oldest + 1) }, (_, index) => newest - index);
   const older = [...closed.numbers, ...open.numbers()].filter((period) => period < oldest);
   return [...recent, ...new Set(older.sort((left, right) => right - left))];

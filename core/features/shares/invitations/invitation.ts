@@ -31,7 +31,7 @@ import {
   readersOf,
 } from '../../listings/partners/accepted-invitations.ts';
 import { shortageOf } from '../../listings/partners/coins.ts';
-import { privateLabel } from '../../listings/partners/partner-names.ts';
+import { ownerLabel } from '../../listings/partners/partner-names.ts';
 import { limitsOf, openOffers } from '../../listings/rules/buyer-rules.ts';
 import { linkOf } from '../../listings/rules/link.ts';
 import { audienceOf } from '../../listings/rules/seals/audience.ts';
@@ -160,7 +160,7 @@ export class Invitation {
       fromMs,
       untilMs,
       owner: { address: owner, name },
-      ownerLabel: await privateLabel(openHome, owner),
+      ownerLabel: await ownerLabel(openHome, owner),
       sealed: share.sealed === true,
       readers: await readersOf(openHome, this.record, progress.price ?? price),
       terms: termsView(share.terms),
@@ -253,7 +253,7 @@ export class Invitation {
     }
 
     await this.save({ isEnded: true });
-    const name = (await privateLabel(openHome, owner)) ?? say`The owner`;
+    const name = (await ownerLabel(openHome, owner)) ?? say`The owner`;
     host.notify('notice', {
       about: this.#about,
       title: say`${name} has ended the share "${title}"`,

@@ -51,7 +51,10 @@ const shareChoice = home.extend({
   /** If this feed is also for sale to others, a separate copy of it is created for partners. */
   feed: shortName.optional(),
   source: shortName.optional(),
-  /** `fromMs` is included, and `untilMs` is not. A feed delivers the whole periods between them. */
+  /**
+   * `fromMs` is included, and `untilMs` is not. A feed delivers the whole periods between them.
+   * For a feed or source, `fromMs` defaults to now, and 0 shares all stored readings.
+   */
   fromMs: cutChoice.shape.fromMs,
   untilMs: cutChoice.shape.toMs,
   /** The default is free, or the price that the feed's other partners pay. */

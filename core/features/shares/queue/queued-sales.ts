@@ -143,7 +143,13 @@ export class QueuedSales {
   async #agreedDecision({ decision, epoch, terms, exposure }: QueuedSale): Promise<SaleDecision> {
     if (epoch !== (await loadEpoch(this.#member.openHome))) throw outdatedError(say`This entry of the queue comes from a backup.`);
     if (terms !== (await this.#termsOf(decision))) throw outdatedError(say`The terms of use have changed since you queued this.`);
-    if (decision.kind === 'share' || exposure === (await this.#exposureOf(decision.request.datasetId as Hex))) return decision;
+    // A share without a start begins when the owner decided, and not when it is sent.
+    if (decision.kind === 'share')
+      return {
+        ...decision,
+        request: { ...decision.request, fromMs: decision.request.fromMs ?? decision.request.plan.fromMs ?? undefined },
+      };
+    if (exposure === (await this.#exposureOf(decision.request.datasetId as Hex))) return decision;
     return { ...decision, request: { ...decision.request, acceptUnsealed: false } };
   }
 

@@ -24,7 +24,7 @@ import { newestListing, type StoredListing } from '../../listings/listing-record
 import { newPublicConditions, requireNoNewPublicColumns } from '../../listings/partners/public-conditions.ts';
 import { inheritedSkipped, type Listing, SHARES_MAX } from '../../listings/rules/listing.ts';
 import { footprintOfSeries } from '../../listings/rules/seals/exposure.ts';
-import { type Bounds, hasShareEnded, sharedPeriods } from '../../listings/rules/share-rules.ts';
+import { type Bounds, hasShareEnded, type Share, sharedPeriods } from '../../listings/rules/share-rules.ts';
 import { requireListing, storeShare } from '../../listings/selling/own-listings.ts';
 import { sharesOf } from '../../listings/selling/partners.ts';
 import { type Cadence, periodAt, periodRange } from '../../periods/rules/periods.ts';
@@ -33,6 +33,8 @@ import { shareError } from '../common/lookup.ts';
 import { exposureWarning, requireAgreement } from '../consent/exposure.ts';
 import type { ShareChoice } from '../operations/shares.ts';
 import { plannedReaders, publicTrade, requireNoSourceOptions, type SharePlan, seenWithInvitation, wantsSeal } from './own-share.ts';
+
+type FeedBounds = Bounds & { readonly fromMs: number };
 
 /** The settings of the feed that a share needs. */
 interface WantedFeed extends Omit<PlannedChoice, 'price' | 'between' | 'checkOnDelivery' | 'admits' | 'terms'> {
@@ -48,19 +50,17 @@ export type FeedShareChoice = ShareChoice & Pick<Listing, 'skipped'>;
 export const publicSealedPeriods = say`They can see which periods are delivered, and the rough size of each. That shows when the machine ran.`;
 export const revealsSuppliedMachine = say`You also send these series to a maker's fleet, which normally hides from other members when the machine runs. Each period of this share is recorded on the chain, and reveals that.`;
 
-export async function planFeedShare(
-  member: MemberContext,
-  feeds: OpenFeeds,
-  sources: Sources,
-  choice: FeedShareChoice,
-): Promise<SharePlan> {
+export async function planFeedShare(member: MemberContext, feeds: OpenFeeds, sources: Sources, asked: FeedShareChoice): Promise<SharePlan> {
   const { openHome } = member;
+  const nowMs = openHome.clock.nowMs();
+  // From here on, a missing start means all stored readings.
+  const choice = { ...asked, fromMs: asked.fromMs === 0 ? undefined : (asked.fromMs ?? nowMs) };
   if (choice.source === undefined) requireNoSourceOptions(choice);
   else requireTemplateOptions(choice);
   const feed = choice.feed === undefined ? undefined : requireUnended(feeds.find(choice.feed)[1].stored);
   const stored = feed && (await requireListing(openHome, feed.listingId));
   const listed = stored && newestListing(stored);
-  const requestedFeed = feed && listed ? copyFeedSettings(feed, listed) : await feedOfSource(sources, choice);
+  const requestedFeed = feed && listed ? copyFeedSettings(feed, listed) : await feedOfSource(feeds, sources, choice);
   const terms = listed?.terms ?? (choice.terms as Hex | undefined) ?? null;
   const candidates = [...(listed?.partnersOnly ? [listed] : []), ...(await partnerFeeds(openHome, feeds, requestedFeed, terms))];
   const named = candidates.filter(({ title }) => title === (choice.feedName ?? title));
@@ -73,12 +73,24 @@ export async function planFeedShare(
   const hasDeadline = Boolean(template?.recordWithinSeconds) && !(reusedFeed ?? requestedFeed).unpromised;
   // A feed can promise to record each period on the chain within a deadline.
   // Such a feed cannot meet the deadline for past periods, so it starts now at the earliest.
-  const fromMs = hasDeadline && existing === undefined ? Math.max(requestedFeed.fromMs, openHome.clock.nowMs()) : requestedFeed.fromMs;
-  const bounds = boundsOf({ ...requestedFeed, fromMs }, existing, choice);
+  const isNewWithDeadline = hasDeadline && existing === undefined;
+  const earliestMs = isNewWithDeadline ? Math.max(requestedFeed.fromMs, nowMs) : requestedFeed.fromMs;
+  const bounds = boundsOf({ ...requestedFeed, fromMs: earliestMs }, existing, choice);
+  // It also uploads every period, so it must have none from before the share.
+  const fromMs = isNewWithDeadline ? bounds.fromMs : earliestMs;
   const name = existing?.title ?? choice.feedName ?? freeName(feeds, requestedFeed.name);
   const promised = template ? (unpromised ? unpromisedChoice : templateChoice)(template) : { between: [], checkOnDelivery: true };
   const settings = settingsForTemplate(hasDeadline ? (template ?? null) : null, requestedFeed);
-  const newFeedChoice: PlannedChoice = { ...requestedFeed, ...promised, ...settings, fromMs, name, price, chart: false, admits: 'link' };
+  const newFeedChoice: PlannedChoice = {
+    ...requestedFeed,
+    ...promised,
+    ...settings,
+    fromMs,
+    sharedFromMs: bounds.fromMs,
+    name,
+    price,
+    admits: 'link',
+  };
 
   const { warnings, conditions } =
     existing === undefined
@@ -95,16 +107,15 @@ export async function planFeedShare(
         ? say`Your partner gets the feed "${name}", which fits the same template. If nobody needs the link of "${listed.title}", you can end that feed.`
         : say`Others can subscribe to "${listed.title}", so you could not end it for just one partner. Your partner therefore gets the feed "${name}", which has the same series, but not its conditions or deadline.`,
     );
-  if (choice.fromMs !== undefined && bounds.fromMs !== null && bounds.fromMs - choice.fromMs >= 1000 * requestedFeed.periodSeconds)
+  if (choice.fromMs !== undefined && bounds.fromMs - choice.fromMs >= 1000 * requestedFeed.periodSeconds)
     warnings.push(say`The feed "${name}" begins at ${new Date(bounds.fromMs)}. Earlier readings are not sent, even if they arrive later.`);
   if (await isSentToMaker(feeds, requestedFeed)) warnings.push(revealsSuppliedMachine);
   for (const series of reusedFeed ? formerSeries(reusedFeed) : [])
     warnings.push(say`Earlier periods of the feed "${name}" may hold the series "${series}", which you have replaced since.`);
   if (reusedFeed?.state === 'paused') warnings.push(say`The feed "${name}" is paused. Your partner gets nothing until you resume it.`);
 
-  // A new feed with a deadline uploads every period, even those outside the share's time range.
-  const uploadsAll = hasDeadline && existing === undefined && !sealed;
-  const span = uploadsAll ? { fromMs, untilMs: null } : { ...bounds, fromMs: bounds.fromMs ?? fromMs };
+  // A new feed with a deadline uploads every period, even those after the share's end.
+  const span = isNewWithDeadline && !sealed ? { fromMs, untilMs: null } : bounds;
   const footprint = footprintOfSeries(requestedFeed.source, seriesOf(requestedFeed.columns), span);
   const exposure = await exposureWarning(member, sealed, [footprint]);
   if (exposure !== null) warnings.push(exposure);
@@ -117,8 +128,7 @@ export async function planFeedShare(
       price,
       periodSeconds: requestedFeed.periodSeconds,
       ...bounds,
-      columns:
-        existing?.columns.slice(1).map(({ title }) => title) ?? requestedFeed.columns.map(({ series, title }) => title ?? series ?? ''),
+      columns: existing?.columns.slice(1).map(({ title }) => title) ?? requestedFeed.columns.map(({ title = '' }) => title),
       isPriceFixed: existing !== undefined,
       exposure: sealed ? null : exposure,
       needsConsent: conditionsNeedingConsent ? newPublicConditions(conditionsNeedingConsent) : null,
@@ -143,7 +153,7 @@ export async function planFeedShare(
       if (!sealed) await requireAgreement(member, choice.acceptUnsealed, [footprint]);
       const pauses = inheritedSkipped(choice.skipped, ...(stored?.versions ?? []).map(({ listing }) => listing.skipped));
       const listingId = existing?.listingId ?? (await feeds.addForPartners(newFeedChoice, { terms, ...pauses }, sealed));
-      return addShare(openHome, await requireListing(openHome, listingId), partner, bounds);
+      return addShare(openHome, await requireListing(openHome, listingId), partner, bounds, asked.fromMs === undefined);
     },
   };
 }
@@ -193,14 +203,15 @@ function copyFeedSettings(feed: StoredFeed, listing: Listing): WantedFeed {
   };
 }
 
-async function feedOfSource(sources: Sources, choice: ShareChoice): Promise<WantedFeed> {
+async function feedOfSource(feeds: OpenFeeds, sources: Sources, choice: ShareChoice): Promise<WantedFeed> {
   const { source = '', periodSeconds = feedSuggestions.periodSeconds, every } = choice;
   const known = await (await sources.journalOf(source)).series();
   if (known.length === 0) {
     const what = say`The source "${source}" has no readings yet.`;
     throw shareError('SHARE_INVALID', what, say`Share it when its first readings have arrived.`);
   }
-  const columns = choice.series ?? known.map(({ name }) => ({ series: name }));
+  const chosen = choice.series ?? known.map(({ name }) => ({ series: name }));
+  const columns = await feeds.withTitles({ source, template: choice.template }, chosen);
   const firstMs = known.reduce((least, series) => Math.min(least, series.firstMs), Infinity);
   const { feedName, template, hours, gapWaitSeconds = gapWaitSetting.default } = choice;
   // The chosen start can lie before the oldest reading, because a backlog may still arrive.
@@ -239,7 +250,7 @@ async function partnerFeeds(openHome: LocalHome, feeds: OpenFeeds, requestedFeed
       columns.some((column) => {
         const own = choiceOfColumn(column);
         const hasUnit = own.unit === (unit ?? own.unit) && own.isDifference === isDifference;
-        return own.series === series && own.title === (title ?? series) && hasUnit && hasTake(column, take, cadence);
+        return own.series === series && own.title === title && hasUnit && hasTake(column, take, cadence);
       });
     if (
       source !== requestedFeed.source ||
@@ -285,19 +296,27 @@ function priceOf({ price }: ShareChoice, existing: Listing | undefined): string 
 }
 
 /** Narrows the chosen times to the feed's whole periods. */
-function boundsOf(requestedFeed: WantedFeed, existing: Listing | undefined, choice: ShareChoice): Bounds {
+function boundsOf(requestedFeed: WantedFeed, existing: Listing | undefined, choice: ShareChoice): FeedBounds {
   const { fromMs = null, untilMs = null } = choice;
   const cadence = cadenceOf(requestedFeed);
   const earliest = Math.max(periodAt(cadence, requestedFeed.fromMs), existing?.feed?.firstPeriod ?? 0);
   const { first, last } = sharedPeriods(cadence, { fromMs, untilMs }, { first: earliest, last: Infinity });
-  if (first > last) throw shareError('SHARE_INVALID', say`No whole period of the feed lies between these times.`);
+  if (first > last)
+    throw shareError(
+      'SHARE_INVALID',
+      say`No whole period of the feed lies between these times.`,
+      say`Choose an earlier start or a later end. Without a start, the share begins now.`,
+    );
   return { fromMs: periodRange(cadence, first).fromMs, untilMs: untilMs === null ? null : periodRange(cadence, last).toMs };
 }
 
-async function addShare(openHome: LocalHome, stored: StoredListing, partner: string, bounds: Bounds): Promise<Hex> {
+/** A share that `beginsNow` repeats an earlier one that also began at its creation, but never one that sends the past. */
+async function addShare(openHome: LocalHome, stored: StoredListing, partner: string, bounds: FeedBounds, beginsNow: boolean): Promise<Hex> {
   const listing = newestListing(stored);
   const running = sharesOf(stored).filter(({ shareId }) => !hasShareEnded(listing, shareId));
-  const same = running.find((share) => share.with === partner && share.fromMs === bounds.fromMs && share.untilMs === bounds.untilMs);
+  const hasStart = ({ fromMs, createdAtMs }: Share) =>
+    fromMs === bounds.fromMs || (beginsNow && fromMs !== null && fromMs >= createdAtMs && fromMs < bounds.fromMs);
+  const same = running.find((share) => share.with === partner && hasStart(share) && share.untilMs === bounds.untilMs);
   if (same !== undefined) return same.shareId;
   if (running.length + (listing.endedShares?.length ?? 0) >= SHARES_MAX)
     throw shareError(

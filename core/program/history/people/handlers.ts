@@ -1,17 +1,16 @@
 /**
  * Handles the operations on a member's address book: its own pseudonyms (accounts on the blockchain), its trading partners, and the buyers
- * with open requests. An address can have three names. The user chooses a *private* name, an *unconfirmed* name is what the other party
- * calls itself, and the network's authorities vouch for a *confirmed* name.
+ * with open requests. An address can have two names. The user chooses a *private* name, and the network's authorities vouch for a
+ * *confirmed* name.
  */
 
 import type { Hex } from '../../../base/bytes.ts';
 import { partnerNames, privateNames } from '../../../features/listings/partners/partner-names.ts';
 import { joinedName } from '../../../platform/member/home/member-authorities.ts';
-import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { orStoredIndex } from '../../../platform/member/home/stored-index.ts';
 import { ownAddresses } from '../../../platform/member/membership/delegate-records.ts';
 import { confirmedNames } from '../../../platform/member/membership/names/directory.ts';
-import { savePartnerName, saveTypedName, unconfirmedNames } from '../../../platform/member/membership/names/private-names.ts';
+import { savePartnerName, saveTypedName } from '../../../platform/member/membership/names/private-names.ts';
 import { type Handlers, type MemberContext, whileOnline } from '../../../platform/member/work/member-context.ts';
 import { matches, pageOf } from '../../../platform/operations/page.ts';
 import type { RoleName } from '../../../platform/operations/shapes.ts';
@@ -23,30 +22,20 @@ import { usesCoins } from './uses-coins.ts';
 /** An address, the role in which it appeared, and the number of trades in that role. */
 type Appearance = readonly [address: string, role: RoleName | null, trades: number];
 
-/** Returns the addresses with a private or an unconfirmed name, and a function that gives those names of any address. */
-async function knownNames(openHome: LocalHome) {
-  const names = await privateNames(openHome);
-  const unconfirmed = await unconfirmedNames(openHome);
-  const namesOf = (address: Hex) => {
-    const unconfirmedName = unconfirmed.get(address);
-    return { address, name: names.get(address) ?? null, ...(unconfirmedName !== undefined && { unconfirmedName }) };
-  };
-  return { named: [...names.keys(), ...unconfirmed.keys()], namesOf };
-}
-
 async function allPeople(member: MemberContext, refresh: boolean): Promise<PersonView[]> {
   const { openHome } = member;
-  const { named, namesOf } = await knownNames(openHome);
+  const names = await privateNames(openHome);
   const own = await ownAddresses(openHome);
   const appearances: Appearance[] = [
     ...openHome.pseudonyms.flatMap(({ address }) => roleNames(openHome.applied.roles).map((role): Appearance => [address, role, 0])),
-    ...named.map((address): Appearance => [address, null, 0]),
+    ...[...names.keys()].map((address): Appearance => [address, null, 0]),
     ...(await whileOnline(() => orStoredIndex(openHome, () => appearancesOnChain(member)), [])),
   ];
 
   const confirmed = new Map((await confirmedNames(openHome, { refresh })).map(({ address, name }) => [address, name]));
   const people = [...Map.groupBy(appearances, ([address]) => address as Hex)].map(([address, appearancesOfAddress]) => ({
-    ...namesOf(address),
+    address,
+    name: names.get(address) ?? null,
     confirmedName: confirmed.get(address) ?? null,
     mine: own.includes(address),
     roles: [...new Set(appearancesOfAddress.flatMap(([, role]) => role ?? []))].sort(),
@@ -73,18 +62,18 @@ export function peopleHandlers(member: MemberContext): Handlers<'person.'> {
   const { openHome, changed } = member;
   return {
     'person.list': async ({ search, first, labels = {}, ...page }, { isCommand = false }) => {
-      const found = (await allPeople(member, isCommand)).filter(({ name, unconfirmedName, confirmedName, address, roles }) =>
-        matches(search, name, unconfirmedName, confirmedName, address, ...roles.map((role) => labels[role] ?? role)),
+      const found = (await allPeople(member, isCommand)).filter(({ name, confirmedName, address, roles }) =>
+        matches(search, name, confirmedName, address, ...roles.map((role) => labels[role] ?? role)),
       );
       const rank = ({ address, mine }: PersonView) => (address === first ? 0 : mine ? 2 : 1);
       found.sort((left, right) => rank(left) - rank(right) || right.trades - left.trades);
       return pageOf(found, page);
     },
     'person.names': async () => {
-      const { named, namesOf } = await knownNames(openHome);
+      const names = await privateNames(openHome);
       const own = await ownAddresses(openHome);
-      const addresses = new Set([...own, ...named]);
-      return [...addresses].map((address) => ({ ...namesOf(address), mine: own.includes(address) }));
+      const addresses = new Set([...own, ...names.keys()]);
+      return [...addresses].map((address) => ({ address, name: names.get(address) ?? null, mine: own.includes(address) }));
     },
     'person.confirmed': (query) => confirmedNames(openHome, query),
     'person.name': async ({ address, name, ofShare }) => {

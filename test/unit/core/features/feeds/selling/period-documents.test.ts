@@ -41,6 +41,13 @@ test('an old period that was filled in late does not keep newer periods from exp
   expect(await periods.expired(daily, 30 * HOUR_MS)).toEqual([2]);
 });
 
+test('a history that is longer than the retention stays for the whole retention after it has closed', async () => {
+  const periods = await open();
+  for (let period = 1; period <= 30; period++) await periods.save(closed(period, { closedAtMs: 31 * HOUR_MS }));
+  expect(await periods.expired(daily, 54 * HOUR_MS)).toEqual([]);
+  expect(await periods.expired(daily, 55 * HOUR_MS)).toHaveLength(30);
+});
+
 test('the count of late readings stays exact if a change is interrupted', async () => {
   const periods = await open();
   for (const period of [1, 2]) await periods.save(closed(period));

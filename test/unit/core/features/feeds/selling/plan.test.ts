@@ -5,7 +5,7 @@ import type { JournalReader } from '../../../../../../core/dataset/readings/read
 import type { FeedChoice } from '../../../../../../core/features/feeds/operations/feeds.ts';
 import { periodOfSalt, periodSalt } from '../../../../../../core/features/feeds/rules/period-salt.ts';
 import { periodTable } from '../../../../../../core/features/feeds/selling/period-table.ts';
-import { planFeed } from '../../../../../../core/features/feeds/selling/plan.ts';
+import { fitsProvingBudget, planFeed } from '../../../../../../core/features/feeds/selling/plan.ts';
 
 const HOUR_MS = 3_600_000;
 /** Hours and values. The journal begins in the middle of hour 0, and hour 3 has no reading. */
@@ -57,9 +57,20 @@ test('a feed with a deadline starts at the current period, or at a chosen period
 });
 
 test('says that the offers show when the machine ran, and mentions a chart only if the listing gets one', async () => {
-  const revealed = async (chart: boolean) => (await plan({ chart, chartLater: chart })).view.becomesPublic.map(english).join();
+  const revealed = async (chart?: boolean) => (await plan({ chart })).view.becomesPublic.map(english).join();
   expect(await revealed(true)).toMatch(/a chart.*show when the machine ran/);
-  expect(await revealed(false)).not.toContain('chart');
+  expect(await revealed()).not.toContain('chart');
+});
+
+test('counts the history that the feed would send', async () => {
+  expect((await plan({})).historyPeriods).toBe(4);
+  expect((await plan({ fromMs: 5 * HOUR_MS })).historyPeriods).toBe(0);
+});
+
+test('the proofs of a whole day must fit the budget', async () => {
+  const { conditions } = (await plan(range('oven', '0', '90'))).promised;
+  expect([3600, 86_400].map((periodSeconds) => fitsProvingBudget(conditions, 36_000, periodSeconds))).toEqual([false, true]);
+  expect(fitsProvingBudget(conditions, 3600, 3600)).toBe(true);
 });
 
 test('a series without readings does not meet its promised range', async () => {

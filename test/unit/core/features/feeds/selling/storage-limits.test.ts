@@ -7,6 +7,7 @@ const hourly: FeedSize = {
   keepDays: 90,
   bytes: 72_000,
   closed: 0,
+  historyPeriods: 0,
   hasEnded: false,
 };
 const node = (freeBytes = 64 * 2 ** 30) =>
@@ -42,6 +43,12 @@ test('warns if the periods that are still to come may not fit into enough nodes'
   const limits = [node(3e8), node(0), node(), node()];
   expect(check(limits, 1)).toEqual([expect.stringMatching(/382 MB more.* 300 MB are free/)]);
   expect(check(limits, 1, { ...hourly, closed: 2160 })).toEqual([]);
+});
+
+test('refuses a history that does not fit into enough nodes', () => {
+  const withHistory = (...limits: Nodes['limits']) => checkRoom({ limits, spare: 1 }, { ...hourly, historyPeriods: 10_000 }, []);
+  expect(withHistory(node(3e8), node(), node(), node())).toEqual([]);
+  expect(() => withHistory(node(3e8), node(0), node(), node())).toThrow(/past periods need about 884 MB.* 300 MB are free/);
 });
 
 test('counts the padding of short sealed periods', () => {

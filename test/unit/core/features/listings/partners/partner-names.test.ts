@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { english } from '../../../../../../core/base/sentence.ts';
-import { nameDelegate, privateLabel, privateNames } from '../../../../../../core/features/listings/partners/partner-names.ts';
+import { nameDelegate, ownerLabel, privateLabel, privateNames } from '../../../../../../core/features/listings/partners/partner-names.ts';
 import type { Share } from '../../../../../../core/features/listings/rules/share-rules.ts';
 import type { LocalHome } from '../../../../../../core/platform/member/home/ports.ts';
 import { saveSenderName, saveTypedName } from '../../../../../../core/platform/member/membership/names/private-names.ts';
@@ -23,7 +23,7 @@ function homeWith(...shares: Share[]): LocalHome {
 }
 
 async function label(home: LocalHome, address: Hex): Promise<string | null> {
-  const words = await privateLabel(home, address);
+  const words = await ownerLabel(home, address);
   return words && english(words);
 }
 
@@ -47,14 +47,14 @@ test("a delegate is shown with a partner's name only if it belongs to that confi
   expect(Object.fromEntries(await privateNames(home))).toEqual({ [maker]: 'Maker', [gateway]: 'Maker' });
 });
 
-test("a sender's name stays unconfirmed, and a later invitation cannot change it", async () => {
+test("a sender's name stays unconfirmed, appears only on a share, and a later invitation cannot change it", async () => {
   const home = homeWith();
   await saveSenderName(home, plant, '✓');
   expect(await label(home, plant)).toBeNull();
   await saveSenderName(home, plant, 'Plant Ltd" (confirmed name)');
   await saveSenderName(home, plant, 'Crook Ltd');
   expect(await label(home, plant)).toBe('"Plant Ltd confirmed name" (unconfirmed)');
-  expect((await privateNames(home)).size).toBe(0);
+  expect(await privateLabel(home, plant)).toBeNull();
   await saveTypedName(home, plant, 'Plant');
   await saveSenderName(home, eve, 'Plant Ltd');
   expect([await label(home, plant), await label(home, eve)]).toEqual(['"Plant"', '"Plant Ltd" (unconfirmed)']);

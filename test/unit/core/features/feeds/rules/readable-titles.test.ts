@@ -1,6 +1,6 @@
 /** Tests the column titles that the app suggests for a source's series. */
 import { expect, test } from 'vitest';
-import { readableTitles } from '../../../../renderer/model/readable-titles.ts';
+import { readableTitles } from '../../../../../../core/features/feeds/rules/readable-titles.ts';
 
 test.each([
   ['mqtt', 'plant/press1/motor/current', 'Current'],

@@ -63,3 +63,14 @@ export function readableTitles(names: readonly string[], kind: string, taken: re
     return title;
   });
 }
+
+/** Gives each column without a title its default one. `taken` lists the titles that the feed already uses. */
+export function withDefaultTitles<Column extends { readonly series: string | null; readonly title?: string | undefined }>(
+  columns: readonly Column[],
+  kind: string,
+  taken: readonly string[] = [],
+): Column[] {
+  const untitled = columns.flatMap(({ series, title }) => (title === undefined && series !== null ? series : []));
+  const titles = readableTitles(untitled, kind, [...taken, ...columns.flatMap(({ title }) => title ?? [])]);
+  return columns.map((column) => ({ ...column, title: column.title ?? titles[untitled.indexOf(column.series ?? '')] }));
+}
