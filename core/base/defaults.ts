@@ -8,8 +8,5 @@ export const requestDefaults = { days: 7, exclusiveDays: 90 };
 export const invitationDefaults = { days: 14, machinesMax: 20 };
 export const networkDefaults = { proxies: 4, threshold: 2 };
 
-/**
- * The values that the app's form suggests for a new feed, which sells a machine's readings period by period.
- * The command line differs: it requires the period, and proves every reading by default.
- */
-export const feedSuggestions = { periodSeconds: 3600, checkOnDelivery: true };
+/** The length of a period that the app's form suggests for a new feed, and that the share of a source has by default. */
+export const feedSuggestions = { periodSeconds: 3600 };

@@ -12,12 +12,12 @@ export function KeepRunning() {
 }
 
 /**
- * Offers the setting in a form that starts a source, feed or subscription, unless it is already on. The switch defaults to on.
+ * Offers the setting in a form that starts a source, feed or subscription, unless it is already on. The switch is on if `isSuggested`.
  * Call `save` once the start has succeeded.
  */
-export function useKeepRunningChoice(): { readonly field: ReactNode; save(): void } {
+export function useKeepRunningChoice(isSuggested = true): { readonly field: ReactNode; save(): void } {
   const isAsked = !useApp().settings.keepRunning;
-  const [isWanted, setWanted] = useState(true);
+  const [isWanted, setWanted] = useState(isSuggested);
   return {
     field: isAsked ? <KeepRunningSwitch isOn={isWanted} onChange={setWanted} /> : null,
     save: () => {

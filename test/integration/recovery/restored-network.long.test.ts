@@ -374,14 +374,14 @@ test('sealed shares are recorded again with the same files, and go on in a new m
   await send(0);
   const tableOf = (name: string) => join(net.folder, `${name}.csv`);
   table = tableOf('feed');
-  const share = async (data: { datasetId: string } | { source: string }, name: string) => {
+  const share = async (data: { datasetId: string } | { source: string; fromMs: 0 }, name: string) => {
     const path = join(net.folder, `${name}.vouchsafe-share`);
     const { shareId, sealed } = await plant.call('share.add', { ...data, with: name, path });
     const { code } = await maker.call('invitation.accept', { invitation: readFileSync(path, 'utf8'), path: tableOf(name) });
     expect(sealed).toBe(true);
     return () => plant.call('share.confirm', { shareId, code: code as string });
   };
-  for (const confirm of [await share({ datasetId }, 'first'), await share({ source: 'press' }, 'feed')]) await confirm();
+  for (const confirm of [await share({ datasetId }, 'first'), await share({ source: 'press', fromMs: 0 }, 'feed')]) await confirm();
   await plant.call('feed.change', { name: 'press', graceSeconds: 0, waitSeconds: 0 });
   const paid = async () => (await net.offers()).filter((offer) => offer.owner === plant.address && offer.state === 'paid');
   const files = async () => {
@@ -434,9 +434,9 @@ test('ended shares keep their delivered data, and only shares with a price leave
     const { code, subscriptionId } = await maker.call('invitation.accept', accepted);
     return { shareId, listingId, code: code as string, subscriptionId: subscriptionId as string };
   };
-  const sealed = await share('sealed', { source: 'press' });
+  const sealed = await share('sealed', { source: 'press', fromMs: 0 });
   const { price } = terms;
-  const priced = await share('priced', { source: 'press', price, acceptUnsealed: true }, { price, budget: String(9n * PRICE) });
+  const priced = await share('priced', { source: 'press', fromMs: 0, price, acceptUnsealed: true }, { price, budget: String(9n * PRICE) });
   const dataset = await share('dataset', { datasetId });
   const shares = [sealed, priced, dataset];
   await maker.call('fleet.create', { name: 'presses', like: sealed.listingId, path: at('fleet') });

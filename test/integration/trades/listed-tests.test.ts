@@ -119,7 +119,14 @@ test('a feed proves its test for each period, and withholds the frozen one', asy
   const fromMs = (Math.floor(Date.now() / HOUR_MS) - 3) * HOUR_MS;
   const lines = Array.from({ length: 120 }, (_, minute) => `press oil=${minute < 60 ? 70 : minute % 7} ${fromMs / 1000 + 60 * minute}`);
   await sendLines({ port, token: token as string }, lines.join('\n'));
-  const periods = { source: 'press', columns: [{ series: 'press.oil' }], periodSeconds: 3600, fromMs, graceSeconds: 1, waitSeconds: 0 };
+  const periods = {
+    source: 'press',
+    columns: [{ series: 'press.oil', title: 'press.oil' }],
+    periodSeconds: 3600,
+    fromMs,
+    graceSeconds: 1,
+    waitSeconds: 0,
+  };
   const tests = [{ column: 0, test: { test: 'flat', readings: 30 } as const }];
   const sale = { name: 'Press', price: '100', between: [], tests, checkOnDelivery: false, admits: 'all' as const, pseudonymIndex: 0 };
   expect(await owner.call('feed.plan', { ...periods, ...sale })).toMatchObject({ proofs: 3 });

@@ -153,7 +153,7 @@ async function pauseWarnings(context: SupplyContext, request: MachineChoice): Pr
 
 async function shareChoiceOf(context: SupplyContext, supply: Supply, request: MachineChoice): Promise<ShareChoice> {
   const { template, file } = supply;
-  const { machine: name, source, fromMs = context.member.openHome.clock.nowMs() } = request;
+  const { machine: name, source, fromMs } = request;
   if (!isMachineName(name)) throw invalid(say`A machine's name has at most ${MACHINE_NAME_MAX} visible characters, and no slash.`);
   const series = template.columns.map(({ title }) => requireMatch(request.columns, title));
   if (request.columns.length > series.length)
@@ -169,7 +169,7 @@ async function shareChoiceOf(context: SupplyContext, supply: Supply, request: Ma
     template,
     unpromised: true,
     feedName: isRunning ? context.feeds.find(existingMachine.listingId)[1].stored.name : await feedNameOf(context, supply, name),
-    fromMs: fromMs === 0 ? undefined : fromMs,
+    fromMs,
     terms: file.fleet.terms === null ? undefined : termsHash(file.fleet.terms),
   };
 }

@@ -18,7 +18,7 @@ import type { Listing } from '../rules/listing.ts';
 import type { ShareClaim } from '../rules/order.ts';
 import { audiences } from '../rules/seals/audience.ts';
 import { type Confirmation, shareClaim, signPartnerKey } from '../rules/share-rules.ts';
-import { privateLabel } from './partner-names.ts';
+import { ownerLabel } from './partner-names.ts';
 import { claimedReaders, sealedReaders } from './readers.ts';
 
 const invitationRecordSchema = z.strictObject({
@@ -70,7 +70,7 @@ export async function readersOf(openHome: LocalHome, { share, audience }: Invita
   if (!share.sealed || audience === undefined) return claimedReaders({ ...share, price });
   // For a feed, never promise that there are only two readers, because the storage nodes could hide a version that names further partners.
   const shown = audience === 'two' && share.kind === 'feed' ? 'several' : audience;
-  return sealedReaders(shown, 'partner', (await privateLabel(openHome, share.owner)) ?? say`the owner`);
+  return sealedReaders(shown, 'partner', (await ownerLabel(openHome, share.owner)) ?? say`the owner`);
 }
 
 /**

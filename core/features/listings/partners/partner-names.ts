@@ -3,10 +3,9 @@
  * All lists, searches and notifications take the private names of other members from here.
  */
 import type { Hex } from '../../../base/bytes.ts';
-import type { Sentence } from '../../../base/sentence.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { loadNames, savePartnerName, unconfirmedNames } from '../../../platform/member/membership/names/private-names.ts';
-import { describePrivateName } from '../../../platform/operations/confirmed-names.ts';
 import { storedListings } from '../listing-records.ts';
 import type { Claimed } from '../rules/share-rules.ts';
 
@@ -27,10 +26,16 @@ export async function privateNames(openHome: LocalHome): Promise<Map<Hex, string
   return new Map([...(await partnerNames(openHome)), ...(await loadNames(openHome, 'typed'))]);
 }
 
-/** Returns the label by which a message refers to an address, or null if the address has neither a private nor an unconfirmed name. */
+/** Returns the label by which a message refers to an address, or null if the address has no private name. */
 export async function privateLabel(openHome: LocalHome, address: Hex): Promise<Sentence | null> {
-  const name = (await privateNames(openHome)).get(address) ?? null;
-  return describePrivateName({ name, unconfirmedName: (await unconfirmedNames(openHome)).get(address) });
+  const name = (await privateNames(openHome)).get(address);
+  return name === undefined ? null : say`"${name}"`;
+}
+
+/** Names the owner of a share. Only a share shows the name from an invitation, because it would also name the owner's other trades. */
+export async function ownerLabel(openHome: LocalHome, owner: Hex): Promise<Sentence | null> {
+  const claimed = (await unconfirmedNames(openHome)).get(owner);
+  return (await privateLabel(openHome, owner)) ?? (claimed === undefined ? null : say`"${claimed}" (unconfirmed)`);
 }
 
 /**
