@@ -10,7 +10,7 @@ export const examples: Readonly<Record<string, string>> = {
   'purchase accept': 'OFFER --home carl',
   'purchase confirm': 'OFFER --home carl',
   'purchase export': 'OFFER pump.xlsx --home carl',
-  'listing add': 'DATASET --price 5 --title "Oven temperatures" --home ada',
+  'listing add': 'DATASET --price 5 --title Temperatures --home ada',
   'catalogue list': '--quantity temperature --home carl',
   'catalogue buy': 'LISTING --price 5 --home carl',
   'feed add': 'press4 --source hall --columns press.temp=temperature --period 1h --price 0.1 --check-on-delivery --home ada',
