@@ -64,7 +64,7 @@ import { scheduleView } from '../../platform/operations/unattended.ts';
 import { viewerOutline, viewerStatistics } from '../../platform/operations/viewer.ts';
 import { webhookView } from '../../platform/operations/webhook.ts';
 import { auditorSchema } from '../../platform/rules/chain/auditors.ts';
-import { confirmationsSchema } from '../../platform/rules/network/network-file.ts';
+import { confirmationsSchema } from '../../platform/rules/network/confirmations.ts';
 import { evidenceView } from '../../program/operations/evidence.ts';
 import { activityView, outboxView, personView } from '../../program/operations/history.ts';
 import { holderView } from '../../program/operations/holders.ts';

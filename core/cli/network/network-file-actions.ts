@@ -6,7 +6,8 @@
 
 import { english } from '../../base/sentence.ts';
 import { describeFinality } from '../../platform/rules/authorities/call-text.ts';
-import { type Confirmations, confirmationsSchema, type Network } from '../../platform/rules/network/network-file.ts';
+import { confirmationsSchema } from '../../platform/rules/network/confirmations.ts';
+import type { Confirmations, Network } from '../../platform/rules/network/network-file.ts';
 import { changeNodes, listNodes } from '../../program/operator/changes/chain-node-change.ts';
 import { waitForServiceUpdates } from '../../program/operator/changes/proxies.ts';
 import { type HomeOptions, lockOf } from '../homes/unlock.ts';

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { authoritiesMax } from '../../base/limits.ts';
 import { noWindow, operator } from '../../platform/operations/operation.ts';
 import { address, done, id32, line, nothing, path, shortName } from '../../platform/operations/shapes.ts';
-import { confirmationsSchema } from '../../platform/rules/network/network-file.ts';
+import { confirmationsSchema } from '../../platform/rules/network/confirmations.ts';
 import { foundingProgressSchema } from '../rules/nodes/founding-progress.ts';
 import { planProgressSchema } from '../rules/nodes/plan-progress.ts';
 

@@ -16,7 +16,7 @@ const copiedSchema = z.strictObject({
   isOnSale: z.boolean(),
   /** The dataset ids of the delegate's copies, and of the parts that were cut from them. */
   copyIds: z.array(hexOfLength(32)),
-  /** Set from a correction of the readings until the delegate has suspended its listings of them. */
+  /** Set from a correction of the readings until the delegate has stopped selling them. */
   isCorrected: z.literal(true).exactOptional(),
 });
 export type Copied = z.infer<typeof copiedSchema>;

@@ -1,6 +1,6 @@
 /**
  * Takes back the offers whose readings a new version of their dataset has changed or removed. Each such offer is marked in its record, and
- * its job takes it back, so a correction works offline. The offers that a listing has made are left to that listing.
+ * its job takes it back, so a correction works offline. An offer that was made automatically is left to the feature that made it.
  */
 
 import { isAppError } from '../../base/app-error.ts';

@@ -8,7 +8,7 @@ import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { useCall } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Checkbox, formatCoins } from '../../ui/index.ts';
+import { Checkbox, usePriceText } from '../../ui/index.ts';
 import { weiOf } from './typed.ts';
 
 /** The box is not ticked by default. `field` takes the price as the owner has typed it. */
@@ -30,10 +30,11 @@ interface FieldProps {
 function KeepSelling({ isWanted, isFirst, price, onChange }: FieldProps) {
   const t = useTexts('listings');
   const language = useLanguage();
+  const priceText = usePriceText();
   const setAside = DELEGATE_FEE_RESERVE + saleDeposits(BigInt(weiOf(price, language) ?? 0));
   const { settings, collecting } = useApp();
   const consequences = [
-    t('keepSelling.on', { coins: formatCoins(String(setAside), language) }),
+    t('keepSelling.on', { amount: priceText(String(setAside)) }),
     ...(isFirst ? [] : [t('keepSelling.linked')]),
     ...(settings.keepRunning || collecting.running === null ? [] : [t('keepSelling.others')]),
   ];

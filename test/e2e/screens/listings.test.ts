@@ -51,7 +51,7 @@ test('an owner chooses a chart, and reads how many coins delivering while locked
   const screen = await show(`/datasets/${ids.newDataset}/sell`, { responses: { 'listing.add': own } });
   await screen.type({ Price: '10' });
   await screen.window.getByText('Keep delivering while locked').click();
-  await screen.sees('Up to 4 coins of your balance are set aside');
+  await screen.sees('Vouchsafe sets aside up to 4 coins');
   await screen.window.getByRole('button', { name: /Preview/ }).click();
   await screen.window.getByRole('option', { name: /^Chart$/i }).click();
   await screen.window.getByRole('img', { name: /values of Temperature/ }).waitFor();

@@ -23,7 +23,12 @@ import { openProgram } from '../../../core/program/member/program.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
 import { advanceSale, advanceTable, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import { writeOriginNote } from '../../../core/program/received/origin-note.ts';
-import { type RestoreProgress, type RestoreReport, restoreHome, restoreMemberHome } from '../../../core/program/recovery/restore/restore.ts';
+import {
+  type RestoreProgress,
+  type RestoreReport,
+  restoreHome,
+  restoreMemberHome,
+} from '../../../core/program/recovery/restore/restore.ts';
 import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
 import { loadAllPurchases, saveBought } from '../../../core/trade/buyer/purchases.ts';
 import { publishRequest, requests, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';

@@ -20,6 +20,7 @@ import { requestKeyFrom, signWithRequestKey, verifyRequestSignature } from '../.
 import { type Rates, ratesSchema } from '../accounting/rates.ts';
 import { type ContractAddresses, noContract } from '../chain/chain.ts';
 import { ceremonySchema } from './ceremony.ts';
+import { confirmationsSchema } from './confirmations.ts';
 
 /** The newest version of the network file that this program reads. */
 export const NETWORK_FILE_VERSION = 2;
@@ -62,11 +63,6 @@ const circuit = z.strictObject({
   verifyingKey: z.record(z.string(), z.unknown()),
 });
 
-/**
- * When a transaction counts as final: after this number of later blocks, or only once the chain reports its block as `finalized`.
- * The number is 0 on a chain with instant finality.
- */
-export const confirmationsSchema = z.union([z.int().min(0).max(1000), z.literal('finalized')]);
 export type Confirmations = z.infer<typeof confirmationsSchema>;
 
 /** The fields that versions 1 and 2 of the network file have in common. */

@@ -56,7 +56,7 @@ test.each([
 test('describes removed and added nodes', () => {
   const { network } = fileWith(1, a, [a]);
   expect(english(describeChainNodeChange([a, b], { ...network, chain: { ...network.chain, rpcUrls: [b, c] }, agreement: 2 }))).toBe(
-    `Remove the chain node at ${a}/. Add the chain node at ${c}/. Members trust an answer if 2 of the 2 chain nodes give it.`,
+    `Remove the chain node at ${a}/. Add the chain node at ${c}/. Members trust an answer if 2 of the 2 chain nodes give it. A payment counts at once, although the chain may still drop its block.`,
   );
 });
 
