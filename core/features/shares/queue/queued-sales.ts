@@ -10,6 +10,7 @@ import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { english, say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
+import { corrects } from '../../../dataset/table/changes.ts';
 import { viewOfError } from '../../../platform/hosting/link.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import { requireUpgraded } from '../../../platform/network-file/upgraded.ts';
@@ -20,6 +21,7 @@ import { requireDataset } from '../../../trade/datasets/datasets.ts';
 import { lineageOf } from '../../../trade/datasets/lineage.ts';
 import { planPart } from '../../../trade/datasets/parts.ts';
 import { termsOfDataset } from '../../../trade/datasets/terms-of-use.ts';
+import { histories } from '../../../trade/datasets/versions.ts';
 import { requirePlainDataset } from '../../../trade/rules/datasets/dataset-record.ts';
 import { checkedConditions } from '../../listings/selling/dataset-draft.ts';
 import { ensureEpoch, loadEpoch } from '../../listings/selling/partners.ts';
@@ -140,9 +142,10 @@ export class QueuedSales {
    * The owner's consent to an upload without end-to-end encryption is dropped if the warning about it has changed since.
    * @throws AppError `QUEUE_OUTDATED`, `DATASET_*`
    */
-  async #agreedDecision({ decision, epoch, terms, exposure }: QueuedSale): Promise<SaleDecision> {
+  async #agreedDecision({ decision, epoch, terms, exposure, sinceMs }: QueuedSale): Promise<SaleDecision> {
     if (epoch !== (await loadEpoch(this.#member.openHome))) throw outdatedError(say`This entry of the queue comes from a backup.`);
     if (terms !== (await this.#termsOf(decision))) throw outdatedError(say`The terms of use have changed since you queued this.`);
+    if (await this.#isCorrectedSince(decision, sinceMs)) throw outdatedError(say`You have corrected the readings since you queued this.`);
     // A share without a start begins when the owner decided, and not when it is sent.
     if (decision.kind === 'share')
       return {
@@ -158,6 +161,16 @@ export class QueuedSales {
     if (datasetId === undefined) return null;
     await requireDataset(openHome, datasetId as Hex);
     return termsOfDataset(openHome, datasetId as Hex);
+  }
+
+  /** Whether a version that was made since `sinceMs` has changed or removed readings of the dataset, which may be a part. */
+  async #isCorrectedSince({ request: { datasetId } }: SaleDecision, sinceMs: number): Promise<boolean> {
+    const { openHome } = this.#member;
+    if (datasetId === undefined) return false;
+    const { root } = await lineageOf(openHome, datasetId as Hex);
+    const newestId = (await histories(openHome))(root).existing.at(-1)?.datasetId;
+    if (newestId === undefined || (await requireDataset(openHome, newestId)).createdAtMs <= sinceMs) return false;
+    return corrects((await (await openHome.tables).compare(datasetId as Hex, newestId, {})).changes);
   }
 
   async #exposureOf(datasetId: Hex): Promise<string | null> {
