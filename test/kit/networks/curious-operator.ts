@@ -3,6 +3,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { readdirSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { dirname, join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { Wallet } from 'ethers';
 import { assert } from '../../../core/base/assert.ts';
 import { ByteSource } from '../../../core/base/byte-source.ts';
@@ -76,6 +77,12 @@ export async function curiousOperator(networkHome: string, lock: DocumentLock, s
   return {
     /** Every value of 32 bytes in the documents of the authority, the storage nodes and the operator. */
     secrets: [...new Set(JSON.stringify([...documents.values()]).match(/\b0x[0-9a-f]{64}\b/g))].map((hex) => fromHex(hex as Hex)),
+
+    /** Returns the whole decrypted content of a dataset. `innerKey` is used only if the dataset is sealed. */
+    async payload(datasetId: Hex, innerKey: Uint8Array): Promise<Buffer> {
+      const { path, ...outer } = await outerLayer(datasetId);
+      return readPayload(path, { ...outer, innerKey }, undefined, ({ pieces }) => buffer(pieces));
+    },
 
     /** Returns the column titles of a dataset, or null if it is sealed and none of `innerKeys` opens it. */
     async read(datasetId: Hex, innerKeys: readonly Uint8Array[]): Promise<string[] | null> {
