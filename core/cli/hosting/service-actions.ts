@@ -330,7 +330,7 @@ export async function compare(first: string, second: string, options: OperatorOp
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
     const { isSameFile, rows, common, columns } = await call('ownNetwork.compare', { datasets: [...datasets] });
     addResult('pkg compare', { isSameFile, rows, common, columns });
-    print(isSameFile ? 'Both were made from the same file.' : 'They were made from different files.');
+    if (isSameFile) print('Both hold the same original file.');
     print(`Compared: ${rows[0]} and ${rows[1]} rows, of which ${common} have the same time or row number.`);
     for (const { titles, compared, equal } of columns)
       print(`"${titles[0]}" and "${titles[1]}": ${equal} of ${compared} readings are equal`);

@@ -39,7 +39,7 @@ import { termsHash } from '../../../core/platform/rules/market/terms-of-use.ts';
 import { advance } from '../../../core/platform/rules/workflows/workflow.ts';
 import { encryptToFile } from '../../../core/platform/system/encrypted-file.ts';
 import { writeNote } from '../../../core/platform/tables/keyed-folder.ts';
-import { payloadOf } from '../../../core/platform/tables/table-folder.ts';
+import { payloadOf, setOriginalSent } from '../../../core/platform/tables/table-folder.ts';
 import { previewHandlers } from '../../../core/program/handlers/previews.ts';
 import { checkTrade } from '../../../core/program/history/protection/check.ts';
 import { collectFacts } from '../../../core/program/history/protection/facts.ts';
@@ -119,7 +119,7 @@ beforeAll(async () => {
   provider = new ChainProvider(net.network.chain.rpcUrls, net.network.chain.chainId);
   const file = writeReadings(join(net.folder, 'readings.csv'), 300);
   datasetId = (await importTable(owner, file, { pseudonymIndex: 0, units: new Map() })).datasetId;
-  await advanceTable(owner, datasetId);
+  await advanceTable(owner, await withOriginal(datasetId));
   await proveReadings(owner, datasetId);
 }, 600_000);
 afterAll(async () => {
@@ -184,6 +184,12 @@ async function headerOfAnother(): Promise<Header> {
 async function imported(rows = 50): Promise<Hex> {
   const file = writeReadings(join(net.folder, 'other.csv'), rows);
   return (await importTable(owner, file, { pseudonymIndex: 0, units: new Map() })).datasetId;
+}
+
+/** Puts a draft's original file into its root and payload. */
+async function withOriginal(id: Hex): Promise<Hex> {
+  await setOriginalSent((await owner.tables).ownFiles(id), true);
+  return id;
 }
 
 /** Imports a dataset whose commitment falsely claims that all rows of the text column have the same text. No proof detects this. */
@@ -476,7 +482,7 @@ describe('a sale', () => {
   test('gives a warning if the same file was sold under another dataset id, and the operator can confirm the match', async () => {
     const file = join(net.folder, 'readings.csv');
     const { datasetId: copy } = await importTable(owner, file, { pseudonymIndex: 0, units: new Map([['temperature', 'K']]) });
-    await advanceTable(owner, copy);
+    await advanceTable(owner, await withOriginal(copy));
     const alone = { exclusiveDays: 30, requirement: { ...warm, slots: warm.slots.slice(1) } };
     expect(await codeOf(draftSale(owner, await asked(alone), copy))).toBe('OFFER_EXCLUSIVE');
     await net.withOperator(async (operator) => {
@@ -708,7 +714,7 @@ test('a buyer reads units and rounding before paying, learns what the offer conc
   expect(await run('purchase', 'origin', offerId)).toMatch(
     /Request: Hall Owner: nobody.*5 rows.*outliers.*WARNING {2}The offer did not state/s,
   );
-  expect(await run('purchase', 'received')).toContain(`${offerId}  hall.csv, 5 rows`);
+  expect(await run('purchase', 'received')).toContain(`${offerId}  Temp [°F], Meter (kWh), 5 rows`);
   expect(await run('purchase', 'confirm', offerId)).toContain('The trade is over: paid.');
   expect(JSON.parse(await run('purchase', 'check', offerId, '--json'))).toMatchObject({ holds: true });
   const [{ period }] = JSON.parse(await run('purchase', 'spending', '--json'));
@@ -976,7 +982,11 @@ describe('an owner who cheats', () => {
     ['a false fact', 4, () => recorded((own) => own, undefined, undefined, withFalseFact())],
     ['a changed title', 4, () => recorded((own) => replaced(own, '"temperature"', '"temperatura"'))],
     ['a changed unit', 4, () => recorded((own) => replaced(own, '"unit":""', '"unit":"K"'))],
-    ['a changed original file', 4, () => recorded((own) => replaced(own, '2026-01-01T00:01', '2027-01-01T00:01'))],
+    [
+      'a changed original file',
+      4,
+      () => recorded((own) => replaced(own, '2026-01-01T00:01', '2027-01-01T00:01'), undefined, undefined, imported().then(withOriginal)),
+    ],
   ];
   test.each(ways)('the buyer detects %s, the judge’s check fails at step %i, and the owner loses the deposit', async (_, step, cheat) => {
     const id = await cheat();
