@@ -16,11 +16,15 @@ import { createMemberHome } from '../../../core/program/home/home-opening.ts';
 import { asOperator } from '../../../core/program/operator/as-operator.ts';
 import { changeNodes } from '../../../core/program/operator/changes/chain-node-change.ts';
 import { createNetwork } from '../../../core/program/operator/founding/creation.ts';
+import { advanceBuying } from '../../../core/program/policies/buyer.ts';
+import { advanceSale, advanceTable, draftSale } from '../../../core/program/policies/owner-steps.ts';
+import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
+import { importTable } from '../../../core/trade/datasets/tables.ts';
 import { memberAt } from '../../kit/commands/cli-member.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { changing, down, honest, type Lie, type LyingNode, startLyingNode } from '../../kit/ledger/lying-node.ts';
 import { repeated } from '../../kit/networks/network-file.ts';
-import { type Site, startSite } from '../../kit/networks/trade-network.ts';
+import { runNetwork, type Site, STARTING_WEI, startSite, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 
 /** Anvil reports the block at this depth as finalized. */
 const FINALIZED_DEPTH = 64;
@@ -38,6 +42,7 @@ let network: Network;
 let provider: ChainProvider;
 let direct: ChainProvider;
 let paid: string;
+let trading: TradeNetwork | undefined;
 
 beforeAll(async () => {
   site = await startSite(() => undefined);
@@ -58,7 +63,7 @@ beforeEach(() => {
 afterAll(async () => {
   provider.destroy();
   direct.destroy();
-  await site.end();
+  await (trading ?? site).end();
   for (const node of nodes) await node.stop();
 });
 
@@ -185,4 +190,58 @@ test('a new network waits for finalized blocks by default, and needs `--confirma
   const { chain, contracts } = (await networkIn(home)).network;
   expect(chain.confirmations).toBe('finalized');
   expect(await direct.getCode(contracts.tradeMarket as Hex, await direct.finalizedNumber())).not.toBe('0x');
+});
+
+test('on that network, a storage node hands out no key fragment until the payment is final, and the sale then completes', async () => {
+  // The block of each transaction becomes final at the second request for the finalized block, unless finality is paused.
+  let isPaused = false;
+  let blocksDue = 0;
+  nodes[0].lie = async (call, ask) => {
+    if (call.params[0] === 'finalized' && blocksDue > 0 && !isPaused) {
+      blocksDue -= FINALIZED_DEPTH / 2;
+      await direct.send('anvil_mine', [FINALIZED_DEPTH / 2]);
+    }
+    const result = await ask(call);
+    if (call.method === 'eth_sendRawTransaction') blocksDue = FINALIZED_DEPTH;
+    return result;
+  };
+  const plan = { ...site.plan, home: join(site.folder, 'careful'), proxies: 1 };
+  const careful = (await networkIn(plan.home)).network;
+  trading = await runNetwork({ ...site, plan }, careful, (applicationId, account) =>
+    asOperator({ networkHome: plan.home, lock: plan.lock }, async (operator) => {
+      await operator.decide(applicationId, 'approve', '');
+      await operator.fund(account, STARTING_WEI);
+    }),
+  );
+  const { owner, buyer } = trading;
+  const file = writeReadings(join(site.folder, 'readings.csv'), 20);
+  const { datasetId } = await importTable(owner, file, { pseudonymIndex: 0, units: new Map() });
+  await advanceTable(owner, datasetId);
+  const price = 10n ** 18n;
+  const terms = {
+    price: String(price),
+    deadline: Number(await buyer.trade.timeSeconds()) + 86_400,
+    exclusiveUntil: 0,
+    everyReading: false,
+  };
+  const slot = { asks: 'temperature', kind: 'number' as const, unit: '', claims: [{ fact: 'least', atLeast: '0' }] };
+  const { requestId } = await saveRequestDraft(buyer, { version: 2, slots: [slot], keywords: [] }, terms, 0);
+  await publishRequest(buyer, requestId);
+  const sale = await draftSale(owner, requestId, datasetId);
+  await advanceSale(owner, sale.offerId);
+  const offerId = BigInt(sale.offerId);
+  const marketWei = () => direct.getBalance(careful.contracts.tradeMarket as Hex);
+  const before = await marketWei();
+
+  isPaused = true;
+  const buying = advanceBuying(buyer, offerId, { buy: true, confirm: true });
+  await expect.poll(marketWei, { timeout: 120_000, interval: 100 }).toBe(before + price);
+  await direct.send('anvil_mine', [FINALIZED_DEPTH - 1]);
+  const fragments = () => Promise.all(buyer.proxies(buyer.keysOf(0)).map((proxy) => proxy.saleFragment(offerId)));
+  await expect(fragments()).rejects.toMatchObject({ code: 'PROXY_OFFER_NOT_SOLD' });
+
+  isPaused = false;
+  await buying;
+  expect(await fragments()).toHaveLength(1);
+  expect((await owner.trade.offer(offerId))?.state).toBe('paid');
 });
