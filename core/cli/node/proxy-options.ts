@@ -1,9 +1,13 @@
-/** The options of `node up` and `node move` for a node behind a router or reverse proxy, or with a public certificate. */
+/** The options of `node up` and `node move` for a node that serves strangers, is behind a router or reverse proxy, or has a certificate. */
 import type { Command } from 'commander';
 import { collect } from '../input/ignored-options.ts';
 
 export function proxyOptions(command: Command): Command {
   return command
+    .option(
+      '--open',
+      'accept that strangers can see all trades; without it, a network from `network create` must be closed before it first serves other machines',
+    )
     .optionsGroup('Routers, reverse proxies and certificates:')
     .option('--listen <address>', "the local ADDRESS:PORT on which to listen, if a router or proxy forwards the members' connections to it")
     .option(

@@ -30,6 +30,7 @@ export interface EndpointFlags extends ReachOptions {
   readonly listen?: string;
   readonly reverseProxy?: readonly string[];
   readonly direct?: boolean;
+  readonly open?: boolean;
 }
 
 interface UpOptions extends HomeOptions, EndpointFlags, MetricsOptions {
@@ -79,6 +80,7 @@ export function parseEndpoints(flags: EndpointFlags) {
     listen: flags.listen === undefined ? undefined : listenAddress(flags.listen),
     reverseProxy: flags.reverseProxy?.join(','),
     direct: flags.direct,
+    open: flags.open,
   };
 }
 

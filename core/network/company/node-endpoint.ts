@@ -5,7 +5,7 @@
 import { isIP } from 'node:net';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
-import { bareHost, urlHost } from '../../base/hosts.ts';
+import { bareHost, loopbackHosts, urlHost } from '../../base/hosts.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { listenSettingsOf } from '../../platform/hosting/listen-settings.ts';
 import { ReverseProxies } from '../../platform/http/server/reverse-proxies.ts';
@@ -51,6 +51,12 @@ export function frontListenOf(endpoint: NodeEndpoint): { host: string; port: num
   return endpoint.reverseProxy === undefined
     ? { host: listenHostOf(endpoint), port: endpoint.port }
     : { host: LOOPBACK, port: defaultPorts.port };
+}
+
+/** Whether other computers can reach the node, directly or through a reverse proxy. */
+export function servesOthers(endpoint: NodeEndpoint): boolean {
+  const listenHosts = [listenHostOf(endpoint), frontListenOf(endpoint).host];
+  return endpoint.reverseProxy !== undefined || listenHosts.some((host) => !loopbackHosts.includes(host));
 }
 
 /** Whether a reverse proxy on this machine needs `port` for the members' connections. */

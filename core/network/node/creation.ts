@@ -20,6 +20,7 @@ import type { Documents } from '../../platform/rules/documents/documents.ts';
 import {
   type AuthorityCard,
   authorityCard,
+  type Network,
   type NetworkAuthority,
   type NetworkNode,
   readNetworkFile,
@@ -37,6 +38,7 @@ import {
   isPinned,
   type NodeEndpoint,
   originOf,
+  servesOthers,
   settingsInvalid,
 } from '../company/node-endpoint.ts';
 import { FORMER_ENDPOINTS_MAX, isNode, type NodeSettings, nodeSettingsSchema, readNode, validatorHomes } from '../company/node-folder.ts';
@@ -56,6 +58,8 @@ interface NodeOptions extends EndpointOptions {
   readonly name?: string | undefined;
   /** Drops the stored `listen`, `reverseProxy` and `tls`. */
   readonly direct?: boolean | undefined;
+  /** Accepts that strangers can read the chain. Matters only if an open network begins to serve other computers. */
+  readonly open?: boolean | undefined;
   /** Turns the folder of a network with a single operator into a *founded* node, which can serve that network without other companies. */
   readonly isFounder?: boolean | undefined;
 }
@@ -80,6 +84,7 @@ export async function createNode(options: NodeOptions): Promise<{ card: NodeCard
 /**
  * Makes the card for a new address with the same keys. Nothing changes until `apply`, which also works while the node runs.
  * The node then keeps answering at its former address. Safe to repeat.
+ * If `mustClose` is true, the caller must close the network before `apply`.
  */
 export async function prepareMove(options: NodeOptions & { readonly newCertificate?: boolean | undefined }) {
   const { home, newCertificate } = options;
@@ -106,7 +111,8 @@ export async function prepareMove(options: NodeOptions & { readonly newCertifica
     await withFront(options, (front) => front.save(certificatesDocument, served));
     return saveNode(home, settings);
   };
-  return { card, apply: () => save(moved, certificates), undo: () => save(known, stored) };
+  const mustClose = await exposesChain(options, known.place, place);
+  return { card, mustClose, apply: () => save(moved, certificates), undo: () => save(known, stored) };
 }
 
 /**
@@ -137,14 +143,16 @@ async function createFolder(options: NodeOptions): Promise<NodeCard> {
 
 /** Chooses the host and ports of a new node, and returns further free ports for its services. Changes nothing. */
 export async function initialEndpoint(options: NodeOptions, existing: PresentAuthority | undefined) {
-  const host = options.host ?? (existing?.url.startsWith('https:') ? bareHost(new URL(existing.url).hostname) : undefined);
+  const host = existing?.url.startsWith('https:') ? bareHost(new URL(existing.url).hostname) : undefined;
   const taken = [...(await portsInUse(options.home, false)), options.port, options.validatorPort, options.listen?.port];
   const free = (await freePorts(3 + LOCAL_PORTS + taken.length)).filter((port) => !taken.includes(port));
   const portFor = (given: number | undefined, fallbackPort: number) =>
-    host === undefined || given === 0 ? (free.shift() as number) : fallbackPort;
+    (options.host ?? host) === undefined || given === 0 ? (free.shift() as number) : fallbackPort;
   const port = portFor(options.port, defaultPublicPort(options));
   const validatorPort = portFor(options.validatorPort, defaultPorts.validatorPort);
-  return { place: await changedEndpoint({ host, port, validatorPort }, options, undefined), free };
+  const place = await changedEndpoint({ host, port, validatorPort }, options, undefined);
+  if (await exposesChain(options, { host, port, validatorPort }, place)) throw chainExposed();
+  return { place, free };
 }
 
 function defaultPublicPort({ reverseProxy }: NodeOptions): number {
@@ -164,6 +172,7 @@ async function correctNode(options: NodeOptions): Promise<NodeCard> {
       say`The network knows this node at ${known.card.url}. Your options would give the node a different address, port or kind of certificate.`,
       say`Start the node with no option other than --home. If you want to change its address, run \`vouchsafe node move\` after that.`,
     );
+  if (await exposesChain(options, known.place, place)) throw chainExposed();
   return moveTo(options, { ...known, place, founded });
 }
 
@@ -179,10 +188,13 @@ async function findUnusedPort(home: string, endpoint: NodeEndpoint): Promise<num
   return (await freePorts(taken.length + 1)).find((port) => !taken.includes(port)) as number;
 }
 
-async function listedNode(home: string, card: NodeCard): Promise<NetworkNode | undefined> {
+async function joinedNetwork(home: string): Promise<Network | undefined> {
   const file = await textIn(join(home, 'pkg', 'network.json'));
-  const nodes = file === undefined ? [] : (readNetworkFile(file).network.nodes ?? []);
-  return nodes.find(({ account }) => account === card.authority.account);
+  return file === undefined ? undefined : readNetworkFile(file).network;
+}
+
+async function listedNode(home: string, card: NodeCard): Promise<NetworkNode | undefined> {
+  return (await joinedNetwork(home))?.nodes?.find(({ account }) => account === card.authority.account);
 }
 
 export function checkedName(options: NodeOptions, existing: string | undefined): string {
@@ -212,6 +224,21 @@ async function changedEndpoint(known: NodeEndpoint, options: NodeOptions, founde
   const taken = [...used, founded?.localPort].find((port) => port === frontListenOf(endpoint).port || port === endpoint.validatorPort);
   if (taken !== undefined) throw settingsInvalid(say`A service in ${options.home} already uses port ${String(taken)}.`);
   return endpoint;
+}
+
+/** Whether the new address would let strangers read an open network that serves only this computer so far, without the user's consent. */
+async function exposesChain({ home, open }: NodeOptions, known: NodeEndpoint, next: NodeEndpoint): Promise<boolean> {
+  if (open || servesOthers(known) || !servesOthers(next)) return false;
+  const network = await joinedNetwork(home);
+  return network !== undefined && !network.closed;
+}
+
+/** Only a running, listed node can close its network. A node that is being created or started must therefore be refused. */
+function chainExposed(): Error {
+  return settingsInvalid(
+    say`This network is open, and serves only this computer so far. With these settings, anybody who reaches the node could see all trades.`,
+    say`Start the node without a host name, and follow the step that it prints. Then run \`vouchsafe node move\`, which closes the network first. If strangers may see the trades, add \`--open\` instead.`,
+  );
 }
 
 /** Saves the settings, with a newly signed card for their address. */

@@ -75,14 +75,19 @@ export async function proposePlan(change: NodeChange): Promise<PlanProgress | nu
 
 /**
  * Gives the running node a new address, and proposes it to the network. A failure leaves the node as it was. Safe to repeat.
- * @throws AppError as {@link proposePlan}
+ * If an open network would begin to serve other computers, `closeChain` is called first. A later failure does not open the network again.
+ * @throws AppError as {@link proposePlan}, and the errors of `closeChain`
  */
-export async function proposeMove(move: ProposalOptions & Parameters<typeof prepareMove>[0]): Promise<PlanProgress | null> {
+export async function proposeMove(
+  move: ProposalOptions & Parameters<typeof prepareMove>[0],
+  closeChain: () => Promise<void>,
+): Promise<PlanProgress | null> {
   const { home, signal } = move;
   await joinedNode(home);
-  const { card, apply, undo } = await prepareMove(move);
+  const { card, mustClose, apply, undo } = await prepareMove(move);
   const retryOptions = { everyMs: 2 * POLL_MS, forMs: RESTART_MS, signal, awaited: 'your node to restart' };
   await retry(() => checkPlanRequest(home, { version: 3, cards: [card], remove: [] }), isRestarting, retryOptions);
+  if (mustClose) await closeChain();
   try {
     // Apply the move before proposing it, because only trying shows whether the node responds at the new address.
     const add = [nodeAddress(await apply())];

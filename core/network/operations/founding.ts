@@ -17,9 +17,11 @@ export const host = line(253).trim().min(1);
 export const port = z.int().min(0).max(65_535);
 export const nodePorts = { port, validatorPort: port };
 
+/** Accepts that strangers can read the chain. Without it, an open network neither begins to serve other computers nor uses their chain. */
+const open = z.boolean().optional();
 const reach = z.strictObject({ host, tls: z.strictObject({ certificate: path, privateKey: path }) }).partial();
 const nodeLocation = reach
-  .extend({ ...nodePorts, listen: z.strictObject({ host, port }), reverseProxy: line(2000), direct: z.boolean() })
+  .extend({ ...nodePorts, listen: z.strictObject({ host, port }), reverseProxy: line(2000), direct: z.boolean(), open })
   .partial();
 const shape = z.strictObject({ name: z.string(), proxies: z.int(), threshold: z.int() });
 const newNetwork = reach.extend({
@@ -31,8 +33,7 @@ const newNetwork = reach.extend({
   withQualityKey: z.boolean().exactOptional(),
   /** Without `confirmations`, only the chain's tag `finalized` makes a block final. */
   externalChain: z.strictObject({ rpcUrl: z.string(), confirmations: confirmationsSchema.optional() }).exactOptional(),
-  /** Accepts that strangers can read the chain. Needed with `host`, or with an external chain on another computer. */
-  open: z.boolean().optional(),
+  open,
   founding: z.strictObject({ company: shortName.optional(), founders: authorityAddresses }).optional(),
 });
 

@@ -164,7 +164,10 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
       });
     },
     'ownNetwork.changeNodes': (change) => operator.whileClosed(async () => (await plans()).proposePlan({ ...change, ...own })),
-    'ownNetwork.move': (move) => operator.whileClosed(async () => (await plans()).proposeMove({ ...move, ...own })),
+    'ownNetwork.move': (move) => {
+      const closeChain = async () => (await import('./changes/closing.ts')).closeBeforeMove(home, lock, log);
+      return operator.whileClosed(async () => (await plans()).proposeMove({ ...move, ...own }, closeChain));
+    },
     'ownNetwork.awaitFounding': async (_, { onProgress }) => {
       const { name } = await (await founding()).waitUntilFounded({ ...own, onProgress });
       return { name };

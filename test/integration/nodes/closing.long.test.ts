@@ -1,13 +1,15 @@
 /** Two companies close a network that began open. A third company then joins, and restores its node. The tests build on each other. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { release } from '../../../core/base/release.ts';
 import { pseudonymKeys, seedOfPhrase } from '../../../core/crypto/key-derivation.ts';
+import { ownNodeCard } from '../../../core/network/company/node-folder.ts';
 import { pseudonymSigner } from '../../../core/platform/http/request-signature.ts';
 import { networkIn } from '../../../core/platform/network-file/renewal.ts';
+import { freePorts } from '../../../core/platform/system/free-ports.ts';
 import type { CliMember } from '../../kit/commands/cli-member.ts';
 import { type Run, vouchsafe } from '../../kit/commands/command-line.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
@@ -94,4 +96,31 @@ test("a restored node's new validators catch up before the network lists them", 
   const restored = await start('Cedar', { home });
   expect(restored.card.validators[0]?.transportKey).not.toBe(cedar.card.validators[0]?.transportKey);
   await expect.poll(() => heightAt(restored), patiently).toBeGreaterThanOrEqual(height);
+});
+
+test('a local network gets a public host only with `--open`, or by a move that closes it first', async () => {
+  const home = join(folder, 'dogwood');
+  const company = { home, program };
+  await cli(company, 'network', 'create', '--first-port', '0', '--storage-nodes', '1', '--threshold', '1');
+  const up = (...args: string[]) => vouchsafe(['node', 'up', '--no-start', '--name', 'Dogwood', '--home', home, ...args], program);
+  const host = ['--host', 'dogwood.invalid', '--port', '0', '--validator-port', '0'];
+  const expectRefusal = async () => {
+    for (const args of [host, ['--found', ...host]]) expect((await up(...args)).errors).toContain('add `--open`');
+  };
+  await expectRefusal();
+  expect(await up('--found')).toMatchObject({ code: 0 });
+  await expectRefusal();
+
+  const copy = join(folder, 'open-copy');
+  cpSync(home, copy, { recursive: true });
+  await cli({ home: copy, program }, 'node', 'up', '--no-start', ...host, '--open');
+  expect((await cli({ home: copy, program }, 'node', 'up', '--no-start', '--host', 'other.invalid')).address).toContain('other.invalid');
+
+  const dogwood = await start('Dogwood', { host: undefined });
+  await cli(dogwood, 'node', 'add', dogwood.address, '--hand-over');
+  expect(await statusOfHead(dogwood)).toBe(200);
+  const [port] = await freePorts(1);
+  await cli(dogwood, 'node', 'move', '--host', 'localhost', '--port', `${port}`);
+  expect(await cli(dogwood, 'node', 'status')).toMatchObject({ chain: 'closed', membership: 'listed', trading: 'possible' });
+  expect(await statusOfHead({ ...dogwood, card: await ownNodeCard(home) })).toBe(401);
 });

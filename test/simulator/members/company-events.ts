@@ -107,7 +107,8 @@ export const companyEvents: Readonly<Record<string, Event>> = {
     const [port, validatorPort] = await freePorts(2);
     note('moves to another address');
     company.origins.add(`http://127.0.0.1:${port}`);
-    await world.network.carryOut(() => proposeMove({ home: company.home, lock, port, validatorPort }));
+    const closeChain = () => Promise.reject(new Error('a move to another port must not close the network'));
+    await world.network.carryOut(() => proposeMove({ home: company.home, lock, port, validatorPort }, closeChain));
   }),
 
   /** The node is switched off for repairs, and comes back without its disk. */

@@ -5,15 +5,22 @@
  */
 
 import { AppError, isAppError } from '../../../base/app-error.ts';
-import type { Hex } from '../../../base/bytes.ts';
+import { type Hex, utf8 } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
+import { ownNodeCard } from '../../../network/company/node-folder.ts';
 import type { ValidatorStatus } from '../../../platform/chain/validators/validator-client.ts';
+import { ServiceConnection } from '../../../platform/http/connection/service-connection.ts';
 import { validatorAt } from '../../../platform/network-file/validator-survey.ts';
 import { closingChange, closingFault } from '../../../platform/rules/chain/chain-access.ts';
 import type { Network, NetworkNode } from '../../../platform/rules/network/network-file.ts';
 import { nodeUrls } from '../../../platform/rules/nodes/urls.ts';
+import { poll } from '../../../platform/system/polling.ts';
+import { systemClock } from '../../../platform/system/system-clock.ts';
+import { systemRandom } from '../../../platform/system/system-random.ts';
 import { changeNetworkFile } from './publishing.ts';
+
+const POLL_MS = 250;
 
 /**
  * Publishes a network file that closes the chain. Safe to repeat.
@@ -33,6 +40,28 @@ export async function closeChain(home: string, lock: DocumentLock) {
     return { isFree: true, intent: 'close', build: async (content) => ({ ...content, ...closingChange(network) }) };
   });
   return { isNew };
+}
+
+/**
+ * Closes the network of a node that is about to serve other computers, and waits until the node refuses a request without a token.
+ * @throws AppError as {@link closeChain}, `SERVICE_*`
+ */
+export async function closeBeforeMove(home: string, lock: DocumentLock, log: (line: string) => void): Promise<void> {
+  await closeChain(home, lock);
+  const { url, authority } = await ownNodeCard(home);
+  const node = new ServiceConnection({
+    url,
+    authority: authority.authority,
+    serviceName: say`node`,
+    isJsonRpc: true,
+    clock: systemClock,
+    random: systemRandom,
+  });
+  const body = utf8(JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'vouchsafe_head', params: [] }));
+  const request = { method: 'POST', path: '/chain', body, headers: { 'content-type': 'application/json' } };
+  const isRefused = async () => (await node.exchange(request)).status === 401 || undefined;
+  await poll(isRefused, { everyMs: POLL_MS, awaited: 'your node to close the chain' });
+  log('The network is now closed, because it begins to serve other computers. Only members, services and auditors can read its chain.');
 }
 
 async function statusOf(network: Network, { name, url }: NetworkNode): Promise<ValidatorStatus> {

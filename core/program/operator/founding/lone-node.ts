@@ -63,7 +63,7 @@ export async function foundNode(options: FoundNodeOptions, log: (line: string) =
   const ports = isNode(home) ? {} : await prepareNetwork(options, log, context);
   const processLock = lockHome(home, 'node.lock');
   try {
-    await createNode({ ...options, ...ports, isFounder: true });
+    await createNode({ ...options, ...ports, ...(await founderOptions(options)) });
     // Write the services' settings again, in case an earlier run crashed right after writing `node.json`. The node's validators are meant
     // to share two copies of the chain (ledgers). Without these settings, they would create an unnecessary third copy.
     await writeRoleFiles(home, await readNode(home));
@@ -92,6 +92,11 @@ async function isComplete(home: string): Promise<boolean> {
   return false;
 }
 
+/** A network that this module has created may get a public host while it is open, because the founding ends by closing it. */
+async function founderOptions({ home, open }: FoundNodeOptions) {
+  return { isFounder: true, open: open || (await sharedPeerPort(home)) !== undefined };
+}
+
 /** Checks the settings, and creates the network unless the folder has one. Returns the node's ports. */
 async function prepareNetwork(options: FoundNodeOptions, log: (line: string) => void, context: CallContext) {
   const { home, lock } = options;
@@ -102,7 +107,7 @@ async function prepareNetwork(options: FoundNodeOptions, log: (line: string) => 
   // Otherwise 0 selects any free port, which is enough because only this computer uses that port at first.
   const fallbackPort = (await canListen(LOOPBACK, defaultPorts.validatorPort)) ? undefined : 0;
   const preferredPort = options.validatorPort || (await sharedPeerPort(home)) || (options.validatorPort ?? fallbackPort);
-  const { place } = await initialEndpoint({ ...options, validatorPort: preferredPort, isFounder: true }, present);
+  const { place } = await initialEndpoint({ ...options, validatorPort: preferredPort, ...(await founderOptions(options)) }, present);
 
   const refusal = await portRefusal(place);
   if (refusal !== null && !options.startsLater) throw refusal;
