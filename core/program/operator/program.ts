@@ -17,6 +17,7 @@ import { clockComplaint } from '../../ledger/block-time.ts';
 import type { GenesisDocument } from '../../ledger/genesis.ts';
 import { paceSeries } from '../../ledger/pace.ts';
 import { localValidatorsIn } from '../../network/company/local-validators.ts';
+import { isNode, readNode } from '../../network/company/node-folder.ts';
 import { type OperatorKeys, readOperatorKeys } from '../../network/company/operator-keys.ts';
 import { ownAuthority as connectAuthority } from '../../network/company/own-authority.ts';
 import { routeToOwnNode } from '../../network/company/own-port.ts';
@@ -126,7 +127,8 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
 
   const handlers: OperatorHandlers = {
     'ownNetwork.init': async (plan, context) => (await import('./founding/init.ts')).initNetwork({ ...plan, home, lock }, log, context),
-    'ownNetwork.initNode': async (node) => {
+    'ownNetwork.initNode': async (node, context) => {
+      if (await isFoundingUnfinished(home)) return handlers['ownNetwork.foundNode'](node, context);
       const { createNode } = await import('../../network/node/creation.ts');
       await operator.whileClosed(() => createNode({ ...node, ...own }));
       return {};
@@ -380,6 +382,12 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     'ownNetwork.giveUpCeremony': async () => (await import('./node-ceremony.ts')).giveUpNodeCeremony(home, await ownAuthority()),
   };
   return { handlers, operator };
+}
+
+/** Whether `node up --found` was interrupted before it closed its new network. That node must not start, because it may have a public host. */
+async function isFoundingUnfinished(home: string): Promise<boolean> {
+  if (!isNode(home) || (await readNode(home)).founded === undefined || (await networkIn(home)).network.nodes !== undefined) return false;
+  return (await (await import('./founding/lone-node.ts')).sharedPeerPort(home)) !== undefined;
 }
 
 /** The public names and additional roles that members have requested after joining. */

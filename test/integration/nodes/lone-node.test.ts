@@ -44,6 +44,9 @@ test('resumes after a failed write, lists every service at one port, keeps two l
   mkdirSync(obstacle, { recursive: true });
   await expect(foundTestNode(folder, 'Maker')).rejects.toMatchObject({ data: { path: obstacle } });
   rmSync(obstacle, { recursive: true });
+  // Even a start without `--found` finishes the founding, because the network would be open otherwise.
+  expect(await vouchsafe(['node', 'up', '--no-start', '--home', join(folder, 'maker')], run)).toMatchObject({ code: 0 });
+  expect((await networkIn(join(folder, 'maker'))).network.closed).toBe(true);
   maker = await foundTestNode(folder, 'Maker');
   const { pkg, proxies, chain, nodes } = (await networkIn(maker.home)).network;
   const urls = [pkg.url, ...proxies.map(({ url }) => url), ...chain.rpcUrls];

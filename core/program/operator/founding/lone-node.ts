@@ -123,7 +123,7 @@ async function prepareNetwork(options: FoundNodeOptions, log: (line: string) => 
  * Returns the peer port that all validators of the genesis document share, or undefined.
  * Only a network that this module created has such a port.
  */
-async function sharedPeerPort(home: string): Promise<number | undefined> {
+export async function sharedPeerPort(home: string): Promise<number | undefined> {
   const ports = new Set((await storedGenesis(home))?.validators.flat().map(({ port }) => port));
   return ports.size === 1 ? [...ports][0] : undefined;
 }
