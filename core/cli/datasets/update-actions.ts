@@ -3,6 +3,7 @@
 import { english } from '../../base/sentence.ts';
 import type { Changes } from '../../dataset/table/changes.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
+import { isSuspended } from '../../features/shares/operations/share-obstacle.ts';
 import { errorOf } from '../../platform/hosting/link.ts';
 import { needsConsent } from '../../trade/rules/datasets/update-rules.ts';
 import type { UpdateMode } from '../../trade/rules/datasets/versions.ts';
@@ -23,7 +24,7 @@ interface UpdateOptions extends Omit<ImportCommandOptions, 'pseudonym'> {
 
 export async function update(mode: UpdateMode, text: string, paths: readonly string[], options: UpdateOptions): Promise<void> {
   const { home, dryRun, acceptChanges, newSettings } = options;
-  const { made, changes, report, exclusiveSale, listings } = await withMember(options, async (call) => {
+  const { made, changes, report, exclusiveSale, listings, shares } = await withMember(options, async (call) => {
     const { datasetId, settings, refusals } = await call('dataset.importSettings', { datasetId: id32(text, 'dataset') });
     if (refusals[mode] !== null) throw errorOf(refusals[mode]);
     if (settings === null) printMessage('This dataset has no stored import settings. If its import needed options, give them again.');
@@ -37,10 +38,11 @@ export async function update(mode: UpdateMode, text: string, paths: readonly str
         const proposal = await call('dataset.proposeUpdate', { ...choices, datasetId }, caller);
         if (proposal.mode !== mode) printMessage(`For these files, Vouchsafe proposes dataset ${proposal.mode}.`);
       }
-      if (dryRun) return { made: undefined, listings: [], ...(await call('dataset.previewUpdate', request, caller)) };
+      if (dryRun) return { made: undefined, listings: [], shares: [], ...(await call('dataset.previewUpdate', request, caller)) };
       const dataset = await call('dataset.import', { ...request, pseudonymIndex }, caller);
       const listings = looksStandalone(home) ? [] : (await call('listing.mine', {})).items;
-      return { made: dataset, listings, changes: dataset.changes as Changes, report: dataset.report, exclusiveSale: undefined };
+      const shares = await call('share.list', {});
+      return { made: dataset, listings, shares, changes: dataset.changes as Changes, report: dataset.report, exclusiveSale: undefined };
     });
   });
 
@@ -68,6 +70,11 @@ export async function update(mode: UpdateMode, text: string, paths: readonly str
       );
   }
   warn(...listings.flatMap((own) => (own.suspended === 'corrected' ? suspensionLines(own, home) : [])));
+  for (const { shareId, with: partner } of shares.filter(isSuspended))
+    warn(
+      `The share ${shareId}${partner && ` with ${partner}`} is suspended, because you have corrected its readings before they were delivered.`,
+      `Share the new version instead, and end this share with: ${command(`share end ${shareId}`, home)}`,
+    );
   print(`Publish it with: ${command(`dataset publish ${made.datasetId}`, home)}`);
 }
 

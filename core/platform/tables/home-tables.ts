@@ -260,8 +260,8 @@ export class HomeTables extends HomeFolders {
     return { ...imported, ...(await withTable(earlier, compareWith, signal)) };
   }
 
-  compare(earlierId: Hex, datasetId: Hex, { signal }: TransferOptions): Promise<ComparedVersions> {
-    const compareWith = (before: TableFile) => withTable(this.ownFiles(datasetId), (after) => compareVersions(before, after), signal);
+  compare(earlierId: Hex, datasetId: Hex, { signal }: TransferOptions, files = this.ownFiles(datasetId)): Promise<ComparedVersions> {
+    const compareWith = (before: TableFile) => withTable(files, (after) => compareVersions(before, after), signal);
     return withTable(this.ownFiles(earlierId), compareWith, signal);
   }
 

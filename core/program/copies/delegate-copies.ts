@@ -21,6 +21,7 @@ import { loadDeletion } from '../../trade/datasets/deletion-records.ts';
 import { knownParts, lineageOf, partsOf } from '../../trade/datasets/lineage.ts';
 import { addDataset, newDataset } from '../../trade/datasets/tables.ts';
 import { attachTerms } from '../../trade/datasets/terms-of-use.ts';
+import { withdrawCorrected } from '../../trade/owner/corrected-offers.ts';
 import { sales } from '../../trade/owner/offers.ts';
 import { beginDeletion } from '../policies/owner-steps.ts';
 import type { CopyGrant, CopyReport } from './messages.ts';
@@ -102,10 +103,11 @@ export async function salePrices(openHome: LocalHome): Promise<string[]> {
   return (await storedListings(openHome)).map(newestListing).flatMap(({ ended, datasetId, price }) => (ended || !datasetId ? [] : price));
 }
 
-/** Suspends the listings of the copies of these datasets, whose readings the member has corrected. */
+/** Suspends the listings of the copies of these datasets, whose readings the member has corrected, and takes back their offers. */
 export async function suspendCopies(member: MemberContext, sourceIds: readonly Hex[]): Promise<void> {
   const copies = (await heldCopies(member.openHome)).filter(({ sourceId }) => sourceIds.includes(sourceId));
-  await suspendListings(member, (soldId) => copies.some(({ datasetId }) => datasetId === soldId));
+  const offerIds = await suspendListings(member, (soldId) => copies.some(({ datasetId }) => datasetId === soldId));
+  await withdrawCorrected(member, offerIds, { signal: member.closing, onProgress: () => undefined });
 }
 
 /** Saves the decision to delete the copies of these datasets, and their parts. Returns their ids. */

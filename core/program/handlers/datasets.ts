@@ -32,7 +32,7 @@ import type { deletionOperations } from '../../trade/operations/deletions.ts';
 import type { qualityOperations } from '../../trade/operations/quality.ts';
 import { contentsView, lossesOf } from '../../trade/owner/contents.ts';
 import { tableOfDataset } from '../../trade/owner/converted-dataset.ts';
-import { withdrawCorrected } from '../../trade/owner/corrected-offers.ts';
+import { correctedOffers, withdrawCorrected } from '../../trade/owner/corrected-offers.ts';
 import { keptWithout } from '../../trade/owner/deletion/what-stays.ts';
 import { exclusiveSaleOf } from '../../trade/owner/exclusive-offers.ts';
 import { readKnownColumns } from '../../trade/owner/requested-part.ts';
@@ -74,18 +74,18 @@ export function datasetHandlers(
       const { signal, onProgress } = caller;
       const published = request.requestId === undefined ? undefined : await requirePublishedRequest(openHome, request.requestId as Hex);
       const watch = { signal, onTransfer: progressOf('import', onProgress) };
-      const { work, ...imported } = await importDataset(openHome, request, watch, published?.requirement);
+      let withdrawn: Pick<ResponseOf<'dataset.import'>, 'withdrawnOffers'> = {};
+      const { work, ...imported } = await importDataset(openHome, request, watch, published?.requirement, async (pending) => {
+        const { suspendCorrectedListings } = await import('../../features/listings/selling/suspension.ts');
+        const offerIds = [...(await correctedOffers(openHome, pending)), ...(await suspendCorrectedListings(member, pending))];
+        withdrawn = { withdrawnOffers: await withdrawCorrected(member, offerIds, caller) };
+      });
       try {
-        if (imported.changes) {
-          const { suspendCorrectedListings } = await import('../../features/listings/selling/suspension.ts');
-          await suspendCorrectedListings(member, work.datasetId, imported.changes);
-        }
         for (const file of [request.path, ...(request.morePaths ?? [])])
           if (typeof file === 'string') await watched.note(file, work.datasetId, signal);
       } finally {
         member.changed('datasets');
       }
-      const withdrawn = imported.changes && { withdrawnOffers: await withdrawCorrected(member, work.datasetId, imported.changes, caller) };
       return { ...(await datasetView(member, work)), ...imported, ...withdrawn };
     },
     'dataset.previewUpdate': async (request, { signal, onProgress }) => {

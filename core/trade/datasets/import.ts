@@ -21,7 +21,7 @@ import { importPresets, savePreset } from './import-presets.ts';
 import { unitsForLater, withDetectionOf } from './import-settings.ts';
 import { similarFinder } from './similar.ts';
 import { importWithReport } from './tables.ts';
-import { continuesHistory, requireNewest, updateDataset, updateRefusal, withNextVersion } from './updates.ts';
+import { continuesHistory, type PendingVersion, requireNewest, updateDataset, updateRefusal, withNextVersion } from './updates.ts';
 import { histories } from './versions.ts';
 
 type ImportResponse = Pick<ResponseOf<'dataset.import'>, 'report' | 'changes' | 'similar'>;
@@ -36,11 +36,12 @@ export async function importDataset(
   request: ImportRequest,
   watch: Watch,
   requirement?: Requirement,
+  beforeNewVersion?: (pending: PendingVersion) => Promise<void>,
 ): Promise<ImportResponse & { readonly work: DatasetWork }> {
   const { name, pseudonymIndex, update } = request;
   const files = filesOf(request);
   const choices = await forUpdate(openHome, request, choicesOf(request, requirement));
-  const updated = update && (await updateDataset(openHome, { files, choices, update }, watch));
+  const updated = update && (await updateDataset(openHome, { files, choices, update }, watch, beforeNewVersion));
   const imported = updated ?? (await importWithReport(openHome, files, { ...choices, ...(name && { name }), pseudonymIndex }, watch));
   const { work, report } = imported;
 

@@ -35,6 +35,13 @@ interface NextVersion {
   readonly update: Update;
 }
 
+/** A version that is imported into its temporary folder, but not stored yet. */
+export interface PendingVersion {
+  readonly versionId: Hex;
+  readonly earlierId: Hex;
+  readonly changes: Changes;
+}
+
 /** Loads the newest version of a dataset, given the id of any of its versions. @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED` */
 export async function requireNewest(openHome: LocalHome, datasetId: Hex): Promise<DatasetWork> {
   const { existing } = (await histories(openHome))(datasetId);
@@ -113,15 +120,20 @@ export async function withNextVersion<Result>(
   }
 }
 
-/** Makes a new version. Works offline. @throws AppError `DATASET_*` */
+/**
+ * Makes a new version. Works offline. The version is stored only after `beforeStoring` has finished, so a crash cannot skip that step.
+ * @throws AppError `DATASET_*`
+ */
 export function updateDataset(
   openHome: LocalHome,
   next: NextVersion,
   watch: Watch,
+  beforeStoring?: (pending: PendingVersion) => Promise<void>,
 ): Promise<ImportedVersion & { readonly work: DatasetWork }> {
   const { choices, update } = next;
   return withNextVersion(openHome, next, watch, async (imported, earlier, draft) => {
     if (update.mode !== 'replace') requireSafeAddition(earlier, imported.changes, update);
+    await beforeStoring?.({ versionId: draft.datasetId, earlierId: earlier.datasetId, changes: imported.changes });
     // A deletion takes the same turn, so it cannot miss the new version.
     return betweenCuts(openHome, async () => {
       const { datasetId } = draft;

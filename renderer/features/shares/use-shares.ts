@@ -4,6 +4,7 @@
  * which works unattended, so the hooks merge both lists. They also find the entries that need an action from the user.
  */
 
+import { isSuspended } from '../../../core/features/shares/operations/share-obstacle.ts';
 import { useQuery } from '@tanstack/react-query';
 import type { SupplyView } from '../../../core/features/fleets/operations/invited-fleets.ts';
 import type { InvitationView, ShareView } from '../../../core/features/shares/operations/shares.ts';
@@ -71,7 +72,8 @@ export const isTaken = ({ delivery }: ShareView | InvitationView) => delivery?.c
 export function useSharesDue(): readonly { readonly title: string; readonly route: string }[] {
   const supplies = useSupplies().all;
   const all = [...useShares().all.filter((share) => !supplyOfShare(supplies, share)), ...useInvitations().all];
-  const due = all.filter((share) => ['asking', 'restored', 'needs-role', 'needs-consent'].includes(share.state) && !isTaken(share));
+  const dueStates = ['asking', 'restored', 'needs-role', 'needs-consent'];
+  const due = all.filter((share) => isSuspended(share) || (dueStates.includes(share.state) && !isTaken(share)));
   return [
     ...supplies.filter(isSupplyDue).map(({ fleet, supplyId }) => ({ title: fleet, route: supplyRoute(supplyId) })),
     ...due.map((share) => ({ title: share.title, route: shareRoute(share.shareId, 'with' in share ? 'owner' : 'consumer') })),

@@ -37,10 +37,6 @@ export function listedSale(listed: Listed): SalePolicy {
       const tests = testsHash(offer.requirement, offer.request.words);
       return describeOffer(openHome, offer, { ...listed, tests }, options);
     },
-    async requireMaySend(openHome, work) {
-      await requireShareKept(openHome, work);
-      await requireStillListed(openHome, work, listed);
-    },
     toolsFor: (openHome, { market }, watch) => tradeTools(openHome, watch, market),
   };
 }
@@ -49,8 +45,15 @@ export function listedSale(listed: Listed): SalePolicy {
  * Returns which checks apply to an offer for a listing. The owner's name is not checked, because the buyer has already chosen the owner,
  * and must not be able to cause an error on the listing.
  */
-export function checksOf({ skipsOverlaps }: Listed): Pick<SalePolicy, 'checksName' | 'checksOverlaps'> {
-  return { checksName: false, checksOverlaps: !skipsOverlaps };
+export function checksOf(listed: Listed): Pick<SalePolicy, 'checksName' | 'checksOverlaps' | 'requireMaySend'> {
+  return {
+    checksName: false,
+    checksOverlaps: !listed.skipsOverlaps,
+    async requireMaySend(openHome, work) {
+      await requireShareKept(openHome, work);
+      await requireStillListed(openHome, work, listed);
+    },
+  };
 }
 
 /**
@@ -60,10 +63,10 @@ export function checksOf({ skipsOverlaps }: Listed): Pick<SalePolicy, 'checksNam
 async function requireStillListed(openHome: ReadingHome, work: SaleWork, { listingId }: Listed): Promise<void> {
   const stored = await loadListing(openHome, listingId);
   if (stored === undefined) return;
-  const { title, datasetId } = newestListing(stored);
+  const listing = newestListing(stored);
   const suspended = await suspensionOf(openHome, stored);
-  if (suspended) throw suspensionError(suspended, title);
-  if (datasetId === null || datasetId === work.datasetId) return;
+  if (suspended) throw suspensionError(suspended, listing);
+  if (listing.datasetId === null || listing.datasetId === work.datasetId) return;
   throw new AppError('LISTING_CHANGED', {
     what: 'The listing of this offer now sells other data.',
     consequence: 'The offer was not sent.',
@@ -72,7 +75,7 @@ async function requireStillListed(openHome: ReadingHome, work: SaleWork, { listi
 }
 
 /** Refuses an offer that would bypass the rules of a share. @throws AppError `SHARE_ENDED` */
-export async function requireShareKept(openHome: ReadingHome, work: SaleWork): Promise<void> {
+async function requireShareKept(openHome: ReadingHome, work: SaleWork): Promise<void> {
   if (!(await breaksShare(openHome, work))) return;
   throw new AppError('SHARE_ENDED', {
     what: 'The share of this offer has ended, or needs a new confirmation.',

@@ -241,12 +241,12 @@ export class Selling implements Feature<'listing.'> {
   async #ownListing(stored: StoredListing): Promise<OwnListing> {
     const { openHome } = this.#member;
     const known = knownListing(openHome, stored);
-    const { listingId, title, price, ended } = known.listing;
+    const { listingId, price, ended } = known.listing;
     const exceedsDepositLimit = !ended && depositOf({ price: chainPrice(price) }) > (await depositLimit(openHome));
     const unsent = isSent(openHome, stored) ? undefined : this.#unsent.get(listingId);
     const offerError = exceedsDepositLimit ? depositLimitError() : this.#findings.get(listingId)?.error;
     const suspended = await suspensionOf(openHome, stored);
-    const blockingError = suspended ? suspensionError(suspended, title) : (unsent ?? offerError);
+    const blockingError = suspended ? suspensionError(suspended, known.listing) : (unsent ?? offerError);
     const obstacle = blockingError ? viewOfError(blockingError) : null;
     return { ...known, link: linkOf({ listingId, secret: known.secret }), obstacle, suspended };
   }
@@ -321,8 +321,9 @@ export class Selling implements Feature<'listing.'> {
       const notices = fresh.flatMap((buyer) => unadmittedNotice(listing, buyer, about) ?? []);
       for (const notice of new Map(notices.map((each) => [each.about.id, each])).values()) host.notify('notice', notice);
       if (suspended && isNew(suspended)) {
-        const body = sentenceOf(suspensionError(suspended, title).sentences.what);
-        host.notify('notice', { about, title: say`A listing waits for your decision`, body });
+        const body = sentenceOf(suspensionError(suspended, listing).sentences.what);
+        const heading = listing.partnersOnly ? say`A share cannot go on` : say`A listing waits for your decision`;
+        host.notify('notice', { about, title: heading, body });
       }
       // The health monitor already reports a feed's errors, so only the listing of a dataset needs a notice here.
       if (datasetId === null || error === undefined || transientErrors.includes(error.code) || !isNew(error.code)) continue;

@@ -25,7 +25,7 @@ import { signOrigin } from '../rules/seals/origin.ts';
 import { SEAL_SALT_BYTES, sealedLength } from '../rules/seals/payload.ts';
 import { isSealedFor } from '../rules/seals/purpose.ts';
 import { requireOrderWithoutTests } from '../rules/without-tests.ts';
-import { checksOf, type Listed, requireShareKept } from './listed-offers.ts';
+import { checksOf, type Listed } from './listed-offers.ts';
 
 type SealedListed = Listed & Required<Pick<Listed, 'seal'>>;
 
@@ -52,7 +52,6 @@ export function sealedSale(listed: SealedListed): SalePolicy {
       requireOrderWithoutTests(request.words);
     },
     describe: (openHome, offer) => describeSealedOffer(openHome, offer, listed),
-    requireMaySend: requireShareKept,
     toolsFor: (openHome, { market, price }, watch) => tradeTools(openHome, watch, market, { isSealed: true, price }),
   };
 }

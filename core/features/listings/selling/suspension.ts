@@ -1,29 +1,33 @@
 /**
- * Decides which listings of datasets are suspended (docs/spec/catalogue.md#suspended-listings). A suspended listing stays in the catalogue,
- * but answers no order until its owner has decided how it continues.
+ * Decides which listings and shares of datasets are suspended (docs/spec/catalogue.md#suspended-listings). A suspended listing stays in the
+ * catalogue, but answers no order until its owner has decided how it continues.
  */
 
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
-import { type Changes, corrects, correctsPeriod } from '../../../dataset/table/changes.ts';
+import { corrects, correctsPeriod } from '../../../dataset/table/changes.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import { copiedDatasets, saveCopied } from '../../../trade/datasets/copy-records.ts';
 import { requireDataset } from '../../../trade/datasets/datasets.ts';
 import { lineageOf, lineages } from '../../../trade/datasets/lineage.ts';
 import { planPart } from '../../../trade/datasets/parts.ts';
-import { histories } from '../../../trade/datasets/versions.ts';
+import type { PendingVersion } from '../../../trade/datasets/updates.ts';
+import { sales } from '../../../trade/owner/offers.ts';
 import { originalOf } from '../../../trade/owner/contents.ts';
 import { overlapOf } from '../../../trade/rules/overlap.ts';
 import { newestListing, type StoredListing, storedListings } from '../listing-records.ts';
 import type { Suspension } from '../operations/listings.ts';
+import type { Listing } from '../rules/listing.ts';
+import { recordedDeliveries } from './delivered.ts';
 import { storeCorrected } from './own-listings.ts';
+import { firstShareOf } from './partners.ts';
 
-/** Returns the dataset that a running listing sells. Returns null for an ended listing, a feed and a share. */
+/** Returns the dataset that a running listing sells or shares. Returns null for an ended listing and for a feed. */
 function datasetOnSale(stored: StoredListing): Hex | null {
-  const { ended, partnersOnly, datasetId } = newestListing(stored);
-  return ended || partnersOnly ? null : datasetId;
+  const { ended, datasetId } = newestListing(stored);
+  return ended ? null : datasetId;
 }
 
 /** The datasets that send no more than their table. They are cached, because every round of offers asks for them. */
@@ -33,6 +37,8 @@ const harmlessDatasets = new WeakMap<LocalHome, Set<Hex>>();
 export async function suspensionOf(openHome: LocalHome, stored: StoredListing): Promise<Suspension | undefined> {
   const datasetId = datasetOnSale(stored);
   if (datasetId === null) return undefined;
+  const listing = newestListing(stored);
+  if (listing.partnersOnly) return stored.isCorrected && !(await isDelivered(openHome, listing)) ? 'corrected' : undefined;
   if (stored.isCorrected) return 'corrected';
   if (stored.hasChosenOriginal) return undefined;
   const harmless = harmlessDatasets.get(openHome) ?? new Set();
@@ -45,6 +51,10 @@ export async function suspensionOf(openHome: LocalHome, stored: StoredListing): 
   return undefined;
 }
 
+async function isDelivered(openHome: LocalHome, share: Listing): Promise<boolean> {
+  return (await recordedDeliveries(openHome, share.listingId, firstShareOf(share).shareId)) !== undefined;
+}
+
 function ignoreAppError(error: unknown): undefined {
   if (!isAppError(error)) throw error;
 }
@@ -55,7 +65,13 @@ async function beyondTable(openHome: LocalHome, datasetId: Hex) {
   return (await originalOf(openHome, planned))?.beyond;
 }
 
-export function suspensionError(suspension: Suspension, title: string): AppError {
+export function suspensionError(suspension: Suspension, { title, partnersOnly }: Listing): AppError {
+  if (partnersOnly)
+    return new AppError('LISTING_SUSPENDED', {
+      what: 'This share is suspended, because you have corrected its readings.',
+      consequence: 'Your partner does not get the earlier readings.',
+      remedy: 'End this share, and share the new version.',
+    });
   const isCorrected = suspension === 'corrected';
   return new AppError('LISTING_SUSPENDED', {
     what: isCorrected
@@ -68,24 +84,27 @@ export function suspensionError(suspension: Suspension, title: string): AppError
   });
 }
 
-/** Suspends the listings of these datasets because of a correction. */
-export async function suspendListings({ openHome, changed }: MemberContext, isCorrected: (datasetId: Hex) => boolean): Promise<void> {
+/** Suspends the listings and shares of these datasets because of a correction. Returns their offers, which the caller must take back. */
+export async function suspendListings({ openHome, changed }: MemberContext, isCorrected: (datasetId: Hex) => boolean): Promise<string[]> {
+  const suspendedIds = new Set<Hex>();
   for (const stored of await storedListings(openHome)) {
+    const { listingId } = newestListing(stored);
     const datasetId = datasetOnSale(stored);
     if (datasetId === null || !isCorrected(datasetId)) continue;
-    await storeCorrected(openHome, newestListing(stored).listingId);
-    changed('listings');
+    if (await suspensionOf(openHome, await storeCorrected(openHome, listingId))) suspendedIds.add(listingId);
+    changed('listings', 'shares');
   }
+  const unended = (await sales(openHome)).filter(({ state, listed }) => state !== 'ended' && listed && suspendedIds.has(listed.listingId));
+  return unended.map(({ offerId }) => offerId);
 }
 
 /**
- * Suspends the listings that hold readings which the new version `datasetId` has changed or removed. That includes the listings of older
- * versions, parts and copies. A dataset that the app's delegate sells is marked, and the app passes the mark on. Works offline.
+ * Calls {@link suspendListings} for the readings that the next version changes or removes, also in older versions, parts and copies.
+ * A dataset that the app's delegate sells is marked, and the app passes the mark on. Works offline.
  */
-export async function suspendCorrectedListings(member: MemberContext, datasetId: Hex, changes: Changes): Promise<void> {
+export async function suspendCorrectedListings(member: MemberContext, { earlierId, changes }: PendingVersion): Promise<string[]> {
   const { openHome } = member;
-  const earlierId = (await histories(openHome))(datasetId).existing.at(-2)?.datasetId;
-  if (!corrects(changes) || earlierId === undefined) return;
+  if (!corrects(changes)) return [];
   const earlier = await lineageOf(openHome, earlierId);
   const known = await lineages(openHome);
 
@@ -93,7 +112,7 @@ export async function suspendCorrectedListings(member: MemberContext, datasetId:
     const sold = known.get(soldId);
     return sold !== undefined && overlapOf(sold, earlier, () => []) === 'yes' && correctsPeriod(changes, sold.period);
   };
-  await suspendListings(member, isCorrected);
   for (const copied of await copiedDatasets(openHome))
     if (copied.isOnSale && isCorrected(copied.datasetId)) await saveCopied(openHome, { ...copied, isCorrected: true });
+  return suspendListings(member, isCorrected);
 }

@@ -5,6 +5,9 @@
  */
 import type { ShareView } from './shares.ts';
 
+/** Whether a correction of its readings has stopped an undelivered share. */
+export const isSuspended = ({ obstacle }: Pick<ShareView, 'obstacle'>): boolean => obstacle?.code === 'LISTING_SUSPENDED';
+
 /**
  * Returns the error to show instead of the delivery's reason, or null to show that reason.
  * If either side lacks coins, the delivery's reason explains the problem better than the error.
