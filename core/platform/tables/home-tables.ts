@@ -256,12 +256,17 @@ export class HomeTables extends HomeFolders {
       return withStoredInputs({ original, added: source, folder: `${this.ownFolder(datasetId)}.inputs` }, importFiles, signal);
     };
     const imported = await (mode === 'add' ? importWithStored() : importFiles(source));
-    const compareWith = (before: TableFile) => withTable(this.importedFiles(datasetId), (after) => compareVersions(before, after), signal);
-    return { ...imported, ...(await withTable(earlier, compareWith, signal)) };
+    return { ...imported, ...(await this.compareImported(earlierId, datasetId, options)) };
   }
 
-  compare(earlierId: Hex, datasetId: Hex, { signal }: TransferOptions, files = this.ownFiles(datasetId)): Promise<ComparedVersions> {
-    const compareWith = (before: TableFile) => withTable(files, (after) => compareVersions(before, after), signal);
+  compare(earlierId: Hex, datasetId: Hex, { signal }: TransferOptions): Promise<ComparedVersions> {
+    const compareWith = (before: TableFile) => withTable(this.ownFiles(datasetId), (after) => compareVersions(before, after), signal);
+    return withTable(this.ownFiles(earlierId), compareWith, signal);
+  }
+
+  /** Like {@link compare}, while the import of `datasetId` is still in its temporary folder. */
+  compareImported(earlierId: Hex, datasetId: Hex, { signal }: TransferOptions): Promise<ComparedVersions> {
+    const compareWith = (before: TableFile) => withTable(this.importedFiles(datasetId), (after) => compareVersions(before, after), signal);
     return withTable(this.ownFiles(earlierId), compareWith, signal);
   }
 

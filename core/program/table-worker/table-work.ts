@@ -132,6 +132,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsO
   importTable: { takes: [inputs, id, choices], writes: (_, datasetId) => datasetId },
   importVersion: { takes: [inputs, id, id, updateMode.exclude(['correct']), choices], writes: (_, datasetId) => datasetId },
   compare: { takes: [id, id] },
+  compareImported: { takes: [id, id] },
   discardImport: { takes: [id], writes: (datasetId) => datasetId },
   identify: { takes: [path] },
   writeTable: { takes: [id, madeTable], writes: (datasetId) => datasetId },

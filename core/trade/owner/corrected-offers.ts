@@ -61,9 +61,10 @@ export async function correctedOffers(openHome: LocalHome, { versionId, earlierI
   for (const { datasetId } of await datasets(openHome)) {
     const offers = byDataset.get(datasetId);
     const lineage = known.get(datasetId);
-    if (offers === undefined || lineage === undefined || !versionIds.has(lineage.root) || !correctsPeriod(changes, lineage.period)) continue;
+    if (offers === undefined || lineage === undefined || !versionIds.has(lineage.root) || !correctsPeriod(changes, lineage.period))
+      continue;
     // A part that is thinned, rounded or renamed always differs from the version.
-    const compared = await tables.compare(datasetId, versionId, {}, tables.importedFiles(versionId));
+    const compared = await tables.compareImported(datasetId, versionId, {});
     if (corrects(compared.changes)) offerIds.push(...offers.map(({ offerId }) => offerId));
   }
   return offerIds;
