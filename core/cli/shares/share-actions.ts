@@ -32,7 +32,7 @@ import { confirmWithDecision, type SinceBackupOption } from './since-backup.ts';
 
 interface AddOptions
   extends ExtrasOptions,
-    Partial<Record<'out' | 'from' | 'until' | 'zone' | 'price' | 'period' | 'every' | 'take', string>> {
+    Partial<Record<'out' | 'title' | 'from' | 'until' | 'zone' | 'price' | 'period' | 'every' | 'take', string>> {
   readonly with: string;
   readonly columns?: readonly string[];
   readonly past?: boolean;
@@ -97,6 +97,7 @@ async function parseShareChoice(call: Call, data: string, options: AddOptions): 
   if (options.past && subject.datasetId !== undefined) throw argumentInvalid('--past is only for a feed or source');
   return {
     ...subject,
+    title: options.title === undefined ? undefined : nameArgument(options.title),
     fromMs: from === undefined ? (options.past ? 0 : undefined) : timeArgument(from, '--from', 'start', zone).atMs,
     untilMs: until === undefined ? undefined : endArgument(until, '--until', zone),
     price: price === undefined ? undefined : String(parseCoins(price, '--price')),

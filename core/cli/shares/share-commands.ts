@@ -34,6 +34,10 @@ export function shareCommand(): Command {
     .option('--every <length>', 'when you share a source: combine the readings into one row per interval of this length, such as 1min')
     .option('--take <value>', 'how to combine the readings of each interval: mean, min, max or last')
     .optionsGroup('What others can see:')
+    .option(
+      '--title <text>',
+      "for a dataset: the title in the invitation and its mail (default: the shared days, because the dataset's name is private)",
+    )
     .option('--unsealed', "send a free share without the extra encryption (sealing), so the network's operator can read the data")
     .option(
       '--public-conditions',

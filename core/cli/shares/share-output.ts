@@ -69,6 +69,7 @@ export function printShare(view: ShareView, home: string): void {
   };
   const lines = [
     ...dataLines(view),
+    ...(view.datasetName === undefined ? [] : [`Your name for the dataset: ${JSON.stringify(view.datasetName)}`]),
     ...(partner === null ? [] : [`Partner: ${describeParty(partner)}`]),
     ...attempts.map(
       (attempt) =>

@@ -170,11 +170,15 @@ export function defaultPartName({ columns, period, every }: Pick<CutPlan, 'colum
   const titles = all.filter(({ kind }) => kind !== 'time' || all.length === 1).map(({ title }) => title);
   const more = titles.length > TITLES_IN_NAME ? ` +${titles.length - TITLES_IN_NAME}` : '';
 
-  const zone = zoneOf(all);
-  const dayOf = (ms: number) => new Date(ms + 1000 * (zone?.offsetAt(Math.floor(ms / 1000)) ?? 0)).toJSON().slice(0, 10);
-  const days = period === null ? [] : [[...new Set([dayOf(period.firstMs), dayOf(period.lastMs)])].join(' – ')];
-  const details = [...days, ...(every === null ? [] : [`${intervalText(every.ms)} ${every.take}`])];
+  const details = [daysOf({ columns, period }) ?? [], every === null ? [] : `${intervalText(every.ms)} ${every.take}`].flat();
   const end = `${more}${details.length === 0 ? '' : ` (${details.join(', ')})`}`;
   const start = titles.slice(0, TITLES_IN_NAME).join(', ');
   return `${start.slice(0, DATASET_NAME_LENGTH_MAX - end.length)}${end}`.toWellFormed();
+}
+
+/** Names the first and the last day of a part, in the zone of its times. Returns null if it has no times. */
+export function daysOf({ columns, period }: Pick<CutPlan, 'columns' | 'period'>): string | null {
+  const zone = zoneOf(columns.map(({ column }) => column));
+  const dayOf = (ms: number) => new Date(ms + 1000 * (zone?.offsetAt(Math.floor(ms / 1000)) ?? 0)).toJSON().slice(0, 10);
+  return period && [...new Set([dayOf(period.firstMs), dayOf(period.lastMs)])].join(' – ');
 }

@@ -28,7 +28,16 @@ import { type AnyShare, routeOfShare, ShareBadge, useShareFormat } from './facts
 import { InvitationDetail } from './invitation-detail.tsx';
 import { Readers } from './readers.tsx';
 import { ShareDetail } from './share-detail.tsx';
-import { openInvitation, REFRESH_MS, supplyOfShare, useInvitation, useInvitations, useShares, useSupplies } from './use-shares.ts';
+import {
+  nameOfShare,
+  openInvitation,
+  REFRESH_MS,
+  supplyOfShare,
+  useInvitation,
+  useInvitations,
+  useShares,
+  useSupplies,
+} from './use-shares.ts';
 
 /** Routes: `/shares/:shareId?` and `/shares/received/:shareId`. */
 export default function Shares() {
@@ -86,7 +95,7 @@ function ShareTable({ shares, search }: { readonly shares: readonly AnyShare[]; 
   const format = useShareFormat();
   const rows = shares.map((share) => ({
     route: routeOfShare(share),
-    title: share.title,
+    title: nameOfShare(share),
     party: 'with' in share ? t('to', { name: format.party(share) }) : t('from', { name: format.party(share) }),
     level: share.readers.level,
     price: format.price(share),

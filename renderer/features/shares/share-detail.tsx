@@ -38,7 +38,7 @@ import { DeliveryNotice, refOf, ShareBadge, useShareFormat } from './facts.tsx';
 import { InvitationMail } from './invitation-mail.tsx';
 import { useSealFacts } from './readers.tsx';
 import { useSinceBackup } from './since-backup.tsx';
-import { isOver } from './use-shares.ts';
+import { isOver, nameOfShare } from './use-shares.ts';
 
 const STRETCHES_SHOWN = 5;
 
@@ -66,7 +66,7 @@ export function ShareDetail({ share, onClose }: ShareProps & { readonly onClose:
   );
   return (
     <DetailPane
-      title={share.title}
+      title={nameOfShare(share)}
       lead={t('to', { name })}
       badge={<ShareBadge share={share} />}
       actions={!isOver(share) && <Button onPress={() => setEnding(true)}>{t('end')}</Button>}

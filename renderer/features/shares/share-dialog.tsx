@@ -53,7 +53,7 @@ import { useRememberSaved } from './invitation-mail.tsx';
 import { SealDetails, useSealFacts } from './readers.tsx';
 import { useSenderField } from './sender-field.tsx';
 import { parseShareLimits, shareDraftOf } from './share-draft.ts';
-import { isOver, useShares } from './use-shares.ts';
+import { isOver, nameOfShare, useShares } from './use-shares.ts';
 
 const COLUMNS_SHOWN = 12;
 
@@ -79,16 +79,18 @@ export function ShareButton({ dialog }: { readonly dialog: (onClose: () => void)
 export function ShareDataset({ dataset, columns, ...opened }: Opened & { readonly dataset: DatasetView; readonly columns?: number[] }) {
   const t = useTexts('shares');
   const selling = useKeepSelling(dataset);
+  const [title, setTitle] = useField('share.title', '');
   const [original, setOriginal] = useState(false);
   const [ranges, setRanges] = useState(false);
   return (
     <ShareDialog
       {...opened}
       name={dataset.name}
-      subject={{ datasetId: dataset.datasetId, original, ranges, ...(columns && { columns }) }}
+      subject={{ datasetId: dataset.datasetId, original, ranges, ...(columns && { columns }), ...(title.trim() !== '' && { title }) }}
       zone={dataset.columns.some(({ type }) => type === 'time') ? zoneOfDataset(dataset) : null}
       keep={{ field: selling.field, consent: { inDelegate: selling.isWanted } }}
     >
+      <TextField label={t('partnerTitle')} value={title} onChange={setTitle} help={t('partnerTitle.help')} maxLength={80} />
       {dataset.hasOriginal && columns === undefined && (
         <Checkbox isSelected={original} onChange={setOriginal} help={t('original.help')}>
           {t('original')}
@@ -304,7 +306,7 @@ function EarlierShares({ partner, datasetId }: { readonly partner: string; reado
   return (
     <Notice kind="warning" title={t('earlier', { count: earlier.length, name: partner })}>
       {earlier.map((share) => (
-        <p key={share.shareId}>{[share.title, format.time(share), format.price(share)].join(' · ')}</p>
+        <p key={share.shareId}>{[nameOfShare(share), format.time(share), format.price(share)].join(' · ')}</p>
       ))}
       <p>{t('earlier.text')}</p>
     </Notice>
@@ -361,6 +363,7 @@ function Plan({ plan }: { readonly plan: SharePlanView }) {
       <LinesNotice kind="warning" lines={warnings} />
       <KeyValueList
         items={[
+          ...(plan.kind === 'dataset' ? [{ label: t('partnerTitle'), value: plan.title }] : []),
           { label: t('gets'), value: columns.length > COLUMNS_SHOWN ? folded : titles },
           { label: t('time'), value: format.time(plan), ...(plan.kind === 'feed' && { help: t('time.feed') }) },
           { label: t('price'), value: format.price(plan) },

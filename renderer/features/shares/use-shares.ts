@@ -4,9 +4,9 @@
  * which works unattended, so the hooks merge both lists. They also find the entries that need an action from the user.
  */
 
-import { isSuspended } from '../../../core/features/shares/operations/share-obstacle.ts';
 import { useQuery } from '@tanstack/react-query';
 import type { SupplyView } from '../../../core/features/fleets/operations/invited-fleets.ts';
+import { isSuspended } from '../../../core/features/shares/operations/share-obstacle.ts';
 import type { InvitationView, ShareView } from '../../../core/features/shares/operations/shares.ts';
 import type { RequestOf, ResponseOf } from '../../../electron/ipc-contract.ts';
 import { call, useCall } from '../../api/client.ts';
@@ -64,6 +64,9 @@ export function isSupplyDue(supply: SupplyView): boolean {
   return machines.some((each) => each.state === 'restored' || each.asksForRecords || each.unanswered.length > 0);
 }
 
+/** The owner knows a shared dataset by its name, which the partner does not see. */
+export const nameOfShare = (share: ShareView | InvitationView) => ('with' in share ? share.datasetName : undefined) ?? share.title;
+
 export const isOver = ({ state }: ShareView) => state === 'ending' || state === 'ended';
 
 /** Whether the owner has confirmed somebody else for this invitation. */
@@ -76,7 +79,7 @@ export function useSharesDue(): readonly { readonly title: string; readonly rout
   const due = all.filter((share) => isSuspended(share) || (dueStates.includes(share.state) && !isTaken(share)));
   return [
     ...supplies.filter(isSupplyDue).map(({ fleet, supplyId }) => ({ title: fleet, route: supplyRoute(supplyId) })),
-    ...due.map((share) => ({ title: share.title, route: shareRoute(share.shareId, 'with' in share ? 'owner' : 'consumer') })),
+    ...due.map((share) => ({ title: nameOfShare(share), route: shareRoute(share.shareId, 'with' in share ? 'owner' : 'consumer') })),
   ];
 }
 

@@ -63,7 +63,7 @@ test('the owner reads what others can see, and gets an invitation with its mail'
     await press('Copy the mail');
   });
   await says(owner, 'Copied');
-  expect(await owner.app.evaluate(({ clipboard }) => clipboard.readText())).toContain('Pump 7');
+  expect(await owner.app.evaluate(({ clipboard }) => clipboard.readText())).toContain('Data for you: Readings');
   await owner.window.getByText('Text of the mail').click();
   await bilingualPicture(owner, 'share-mail');
 });
@@ -71,7 +71,7 @@ test('the owner reads what others can see, and gets an invitation with its mail'
 test('a newcomer only joins, and the invitation survives a restart before and after that', async () => {
   scene.partner = await startApp({ words: [fileOf('pump')] });
   let { partner } = scene;
-  await says(partner, /^You are invited to “Pump 7”/);
+  await says(partner, /^You are invited to “Readings/);
   await bilingualPicture(partner, 'share-invited');
   partner = await restartPartner();
   const { press, type } = handsAt(partner.window);
@@ -95,7 +95,7 @@ test('a newcomer only joins, and the invitation survives a restart before and af
   await bilingualPicture(partner, 'share-joining');
   partner = await restartPartner();
   await ask(partner.window, 'lock.unlock', {});
-  await handsAt(partner.window).choose(/Pump 7.*Joining/);
+  await handsAt(partner.window).choose(/Readings.*Joining/);
 });
 
 test('after the approval without coins and the owner’s fifth click, the chart appears by itself', async () => {
@@ -176,7 +176,7 @@ test('the partner sees the sender as unconfirmed, and its own name for it afterw
   const sender = '“Ada Pumps Ltd” (unconfirmed)';
   await expectNoMoneyAnywhere(partner, 'partner');
   await open('Shares');
-  await choose(/Pump 7/);
+  await choose(/Readings/);
   await says(partner, sender);
   await expectGoodLayout(partner, 'free-sender');
   await partner.window.getByRole('button', { name: /^Give Owner \w{4} a name$/ }).click();
@@ -185,7 +185,7 @@ test('the partner sees the sender as unconfirmed, and its own name for it afterw
   await field.fill('Ada’s plant');
   await press('Save the name');
   await open('Purchases');
-  for (const title of ['Kiln', 'Pump 7']) await row(new RegExp(`${title}.*Ada’s plant`)).waitFor();
+  for (const title of ['Kiln', 'Readings']) await row(new RegExp(`${title}.*Ada’s plant`)).waitFor();
   // The partner's delegate has no coins, as one that a restore has found. Its subscription still runs here.
   expect(await ask(partner.window, 'subscription.found', {})).toEqual([]);
 });

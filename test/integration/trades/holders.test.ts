@@ -89,7 +89,7 @@ test('covers the owner’s parts with their terms, and sets an offer aside that 
 
 test('a share is on offer until its partner has the data, and the partner’s history names it', async () => {
   const path = join(net.folder, 'invitation');
-  ({ shareId: ids.share } = await owner.call('share.add', { datasetId: ids.second, columns: [2], with: 'Lab', path }));
+  ({ shareId: ids.share } = await owner.call('share.add', { datasetId: ids.second, columns: [2], with: 'Lab', title: 'Speeds', path }));
   const share = { shareId: ids.share, version: 2, partName: null, columns: ['speed'], period: period(0, 47) };
   const shares = async () => (await holders()).onOffer.filter(({ shareId }) => shareId !== null);
   expect(await shares()).toMatchObject([{ ...share, title: 'Lab', member: null }]);
@@ -105,7 +105,7 @@ test('a share is on offer until its partner has the data, and the partner’s hi
   const delivered = { ...share, member: buyerAddress, state: 'paid', terms: { licence: 'CC-BY-4.0' } };
   const closing = async () => (await buyer.call('activity.list', {})).items.find(({ event }) => event === 'Closed');
   await expect.poll(closing, patiently).toBeDefined();
-  expect(await closing()).toMatchObject({ order: 'share', listingTitle: 'boiler.csv' });
+  expect(await closing()).toMatchObject({ order: 'share', listingTitle: 'Speeds' });
   expect((await holders()).recipients).toMatchObject([delivered, { offerId: ids.sold }]);
   expect([await shares(), faults]).toEqual([[], []]);
 });

@@ -4,7 +4,7 @@
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { zstdDecompressSync } from 'node:zlib';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { ByteSource } from '../../../core/base/byte-source.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
@@ -43,6 +43,8 @@ let app: MemberProgram;
 let correctedId: Hex;
 let watchedId: Hex;
 let offeredId: Hex;
+let link: string;
+const mails: Buffer[] = [];
 
 beforeAll(async () => {
   scene = await startShareScene();
@@ -148,8 +150,10 @@ test('the commands publish, offer, list and share a corrected workbook, and a wa
   await buyer.cli('purchase', 'save', offerId, scene.at('offered.csv'));
 
   await plant.cli('listing', 'add', correctedId);
-  const { link } = await plant.cli('listing', 'add', correctedId, '--price', '1');
-  await plant.cli('share', 'add', correctedId, '--with', 'Lab', '--out', scene.at('command.share'));
+  ({ link } = await plant.cli('listing', 'add', correctedId, '--price', '1'));
+  const share = await plant.cli('share', 'add', correctedId, '--with', 'Lab', '--out', scene.at('command.share'));
+  expect(share).toMatchObject({ title: 'Readings 2026-03-01', datasetName: secret.datasetName });
+  mails.push(Buffer.from(share.mail.join()));
   mkdirSync(scene.at('watched'));
   await plant.cli('dataset', 'watch', 'start', scene.at('watched'), '--wait', '1', '--upload');
   writeWorkbook('watched', 2);
@@ -181,7 +185,8 @@ test("the app's forms list and share the watched workbook", async () => {
   await app.call('listing.add', { ...dataset, ...request });
 
   const limits = parseShareLimits(shareDraftOf(undefined, null, 'en'), null, 'en');
-  await app.call('share.add', { ...dataset, ...limits, with: 'Maker', path: scene.at('app.share') });
+  const { mail } = await app.call('share.add', { ...dataset, ...limits, with: 'Maker', path: scene.at('app.share') });
+  mails.push(Buffer.from(JSON.stringify(mail)));
 });
 
 test('no secret is uploaded, sent to a server or delivered, and the buyer of the request gets only its column', async () => {
@@ -198,8 +203,7 @@ test('no secret is uploaded, sent to a server or delivered, and the buyer of the
   };
   for (const [place, contents] of Object.entries(places))
     expect.soft(foundIn(contents, [...Object.values(secret), 'Temperature']), place).toEqual(['Temperature']);
-  // The title of a share is the dataset's name, which a watched folder takes from the file. The owner sends it with the invitation.
-  expect(read('command.share', 'app.share').map((invitation) => foundIn([invitation]))).toEqual([[secret.datasetName], [secret.fileName]]);
+  expect(foundIn([...read('command.share', 'app.share'), ...mails], [...Object.values(secret), 'Temperature'])).toEqual([]);
 
   const ofRequest = [...(uploads.get(offeredId) ?? []), ...read('offered.csv'), ...places.traffic, ...places.chain];
   expect(foundIn(ofRequest, [UNREQUESTED])).toEqual([]);
@@ -208,7 +212,8 @@ test('no secret is uploaded, sent to a server or delivered, and the buyer of the
 
 test('the search finds the secrets of the workbook once the owner adds the original', async () => {
   await app.close();
-  await plant.cli('share', 'add', correctedId, '--with', 'Auditor', '--original', '--out', scene.at('original.share'));
+  const options = ['--with', 'Auditor', '--original', '--title', 'Audit', '--out', scene.at('original.share')];
+  expect((await plant.cli('share', 'add', correctedId, ...options)).mail[0]).toBe('Data for you: Audit');
   app = await openOwner();
   const { datasetName: _, ...ofWorkbook } = secret;
   expect(foundIn([...(await readUploads(app.member.openHome)).values()].flat())).toEqual(Object.values(ofWorkbook));
@@ -224,4 +229,41 @@ test('a queued listing is not sent once its readings are corrected', async () =>
   await update(writeWorkbook('corrected', 2, 'night'), 'correct');
   expect(await app.call('queue.take', { id })).toBeNull();
   expect(await app.call('queue.list', {})).toMatchObject([{ state: 'failed', error: { code: 'QUEUE_OUTDATED' } }]);
+});
+
+test('a correction takes back the offers of listings and undelivered shares, also if it fails at first', async () => {
+  await app.close();
+  const { code } = await buyer.cli('share', 'accept', scene.at('original.share'));
+  await plant.cli('share', 'confirm', 'Auditor', '--code', code);
+  const other = await scene.member('other');
+  await other.tries('catalogue', 'buy', link, '--price', '1', '--wait', '0');
+  const openOffers = async () => (await app.member.openHome.index.offers({ states: ['open'] })).items.map(({ offerId }) => String(offerId));
+  app = await openOwner();
+  await app.begin();
+  await expect.poll(openOffers, patiently).toHaveLength(2);
+  await app.close();
+
+  app = await openOwner();
+  const path = writeWorkbook('again', 1, 'night');
+  const update = { datasetId: correctedId, mode: 'correct' } as const;
+  const { documents } = app.member.openHome;
+  const save = documents.save.bind(documents);
+  vi.spyOn(documents, 'save').mockImplementation((document, value) =>
+    document.name.startsWith('listing-') ? Promise.reject(new Error('disk full')) : save(document, value),
+  );
+  await expect(app.call('dataset.import', { path, columns: ['Temperature', 'Shift'], pseudonymIndex: 0, update })).rejects.toThrow(
+    'disk full',
+  );
+  await app.close();
+
+  const { output, errors } = await plant.run('dataset', 'correct', correctedId, path);
+  expect(output.match(/is taken back/g)).toHaveLength(2);
+  expect(errors).toMatch(/with Auditor is suspended.*share end/s);
+  expect(errors).not.toContain('with Lab');
+  app = await openOwner();
+  expect(await openOffers()).toEqual([]);
+  expect((await app.call('share.list', {}, { isCommand: true }))[0]).toMatchObject({
+    with: 'Auditor',
+    obstacle: { code: 'LISTING_SUSPENDED' },
+  });
 });

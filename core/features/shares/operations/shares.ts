@@ -67,6 +67,8 @@ const shareChoice = home.extend({
    * `ranges` implies this consent.
    */
   publicConditions: z.boolean().optional(),
+  /** Only for a dataset: the title in the invitation and its mail. The default names only the shared days. */
+  title: shortName.optional(),
   /** Only for a dataset: its columns by position, its original file, and a public promise of its ranges. */
   columns: cutChoice.shape.columns,
   original: z.boolean().optional(),
@@ -161,6 +163,8 @@ export const shareView = sharedData.extend({
   /** The dataset that the owner chose, or the name of the feed for partners. */
   datasetId: id32.nullable(),
   feed: line(120).nullable(),
+  /** The owner's private name for that dataset. The partner sees only `title`. */
+  datasetName: z.string().exactOptional(),
   /** The part of the dataset that the partner gets. Deleting either of the two ends the share. */
   partId: id32.exactOptional(),
   /**

@@ -56,14 +56,14 @@ export class QueuedSales {
     const { openHome } = this.#member;
     const { plan, ...choice } = request;
     let sealed: QueuedSale['sealed'] = null;
-    if (choice.datasetId !== undefined && plan.sealed) {
-      const source = await requireDataset(openHome, choice.datasetId as Hex);
+    const source = choice.datasetId === undefined ? undefined : await requireDataset(openHome, choice.datasetId as Hex);
+    if (source !== undefined && plan.sealed) {
       const cut = { columns: choice.columns, fromMs: choice.fromMs, toMs: choice.untilMs };
       const { footprint } = await planPart(openHome, source, cut, choice.original, { signal });
       sealed = (await footprintComparer(openHome))(footprint);
       await openHome.membership.noteSeals();
     }
-    return this.#add(choice, { decision: { kind: 'share', request }, title: plan.title, exposure: null, sealed });
+    return this.#add(choice, { decision: { kind: 'share', request }, title: source?.name ?? plan.title, exposure: null, sealed });
   }
 
   /**

@@ -11,9 +11,9 @@ import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import { watchFor } from '../../../platform/member/work/progress.ts';
 import type { Watch } from '../../../platform/rules/workflows/watch.ts';
-import { SLOTS_MAX, TITLE_LENGTH_MAX } from '../../../proofs/conditions/requirement.ts';
+import { SLOTS_MAX } from '../../../proofs/conditions/requirement.ts';
 import { requireDataset } from '../../../trade/datasets/datasets.ts';
-import { makePart, type PlannedPart, planPart, sameParts } from '../../../trade/datasets/parts.ts';
+import { daysOf, makePart, type PlannedPart, planPart, sameParts } from '../../../trade/datasets/parts.ts';
 import { requireVersion2Dataset } from '../../../trade/datasets/terms-of-use.ts';
 import { originalOf } from '../../../trade/owner/contents.ts';
 import { newestListing, type StoredListing } from '../../listings/listing-records.ts';
@@ -52,7 +52,8 @@ export async function planDatasetShare(
   const planned = await planPart(openHome, source, cut, original, { signal });
   const columns = planned.plan.columns.map(({ column }) => column);
   const conditions = ranges ? undefined : leastConditions(columns);
-  const title = source.name.slice(0, TITLE_LENGTH_MAX).toWellFormed();
+  // The title goes into plain mail, so by default it holds neither the dataset's private name nor a column.
+  const title = choice.title ?? `Readings ${daysOf(planned.plan) ?? ''}`.trim();
 
   const sealed = wantsSeal(choice);
   const conditionsNeedingConsent = sealed && !choice.publicConditions ? conditions : undefined;
@@ -138,7 +139,8 @@ const isRunningWith = (stored: StoredListing, partner: string) => !newestListing
 
 function isSameShare(stored: StoredListing, draft: ListingDraft, partner: string): boolean {
   const listing = newestListing(stored);
-  const isSame = (['datasetId', 'price', 'terms', 'conditions'] as const).every((field) => isDeepStrictEqual(listing[field], draft[field]));
+  const fields = ['datasetId', 'title', 'price', 'terms', 'conditions'] as const;
+  const isSame = fields.every((field) => isDeepStrictEqual(listing[field], draft[field]));
   return isSame && isRunningWith(stored, partner);
 }
 

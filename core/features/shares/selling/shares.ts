@@ -146,6 +146,8 @@ function requireConsistent(choice: ShareChoice): void {
     throw shareError('SHARE_INVALID', say`A share needs one dataset, feed or source.`);
   if (choice.datasetId === undefined && count(choice.columns, choice.original, choice.ranges) > 0)
     throw shareError('SHARE_INVALID', say`You can choose columns, the original file and ranges only when you share a dataset.`);
+  if (choice.datasetId === undefined && choice.title !== undefined)
+    throw shareError('SHARE_INVALID', say`You can choose a title only when you share a dataset.`);
   if (choice.source === undefined && count(choice.series, choice.periodSeconds, choice.every) > 0)
     throw shareError('SHARE_INVALID', say`You can choose series, a period and rows only when you share a source.`);
 }

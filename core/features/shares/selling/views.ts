@@ -10,6 +10,7 @@ import { viewOfError } from '../../../platform/hosting/link.ts';
 import type { LocalHome, ReadingHome } from '../../../platform/member/home/ports.ts';
 import { confirmedNames } from '../../../platform/member/membership/names/directory.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
+import { datasetNameOf } from '../../../trade/datasets/offer-parts.ts';
 import { sales } from '../../../trade/owner/offers.ts';
 import { acknowledgedPeriods } from '../../channels/selling/acknowledged.ts';
 import { newestListing } from '../../listings/listing-records.ts';
@@ -88,6 +89,8 @@ export async function describeShare(
   const price = acceptedPrice(own, book, openHome);
   const unsent = selling.sendingError(shareId);
   const obstacle = state === 'ended' ? null : ((await selling.own(listingId))?.obstacle ?? (unsent ? viewOfError(unsent) : null));
+  const datasetId = stored.sourceId ?? listing.datasetId;
+  const datasetName = datasetId && (await datasetNameOf(openHome, datasetId));
   const readDelivery = () => (book === undefined ? unknown : deliveryOf(openHome, own, book, { price, obstacle, isMachine }));
 
   return {
@@ -103,7 +106,8 @@ export async function describeShare(
     periodSeconds: feed?.cadence.periodSeconds ?? null,
     fromMs: share.fromMs,
     untilMs: share.untilMs,
-    datasetId: stored.sourceId ?? listing.datasetId,
+    datasetId,
+    ...(datasetName && { datasetName }),
     ...(stored.sourceId && listing.datasetId && { partId: listing.datasetId }),
     feed: feed && title,
     state,
