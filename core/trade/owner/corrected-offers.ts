@@ -40,7 +40,7 @@ export async function withdrawCorrected(member: MemberContext, offerIds: readonl
       (error: unknown) => (isAppError(error) ? viewOfError(error) : Promise.reject(error)),
     );
     const sale = await documents.load(saleDocument(offerId));
-    // A listing may have taken its offer back in the meantime, which would leave a failed job.
+    // The feature that made an offer may have removed it in the meantime, which leaves a failed job.
     if (sale === undefined) await agenda.remove(job);
     if (sale === undefined || (sale.state === 'ended' && sale.outcome === 'unsold')) withdrawn.push({ offerId, obstacle: null });
     else if (obstacle !== null) withdrawn.push({ offerId, obstacle });
