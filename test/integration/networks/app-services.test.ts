@@ -202,7 +202,7 @@ describe('two profiles of the app', () => {
     const stop = new AbortController();
     const cancelled = owner.ask(
       'offer.make',
-      { requestId, datasetId, columns: [1], part: { original: true } },
+      { requestId, datasetId, columns: [1] },
       { signal: stop.signal, onProgress: (progress) => (progress as { step: string }).step === 'proved' && stop.abort() },
     );
     await expect(cancelled).rejects.toMatchObject({ name: 'AbortError' });
