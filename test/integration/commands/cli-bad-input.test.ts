@@ -149,7 +149,7 @@ describe('the command line', () => {
       expect(await succeeds(`dataset list --home ${home()}`)).toContain('encrypted');
     });
     const output = await succeeds(`dataset publish ${dataset} --home ${home()}`);
-    expect(output).toMatch(/^Unlike the app, this command also proves every reading now\..*\nuploaded\nrecorded\nready\n/);
+    expect(output).toMatch(/^uploaded\nrecorded\nready\n/);
     expect(await succeeds(`dataset history ${dataset} --home ${home()}`)).toMatch(/UTC +block \d+ +DataRecorded\n$/);
   });
 
