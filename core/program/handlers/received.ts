@@ -20,6 +20,7 @@ import { matches, pageOf } from '../../platform/operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import { sha256OfFile } from '../../platform/proving/artifact-files.ts';
 import { replacing } from '../../platform/system/atomic-file.ts';
+import { hasReceived } from '../../platform/tables/received-files.ts';
 import { isUnconverted } from '../../platform/tables/table-folder.ts';
 import { renamedColumns } from '../../proofs/conditions/as-requested.ts';
 import { loadOrigin } from '../../trade/buyer/origin.ts';
@@ -59,7 +60,7 @@ export function receivedHandlers(member: MemberContext): Omit<Handlers<'received
       await requireNotDeleted(openHome, offerId);
       const tables = await openHome.tables;
       const hasTable = !isUnconverted(tables.receivedFolder(offerId));
-      const table = hasTable ? await tables.received(offerId) : undefined;
+      const table = hasTable && hasReceived(openHome, offerId) ? await tables.received(offerId) : undefined;
       const isTable = table?.original === null;
       // A script may expect the owner's workbook, and CSV under that name could not be opened.
       const format = extname(path).slice(1).toLowerCase();

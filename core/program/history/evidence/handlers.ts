@@ -16,7 +16,7 @@ import type { TradeOffer } from '../../../platform/rules/market/market.ts';
 import { replacing } from '../../../platform/system/atomic-file.ts';
 import { copyToNewFile } from '../../../platform/tables/copy-to-new-file.ts';
 import type { KeyedFolder } from '../../../platform/tables/keyed-folder.ts';
-import { holdsTable, readTableDocument, type TableDocument } from '../../../platform/tables/table-folder.ts';
+import { holdsTable, readTableDocument, sentOriginal, type TableDocument } from '../../../platform/tables/table-folder.ts';
 import { onlySigned } from '../../../trade/operations/purchases.ts';
 import { datasetDocument } from '../../../trade/rules/datasets/dataset-record.ts';
 import { packEvidence } from '../../evidence/archive.ts';
@@ -72,7 +72,7 @@ async function saveEvidence(member: MemberContext, request: RequestOf<'evidence.
     version: isVersion3 ? 3 : 2,
     ...collected,
     quality,
-    table: included && { originalSha256: included.document.original?.sha256 ?? null },
+    table: included && { originalSha256: sentOriginal(included.document)?.sha256 ?? null },
   };
   const recorded = await readRecordedTrade(evidence, network).catch((error: unknown) => {
     if (!(error instanceof VerificationError)) throw error;
