@@ -350,7 +350,8 @@ const shared = {
 };
 const confirmedName = (printedName: string) => flat(object({ name: named(printedName, text) }).nullable());
 const ownerSide = {
-  ...pick(shareView, 'listingId', 'datasetId', 'datasetName', 'with', 'openOffers', 'stretches', 'backupAtMs'),
+  ...pick(shareView, 'listingId', 'datasetId', 'with', 'openOffers', 'stretches', 'backupAtMs'),
+  datasetName: text.optional(),
   partner: flat(object({ address: named('partner', text), name: confirmedName('partnerName') }).nullable()),
   attempts: list({ address: text, name: confirmedName('name'), atMs: named('time', int), canBeConfirmed: flag }),
 };

@@ -12,7 +12,8 @@ const lockPorts = {
   'homes-c9ea441.tar.zst': 19_992,
   'homes-61c4464.tar.zst': 19_993,
   'homes-91ee2ac.tar.zst': 19_994,
-  'homes-502106e.tar.zst': 19_995,
+  // This network has the ports of the two companies in the archive above.
+  'homes-502106e.tar.zst': 19_994,
   'homes-f609027.tar.zst': 19_996,
   'homes-b475e34.tar.zst': 19_997,
   'homes-fa00929.tar.zst': 19_998,
