@@ -7,6 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { networkFolders } from '../../../core/platform/network-file/folders.ts';
 import { startTradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 import { projectRoot } from '../../tidy/project.ts';
+import { tableCsvOf } from '../../kit/tables/table-csv.ts';
 
 async function outputOf(...args: string[]): Promise<string> {
   return (await promisify(execFile)(process.execPath, args, { cwd: projectRoot })).stdout;
@@ -31,5 +32,5 @@ test('an owner sells to a buyer through storage nodes, and none of them loads a 
   const savedAs = join(net.folder, 'bought.csv');
   const purchase = await outputOf('test/kit/plain-trade/main.ts', JSON.stringify({ storageNodes, owner, buyer, file, savedAs }));
   expect(JSON.parse(purchase)).toMatchObject({ state: 'ended', outcome: 'paid', keyDelivery: { by: 'proxies' } });
-  expect(readFileSync(savedAs, 'utf8')).toBe(readFileSync(file, 'utf8'));
+  expect(readFileSync(savedAs, 'utf8')).toBe(await tableCsvOf(file));
 });
