@@ -107,7 +107,7 @@ test('both sides see a pause, also without status messages', async () => {
   await expectCustomer('paused');
   await expectMaker('paused', { working: 0, troubled: 0 });
   expect(await received()).toMatchObject({ status: null, health: { state: 'stopped', cause: 'paused' } });
-  await supplied('resume', 'presses', 'press1');
+  await supplied('resume', 'presses', 'press1', '--skip-paused');
 });
 
 test('a restored machine needs consent until it is confirmed', async () => {

@@ -44,7 +44,7 @@ test('neither a pause nor its skipped hour shows a value', async () => {
   await supplied('pause', 'presses', 'press1');
   await expect.poll(status, patiently).toMatchObject({ state: 'paused', hasProblem: false, values: [] });
   const hour = new Date().getUTCHours();
-  await supplied('resume', 'presses', 'press1');
+  await supplied('resume', 'presses', 'press1', '--skip-paused');
   await expect.poll(status, patiently).not.toMatchObject({ state: 'paused' });
   expect(await status()).toSatisfy(
     ({ state, values }) => (state === 'waiting' && values.length === 0) || new Date().getUTCHours() !== hour,

@@ -81,7 +81,7 @@ test('a status ends a pause whose last letter is withheld', async () => {
   await supplied('pause', 'presses', 'press1');
   await expect.poll(offered, patiently).toMatchObject({ state: 'paused' });
   mailbox.withholdsAfterMs = Date.now();
-  await supplied('resume', 'presses', 'press1');
+  await supplied('resume', 'presses', 'press1', '--skip-paused');
   await expect.poll(offered, patiently).toMatchObject({ state: 'running' });
   await expect.poll(async () => (await received()).health.cause, patiently).not.toBe('paused');
 });
