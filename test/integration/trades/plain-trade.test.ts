@@ -6,8 +6,8 @@ import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { networkFolders } from '../../../core/platform/network-file/folders.ts';
 import { startTradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
-import { projectRoot } from '../../tidy/project.ts';
 import { tableCsvOf } from '../../kit/tables/table-csv.ts';
+import { projectRoot } from '../../tidy/project.ts';
 
 async function outputOf(...args: string[]): Promise<string> {
   return (await promisify(execFile)(process.execPath, args, { cwd: projectRoot })).stdout;

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, expect, test } from 'vitest';
+import { withoutSlowNotices } from '../../kit/commands/command-line.ts';
 import { stepsInReadme } from '../../kit/commands/manual-commands.ts';
 import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
 import { plainNode } from '../../kit/runner/runtime.ts';
@@ -28,7 +29,7 @@ test('the demo passes every stage and check', async () => {
   const demo = ['scripts/run.mjs', 'demo', '--rows', '600'];
   // The call rejects unless the exit code is 0.
   const { stdout: output, stderr: errors } = await promisify(execFile)(plainNode, demo, { cwd: projectRoot, env });
-  expect(errors).toBe('');
+  expect(withoutSlowNotices(errors)).toBe('');
   expect(output.match(/(?<=^Step )\d+: .*/gm)).toEqual(stepsInReadme().map((title, index) => `${index + 1}: ${title}`));
   expect(output).toContain('9 services run');
   expect(output).toContain('600 rows of 2 columns, without the original file');
