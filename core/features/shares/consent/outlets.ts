@@ -83,7 +83,8 @@ async function datasetOutlets({ openHome, agenda }: MemberContext): Promise<Outl
     const { datasetId, sealedData, title } = newestListing(stored);
     if (!sealedData || datasetId === null) continue;
     sealedIds.add(datasetId);
-    for (const { shareId } of sharesOf(stored)) await add(datasetId, { id: shareId, name: title, isSealed: true });
+    const name = (await datasetNameOf(openHome, stored.sourceId ?? datasetId)) ?? title;
+    for (const { shareId } of sharesOf(stored)) await add(datasetId, { id: shareId, name, isSealed: true });
   }
 
   const mayBeUploaded = (work: DatasetWork) =>
