@@ -21,6 +21,7 @@ type BoxPurpose =
   | 'listing-preview'
   | 'sealed-listing'
   | 'inner-key'
+  | 'complaint'
   | 'channel-key'
   | 'fleet-letter'
   | 'fleet-status';

@@ -19,7 +19,7 @@ import { bindingClaimIn } from '../platform/rules/market/preview-claim.ts';
 import type { Watch } from '../platform/rules/workflows/watch.ts';
 import { inspectTable } from '../platform/tables/import/inspect.ts';
 import { advanceBuying } from '../program/policies/buyer.ts';
-import { advanceSale, advanceTable, draftSale } from '../program/policies/owner-steps.ts';
+import { advanceSale, draftSale } from '../program/policies/owner-steps.ts';
 import { type Requirement, testsAsked } from '../proofs/conditions/requirement.ts';
 import { describeTest } from '../proofs/quality/sentences.ts';
 import { saveBought } from '../trade/buyer/purchases.ts';
@@ -27,7 +27,7 @@ import { publishRequest, requests, saveRequestDraft } from '../trade/buyer/reque
 import { datasets } from '../trade/datasets/datasets.ts';
 import { knownParts } from '../trade/datasets/lineage.ts';
 import { makePart } from '../trade/datasets/parts.ts';
-import { importTable, proveReadings } from '../trade/datasets/tables.ts';
+import { advanceTable, importTable, proveReadings } from '../trade/datasets/tables.ts';
 import { fetchPreview } from '../trade/market/previews/previews.ts';
 import { requirePublishedRequest } from '../trade/market/requests/published-requests.ts';
 import { offeredData } from '../trade/owner/offered-data.ts';

@@ -12,7 +12,6 @@ import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';
 import { english } from '../../core/base/sentence.ts';
 import { boxOverheadBytes } from '../../core/crypto/message-box.ts';
 import { BLOCK_ROWS } from '../../core/dataset/table/constants.ts';
-import { sealIn } from '../../core/features/listings/rules/seals/keys.ts';
 import { decodeHeader, encodeHeader } from '../../core/ledger/block.ts';
 import { VerificationError } from '../../core/ledger/chain-verifier.ts';
 import { parseGenesisDocument } from '../../core/ledger/genesis.ts';
@@ -28,6 +27,7 @@ import { describeConditions } from '../../core/program/evidence/rules/report.ts'
 import { type CheckTools, checkTrade } from '../../core/program/evidence/rules/trade.ts';
 import type { CheckedChain } from '../../core/program/evidence/rules/transactions.ts';
 import { verifyEvidence } from '../../core/program/evidence/verify.ts';
+import { sealIn } from '../../core/trade/rules/seals/inner-key.ts';
 import { certificateFor } from '../kit/ledger/certified-proposer.ts';
 import { documentIn, evidenceVectors, type Files } from '../kit/tables/evidence-files.ts';
 import { largeEvidence } from '../kit/tables/large-evidence.ts';

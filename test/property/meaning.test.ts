@@ -14,7 +14,7 @@ import { english, type LocalizedText } from '../../core/base/sentence.ts';
 import { type ExportFormat, exportFormats } from '../../core/dataset/table/exported.ts';
 import { greater } from '../../core/dataset/table/integers.ts';
 import { loadPoseidon } from '../../core/platform/proving/poseidon.ts';
-import { TableDatasets } from '../../core/program/table-worker/table-datasets.ts';
+import { HomeTables } from '../../core/platform/tables/home-tables.ts';
 import { columnMappingOf } from '../../core/proofs/conditions/column-mapping.ts';
 import { columnsAsked } from '../../core/proofs/conditions/columns-asked.ts';
 import type { Requirement } from '../../core/proofs/conditions/requirement.ts';
@@ -45,7 +45,7 @@ const datasetId = toHex(new Uint8Array(32).fill(1));
 /** Imports a file without answering any question, commits to it, encrypts it, and checks it as a buyer does. */
 async function sell(table: MeasuredTable, fileName: string) {
   const home = mkdtempSync(join(folder, 'home-'));
-  const tables = new TableDatasets(home, loadPoseidon, testKeys);
+  const tables = new HomeTables(home, loadPoseidon, testKeys);
   writeFileSync(join(home, fileName), fileWriters[fileName]?.(table) ?? '');
   const choices = { units: new Map(), answers: { zone: 'Europe/Berlin' } };
   const { report } = await tables.importTable(join(home, fileName), datasetId, choices, {});

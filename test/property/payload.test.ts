@@ -19,8 +19,8 @@ import { encodeManifest } from '../../core/dataset/table/payload.ts';
 import { decimalsOf, EMPTY } from '../../core/dataset/table/table.ts';
 import { loadPoseidon } from '../../core/platform/proving/poseidon.ts';
 import { encryptToFile } from '../../core/platform/system/encrypted-file.ts';
+import { openTable } from '../../core/platform/tables/received-table.ts';
 import { keyed } from '../kit/crypto/folder-keys.ts';
-import { openTable } from '../kit/tables/payloads.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-payload-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -15,7 +15,7 @@ import { type Template, templateText } from '../../core/features/feeds/rules/tem
 import { supplyDocument } from '../../core/features/fleets/supplies/record.ts';
 import { columnsHash } from '../../core/features/listings/rules/delivery.ts';
 import { KEY_COLUMN, openKeyCell } from '../../core/features/listings/rules/seals/key-trade.ts';
-import { innerKeyOf, openInnerKey, partnerKeyOf } from '../../core/features/listings/rules/seals/keys.ts';
+import { partnerKeyOf } from '../../core/features/listings/rules/seals/partner-key.ts';
 import type { ShareChoice } from '../../core/features/shares/operations/shares.ts';
 import type { OpenHome } from '../../core/platform/member/home/open-home.ts';
 import type { Call } from '../../core/platform/member/work/member-context.ts';
@@ -26,6 +26,7 @@ import { createMemberHome } from '../../core/program/home/home-opening.ts';
 import { type MemberProgram, openProgram } from '../../core/program/member/program.ts';
 import { admit } from '../../core/program/operator/admissions.ts';
 import { openOwnAuthority } from '../../core/program/operator/operator.ts';
+import { innerKeyOf, openInnerKey } from '../../core/trade/rules/seals/inner-key.ts';
 import { sendLines } from '../kit/sources/line-protocol.ts';
 import type { Secret } from './encodings.ts';
 import { key, text } from './known-secrets.ts';

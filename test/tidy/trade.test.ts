@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import { projectFiles, readProjectFile } from './project.ts';
 
 /** In the trade, "share" alone means a key share, so the feature is recognised by its id and its partner. */
-const feature = /feed|listing|subscription|channel|fleet|alarm|seal|shareId|partner/i;
-/** These names mean something else: the encryption of messages and of a home's files, and a released error code of the catalogue. */
-const otherMeanings = /sealBox|sealed-document|sealedFiles|\}\.sealed`|tls === 'sealed'|LISTING_INVALID/g;
+const feature = /feed|listing|subscription|channel|fleet|alarm|shareId|partner/i;
+/** A released error code of the catalogue. */
+const otherMeanings = /LISTING_INVALID/g;
 
 test('only the stored records and the views of the trade name a feature', () => {
   const files = projectFiles().filter((file) => /^core\/trade\/.*\.ts$/.test(file));

@@ -6,10 +6,11 @@ import { expect, test } from 'vitest';
 import { nodeAead } from '../../core/platform/system/node-aead.ts';
 import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';
 import { addressOfPrivateKey } from '../../core/crypto/key-derivation.ts';
-import { listingIdOf } from '../../core/features/listings/rules/listing.ts';
-import { innerKeyOf, partnerKeyOf } from '../../core/features/listings/rules/seals/keys.ts';
-import { signOrigin } from '../../core/features/listings/rules/seals/origin.ts';
-import { sealPayload } from '../../core/features/listings/rules/seals/payload.ts';
+import { listingIdOf } from '../../core/platform/rules/seals/derived.ts';
+import { innerKeyOf } from '../../core/trade/rules/seals/inner-key.ts';
+import { partnerKeyOf } from '../../core/features/listings/rules/seals/partner-key.ts';
+import { signOrigin } from '../../core/platform/rules/seals/origin.ts';
+import { sealPayload } from '../../core/platform/rules/seals/payload.ts';
 
 const filled = (byte: string): Hex => `0x${byte.repeat(32)}`;
 const privateKey = fromHex(filled('11'));

@@ -1,11 +1,14 @@
 /** Unpacks and checks the table of a data message, one period that came through a channel (docs/spec/channels.md). */
+
 import { readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { FieldHash } from '../../dataset/field.ts';
 import { TOO_LARGE } from '../../dataset/table/size-limit.ts';
 import type { Table } from '../../dataset/table/table.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
+import { openPayload } from '../../platform/rules/seals/payload.ts';
 import { renameDurably, writing } from '../../platform/system/atomic-file.ts';
+import { nodeAead } from '../../platform/system/node-aead.ts';
 import { TABLE_BYTES_MAX } from '../../platform/tables/archiving.ts';
 import type { KeyedFolder } from '../../platform/tables/keyed-folder.ts';
 import { checkPayload, type ExpectedTable } from '../../platform/tables/received-table.ts';
@@ -14,7 +17,6 @@ import { misfitColumn } from '../feeds/tables/columns.ts';
 import type { ListedSeries } from '../feeds/tables/shapes.ts';
 import { deliveryOf, matchesDelivery } from '../listings/rules/delivery.ts';
 import type { Listing } from '../listings/rules/listing.ts';
-import { tableSeals } from '../listings/table-seals.ts';
 import type { PeriodRange } from '../periods/rules/periods.ts';
 import type { MessageRefusal } from './rules/acknowledgement.ts';
 
@@ -45,7 +47,7 @@ export async function openMessageTable(
   options: TransferOptions,
 ): Promise<OpenedTable | MessageRefusal> {
   const checking = { ...folder, path: `${folder.path}.check` };
-  const unpack = () => checkPayload(tableSeals, (read) => decrypt(sealed).then(read), checking, expected, hash, options);
+  const unpack = () => checkPayload((read) => decrypt(sealed).then(read), checking, expected, hash, options);
   const verdict = await writing(folder.path, unpack);
   if (!verdict.ok) return verdict.reason === TOO_LARGE ? 'too-large' : 'invalid';
   try {
@@ -62,7 +64,7 @@ function decrypt({ payload, innerKey }: SealedTable) {
   async function* pieces() {
     yield payload;
   }
-  return tableSeals.open(innerKey, { bytes: payload.length, pieces: pieces() });
+  return openPayload(nodeAead, innerKey, { bytes: payload.length, pieces: pieces() });
 }
 
 async function isAsAgreed(table: Table, { listingId, period, range, columns, supplied }: ExpectedPeriod): Promise<boolean> {

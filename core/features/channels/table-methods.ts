@@ -2,10 +2,10 @@
 
 import type { Sealing } from '../../platform/rules/market/sealed-payload.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
+import { sealedLength, sealPayload } from '../../platform/rules/seals/payload.ts';
 import { nodeAead } from '../../platform/system/node-aead.ts';
 import type { HomeTables, TableFacts } from '../../platform/tables/home-tables.ts';
 import { payloadOf, withTable } from '../../platform/tables/table-folder.ts';
-import { sealedLength, sealPayload } from '../listings/rules/seals/payload.ts';
 import { type ExpectedPeriod, openMessageTable, type SealedTable } from './message-table.ts';
 
 export function channelTableMethods(tables: HomeTables) {

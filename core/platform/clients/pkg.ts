@@ -27,6 +27,7 @@ import { AccountKey } from '../rules/chain/signatures.ts';
 import {
   type ComparisonResponse,
   comparisonResponseSchema,
+  complaintReceiptSchema,
   type JudgementResponse,
   judgementResponseSchema,
   tradeMessagesVersion,
@@ -166,6 +167,12 @@ export class PkgClient {
   async comparison(operator: RequestSigner, datasets: readonly [Hex, Hex]): Promise<ComparisonResponse['comparison']> {
     const value = { version: tradeMessagesVersion, datasets };
     return (await this.#post(operator, '/v2/comparisons', value, comparisonResponseSchema)).comparison;
+  }
+
+  /** Gives the judge a buyer's complaint about a sale. It succeeds once the judge has stored it. Safe to repeat. */
+  async complain(offerId: bigint, box: Hex, signal?: AbortSignal): Promise<void> {
+    const value = { version: 3, offerId: String(offerId), box };
+    await this.#connection.requestJson({ method: 'POST', path: '/v3/complaints', value, signal }, complaintReceiptSchema);
   }
 
   /** Returns the judge's findings on an offer. Returns null while the judge is still checking. Only the operator may call this. */

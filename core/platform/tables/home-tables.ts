@@ -49,11 +49,13 @@ import type { TestResult } from '../../proofs/quality/evaluate.ts';
 import { evaluateTests } from '../../proofs/quality/table-tests.ts';
 import { type TestsTrial, tryTests } from '../../proofs/quality/trial.ts';
 import { sha256OfFile } from '../proving/artifact-files.ts';
-import type { Sealing, Seals } from '../rules/market/sealed-payload.ts';
+import type { Sealing } from '../rules/market/sealed-payload.ts';
 import type { TransferOptions } from '../rules/messages/service-ports.ts';
+import { sealPayload } from '../rules/seals/payload.ts';
 import { renameDurably, writing } from '../system/atomic-file.ts';
 import { encryptToFile } from '../system/encrypted-file.ts';
 import { KeyedFile, sha256OfKeyed } from '../system/keyed-file.ts';
+import { nodeAead } from '../system/node-aead.ts';
 import { releaseGarbage } from '../system/small-heap.ts';
 import { copyToNewFile, saveOriginal } from './copy-to-new-file.ts';
 import { type Exported, type ExportFile, type ExportTarget, exportJoined, exportTable, type JoinedOffer } from './export/export-table.ts';
@@ -176,14 +178,12 @@ export interface TableWorker extends PlainTables {}
  */
 export class HomeTables extends HomeFolders {
   readonly hash: () => Promise<FieldHash>;
-  readonly #seals: Seals;
   readonly #committing = createKeyedQueue<Hex>();
   readonly #checking = createKeyedQueue<Hex>();
 
-  constructor(home: string, hash: () => Promise<FieldHash>, keys: FolderKeys, seals: Seals) {
+  constructor(home: string, hash: () => Promise<FieldHash>, keys: FolderKeys) {
     super(home, keys);
     this.hash = hash;
-    this.#seals = seals;
   }
 
   /** Imports a table into a temporary folder. `finishImport` completes the import. */
@@ -587,7 +587,7 @@ export class HomeTables extends HomeFolders {
     const { signal, onProgress } = options;
     const { seal } = facts;
     const report = await encryptToFile({
-      source: seal ? this.#seals.seal(seal, { bytes, pieces: source() }) : source(),
+      source: seal ? sealPayload(nodeAead, seal, { bytes, pieces: source() }) : source(),
       outputPath,
       encapsulatedKey: key,
       label,
@@ -601,9 +601,9 @@ export class HomeTables extends HomeFolders {
     // V8 would therefore not start a collection by itself for a long time.
     if (bytes > LARGE_PAYLOAD_BYTES) releaseGarbage();
     const tableKey = { key, label, innerKey: seal?.innerKey };
-    if (await holdsNotedPayload(this.#seals, outputPath, tableKey, own, datasetRoot, signal)) return encrypted;
+    if (await holdsNotedPayload(outputPath, tableKey, own, datasetRoot, signal)) return encrypted;
     const expected = { datasetId: facts.datasetId, datasetRoot, asked: null, origin: seal && { owner: seal.owner, sealedFor: null } };
-    const verdict = await openTable(this.#seals, outputPath, checkingFolderOf(own), tableKey, expected, await this.hash(), options);
+    const verdict = await openTable(outputPath, checkingFolderOf(own), tableKey, expected, await this.hash(), options);
     await rm(checkingFolderOf(own).path, { recursive: true, force: true });
     if (verdict.ok) return encrypted;
     throw new AppError('DATASET_NOT_SOUND', {
@@ -623,7 +623,7 @@ export class HomeTables extends HomeFolders {
   ): Promise<PayloadVerdict> {
     const folder = this.receivedFiles(offerId);
     const ciphertext = this.ciphertextPath(datasetId);
-    const verdict = await openTable(this.#seals, ciphertext, checkingFolderOf(folder), key, expected, await this.hash(), options);
+    const verdict = await openTable(ciphertext, checkingFolderOf(folder), key, expected, await this.hash(), options);
     // A failed check is the owner's fault only if the encrypted file matches the hash on the chain.
     if (!verdict.ok && (await sha256OfFile(ciphertext, options.signal)) !== expected.ciphertextHash) {
       await rm(ciphertext, { force: true });
@@ -642,15 +642,7 @@ export class HomeTables extends HomeFolders {
   /** Restores the owner's lost dataset folder from the encrypted file. */
   async bringBack(datasetId: Hex, key: TableKey, expected: ExpectedTable, options: TransferOptions): Promise<PayloadVerdict> {
     const folder = this.ownFiles(datasetId);
-    const verdict = await openTable(
-      this.#seals,
-      this.ciphertextPath(datasetId),
-      checkingFolderOf(folder),
-      key,
-      expected,
-      await this.hash(),
-      options,
-    );
+    const verdict = await openTable(this.ciphertextPath(datasetId), checkingFolderOf(folder), key, expected, await this.hash(), options);
     if (verdict.ok) {
       await renameDurably(checkingFolderOf(folder).path, folder.path);
     }

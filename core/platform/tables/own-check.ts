@@ -8,7 +8,6 @@ import { ByteSource } from '../../base/byte-source.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { type Manifest, readManifest, UnknownPayloadVersion } from '../../dataset/table/payload.ts';
 import { MalformedTable } from '../../dataset/table/table.ts';
-import type { Seals } from '../rules/market/sealed-payload.ts';
 import { type KeyedFolder, readNote, writeNote } from './keyed-folder.ts';
 import { isUndecryptable, readPayload, type TableKey } from './payload-file.ts';
 import { payloadOf, readTableDocument, sentOriginal } from './table-folder.ts';
@@ -26,7 +25,6 @@ export async function notePayload(folder: KeyedFolder, seed: Hex, root: bigint, 
 
 /** Whether a file decrypts to the payload that was noted for `root`. If not, only the full check (`openTable`) can tell what it holds. */
 export async function holdsNotedPayload(
-  seals: Seals,
   ciphertext: string,
   key: TableKey,
   folder: KeyedFolder,
@@ -34,7 +32,7 @@ export async function holdsNotedPayload(
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
   try {
-    return await readPayload(seals, ciphertext, key, signal, async (payload) => {
+    return await readPayload(ciphertext, key, signal, async (payload) => {
       const bytes = new ByteSource(payload.pieces, truncated);
       const { sha256, original } = await hashTable(bytes, payload.bytes);
       const ofOriginal = original && (await hashNext(bytes, original.size, createHash('sha256')));

@@ -1,12 +1,15 @@
 /**
- * Decrypts a dataset's file, and streams its content, the payload. The payload of a sealed share has a second layer of encryption, whose
- * "inner key" only the owner and its partners have. That layer is removed too.
+ * Decrypts a dataset's file, and streams its content, the payload. A sealed payload has a second layer of encryption, whose
+ * "inner key" comes with an offer. That layer is removed too.
  */
+
 import { type AppError, isAppError } from '../../base/app-error.ts';
 import type { ErrorCode } from '../../base/error-codes/index.ts';
 import type { FileLabel } from '../../crypto/file-stream.ts';
-import { beginsSealed, type PayloadStream, type Seals } from '../rules/market/sealed-payload.ts';
+import { beginsSealed, type PayloadStream } from '../rules/market/sealed-payload.ts';
+import { openPayload } from '../rules/seals/payload.ts';
 import { readDecrypted } from '../system/encrypted-file.ts';
+import { nodeAead } from '../system/node-aead.ts';
 
 /** The key of an encrypted file, and the other parameters that are needed to decrypt the file. */
 export interface TableKey {
@@ -37,13 +40,12 @@ export class PayloadIsSealed extends Error {
   override name = 'PayloadIsSealed';
 
   constructor() {
-    super('the data is sealed for the partners of a share');
+    super('the data is sealed, and its offer has no key to the seal');
   }
 }
 
 /** Calls `read` with the decrypted payload. @throws PayloadIsSealed, MalformedTable, and the errors of `readDecrypted` */
 export function readPayload<Result>(
-  seals: Seals,
   inputPath: string,
   { key, label, innerKey }: TableKey,
   signal: AbortSignal | undefined,
@@ -55,7 +57,7 @@ export function readPayload<Result>(
     const decrypted = { bytes: label.plaintextBytes, pieces: startingWith(first, blocks) };
     if (!beginsSealed(first)) return read({ ...decrypted, origin: null });
     if (innerKey === undefined) throw new PayloadIsSealed();
-    return read(await seals.open(innerKey, decrypted));
+    return read(await openPayload(nodeAead, innerKey, decrypted));
   });
 }
 

@@ -1,7 +1,7 @@
 /**
  * Compares a payload (the decrypted content of a dataset's file) with the dataset's record on the chain (docs/spec/trade.md, "The judge").
  * A buyer runs this check before confirming a sale.
- * If the buyer does not confirm, the operator's judge service runs the same check, so both reach the same result.
+ * If the buyer complains, the judges run the same check, so both reach the same result.
  */
 
 import { mkdir, rm } from 'node:fs/promises';
@@ -12,11 +12,13 @@ import type { FieldHash } from '../../dataset/field.ts';
 import { type Commitment, commitTable } from '../../dataset/table/commitment.ts';
 import { type Manifest, manifestHashOf, readManifest, UnknownPayloadVersion } from '../../dataset/table/payload.ts';
 import { isWithinBound, type SizeBound, TOO_LARGE } from '../../dataset/table/size-limit.ts';
-import { MalformedTable } from '../../dataset/table/table.ts';
+import { type Column, MalformedTable } from '../../dataset/table/table.ts';
 import { type Requirement, SLOTS_MAX } from '../../proofs/conditions/requirement.ts';
 import { hasCollidingText } from '../../proofs/conditions/texts.ts';
-import { type CheckedSeal, type ExpectedOrigin, NOT_SEALED, noSeals, type Seals } from '../rules/market/sealed-payload.ts';
+import { isMet, tryColumns } from '../../proofs/conditions/trial.ts';
+import { type CheckedSeal, type ExpectedOrigin, NOT_SEALED } from '../rules/market/sealed-payload.ts';
 import type { TransferOptions } from '../rules/messages/service-ports.ts';
+import { checkOrigin } from '../rules/seals/origin.ts';
 import type { KeyedFolder } from './keyed-folder.ts';
 import { isUndecryptable, type Payload, PayloadIsSealed, readPayload, type TableKey } from './payload-file.ts';
 import { TableFile } from './table-file.ts';
@@ -28,7 +30,7 @@ export interface ExpectedTable {
   readonly datasetRoot: bigint;
   /**
    * The buyer's conditions (the requirement), and the positions of the columns that they apply to. This field is null if there is no
-   * request yet. The check uses both values when it compares text cells with the texts that the buyer requested.
+   * request yet. The check evaluates the proved conditions on these columns.
    */
   readonly asked: { readonly requirement: Requirement; readonly positions: readonly number[] } | null;
   /** Without it, a sealed payload is refused. With `sealedFor`, a payload that is not sealed is refused. */
@@ -42,7 +44,7 @@ export type FailedStep = 2 | 3 | 4;
 
 /** The result of checking a payload: either the table, or the failed step with a reason. */
 export type PayloadVerdict =
-  | { readonly ok: true; readonly document: TableDocument; readonly commitment: Commitment }
+  | { readonly ok: true; readonly document: TableDocument; readonly commitment: Commitment; readonly isSealed: boolean }
   | { readonly ok: false; readonly step: FailedStep; readonly reason: string };
 
 /**
@@ -51,7 +53,6 @@ export type PayloadVerdict =
  * Deletes the folder if the payload fails the check, or if an error occurs.
  */
 export function openTable(
-  seals: Seals,
   ciphertext: string,
   folder: KeyedFolder,
   key: TableKey,
@@ -59,15 +60,11 @@ export function openTable(
   hash: FieldHash,
   options: TransferOptions,
 ): Promise<PayloadVerdict> {
-  return checkPayload(seals, (read) => readPayload(seals, ciphertext, key, options.signal, read), folder, expected, hash, options);
+  return checkPayload((read) => readPayload(ciphertext, key, options.signal, read), folder, expected, hash, options);
 }
-
-/** Like {@link openTable}, for a reader without inner keys. It refuses every sealed payload. */
-export const openPlainTable = openTable.bind(undefined, noSeals);
 
 /** Like {@link openTable}, for a payload that `withPayload` decrypts. */
 export async function checkPayload(
-  seals: Seals,
   withPayload: <Result>(read: (payload: Payload) => Promise<Result>) => Promise<Result>,
   folder: KeyedFolder,
   expected: ExpectedTable,
@@ -79,7 +76,7 @@ export async function checkPayload(
   let kept = false;
   try {
     await mkdir(folder.path, { recursive: true, mode: 0o700 });
-    const manifest = await withPayload((payload) => unpack(seals, payload, folder, expected, signal));
+    const manifest = await withPayload((payload) => unpack(payload, folder, expected, signal));
     const { document, original } = manifest;
     const table = await openCells(folder, document, signal);
     try {
@@ -92,9 +89,11 @@ export async function checkPayload(
       const { asked } = expected;
       if (asked !== null && (await hasCollidingText(table, asked.requirement, asked.positions.slice(0, SLOTS_MAX))))
         return { ok: false, step: 4, reason: 'a text differs from the requested text but has the same hash' };
+      if (asked !== null && !meetsProvedConditions(table.columns, commitment, asked))
+        return { ok: false, step: 4, reason: CONDITIONS_NOT_MET };
       await writeTableDocument(folder, document);
       kept = true;
-      return { ok: true, document, commitment };
+      return { ok: true, document, commitment, isSealed: manifest.isSealed };
     } finally {
       await table.close();
     }
@@ -109,32 +108,43 @@ export async function checkPayload(
   }
 }
 
+export const CONDITIONS_NOT_MET = 'the data does not meet the proved conditions';
+
+/** The offer's proof shows the same, but whoever knows the secrets of the proving key can forge one. */
+export function meetsProvedConditions(
+  columns: readonly Column[],
+  commitment: Commitment,
+  { requirement, positions }: NonNullable<ExpectedTable['asked']>,
+): boolean {
+  const known = columns.map((column, position) => ({ ...column, facts: commitment.columns[position]?.facts ?? [] }));
+  return isMet(tryColumns({ ...requirement, slots: requirement.slots.slice(0, SLOTS_MAX) }, known, positions), true);
+}
+
 class FalseOrigin extends Error {}
 
 /**
  * Checks that the owner has signed a sealed payload for the expected root hash, before any cell is unpacked.
  * The caller then checks that the table has that root.
  */
-function requireOrigin(seals: Seals, text: string | null, manifest: Manifest, expected: ExpectedTable): CheckedSeal | undefined {
+function requireOrigin(text: string | null, manifest: Manifest, expected: ExpectedTable): CheckedSeal | undefined {
   const { origin, datasetId, datasetRoot } = expected;
   if (text === null && !origin?.sealedFor) return undefined;
   if (text === null || origin === undefined) throw new FalseOrigin();
-  const seal = seals.checkOrigin(text, origin, { datasetId, datasetRoot, manifestHash: manifestHashOf(manifest) });
-  if (seal === null) throw new FalseOrigin();
-  return seal;
+  const checked = checkOrigin(text, origin, { datasetId, datasetRoot, manifestHash: manifestHashOf(manifest) });
+  if (checked === null) throw new FalseOrigin();
+  return checked.seal;
 }
 
 /** Writes each part of a payload to its own file in `folder`. @throws MalformedTable, UnknownPayloadVersion, FalseOrigin */
 async function unpack(
-  seals: Seals,
   payload: Payload,
   folder: KeyedFolder,
   expected: ExpectedTable,
   signal: AbortSignal | undefined,
-): Promise<{ readonly document: TableDocument; readonly seed: Hex; readonly original: Uint8Array | null }> {
+): Promise<{ readonly document: TableDocument; readonly seed: Hex; readonly original: Uint8Array | null; readonly isSealed: boolean }> {
   const bytes = new ByteSource(payload.pieces, () => new MalformedTable('the payload is truncated'));
   const manifest = await readManifest(bytes);
-  const seal = requireOrigin(seals, payload.origin, manifest, expected);
+  const seal = requireOrigin(payload.origin, manifest, expected);
   await writeCells(folder, (file) => TableFile.receive(file, manifest, bytes, signal));
   const { columns, rows, seed, original: named } = manifest;
   const original = named && { ...named, ...(await writeOriginal(folder, bytes.pieces(named.size), signal)) };
@@ -143,5 +153,6 @@ async function unpack(
     document: { columns: [...columns], rows, seed, original, ...(seal && { seal }) },
     seed,
     original: original && fromHex(original.sha256),
+    isSealed: payload.origin !== null,
   };
 }

@@ -3,6 +3,7 @@
  * buyers receive (docs/spec/proofs.md), but holds only what the dataset's root hash on the chain covers. It therefore lacks the time zone
  * and the name of the owner's original file. That file is omitted too, because it can hold far more data than the table.
  */
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,13 +21,13 @@ import type { TransferOptions } from '../../platform/rules/messages/service-port
 import { writing } from '../../platform/system/atomic-file.ts';
 import { KeyedFile } from '../../platform/system/keyed-file.ts';
 import { type KeyedFolder, temporaryFolder } from '../../platform/tables/keyed-folder.ts';
+import { meetsProvedConditions } from '../../platform/tables/received-table.ts';
 import { TableFile } from '../../platform/tables/table-file.ts';
 import { cellsFile, openCells, pausing, readTableDocument, writeCells } from '../../platform/tables/table-folder.ts';
 import { columnMappingOf } from '../../proofs/conditions/column-mapping.ts';
 import { findFalseColumns } from '../../proofs/conditions/further-columns.ts';
 import { SLOTS_MAX } from '../../proofs/conditions/requirement.ts';
 import { hasCollidingText } from '../../proofs/conditions/texts.ts';
-import { isMet, tryColumns } from '../../proofs/conditions/trial.ts';
 import { evaluateTests } from '../../proofs/quality/table-tests.ts';
 import { TABLE_BYTES_MAX } from './archive.ts';
 import type { Evidence } from './rules/document.ts';
@@ -112,11 +113,9 @@ export async function requireTraded(table: Table, seed: Hex, { trade, originalSh
   const commitment = await commitTable(table, commitmentInputs, await loadPoseidon(), pausing(options));
   if (commitment.root !== trade.datasetRoot) throw new VerificationError(say`the table is not the one that the owner recorded`);
 
-  // Check the buyer's conditions directly against the columns' statistics (`facts`).
-  // The zero-knowledge proof shows the same, but this check also catches somebody who can forge proofs.
-  const columns = table.columns.map((column, position) => ({ ...column, facts: commitment.columns[position]?.facts ?? [] }));
   const meetsConditions =
-    isMet(tryColumns(requirement, columns, positions), true) && !(await hasCollidingText(table, requirement, positions));
+    meetsProvedConditions(table.columns, commitment, { requirement, positions }) &&
+    !(await hasCollidingText(table, requirement, positions));
   if (!meetsConditions) throw new VerificationError(say`the table does not meet the conditions`);
 }
 

@@ -20,7 +20,7 @@ import { loadPurchase } from '../../trade/buyer/purchases.ts';
 import { publishRequest } from '../../trade/buyer/requests/publish-request.ts';
 import { requireDataset } from '../../trade/datasets/datasets.ts';
 import { loadDeletion } from '../../trade/datasets/deletion-records.ts';
-import { proveReadings } from '../../trade/datasets/tables.ts';
+import { advanceTable, proveReadings } from '../../trade/datasets/tables.ts';
 import { requirePublishedRequest } from '../../trade/market/requests/published-requests.ts';
 import { tableOfDataset } from '../../trade/owner/converted-dataset.ts';
 import { advanceDeletion } from '../../trade/owner/deletion/delete-dataset.ts';
@@ -31,7 +31,7 @@ import type { DatasetWork } from '../../trade/rules/datasets/dataset-record.ts';
 import { requestDocument } from '../../trade/rules/request-workflow.ts';
 import { type SaleWork, saleDocument } from '../../trade/rules/sale-record.ts';
 import { advanceBuying } from '../policies/buyer.ts';
-import { advanceSale, advanceTable } from '../policies/owner-steps.ts';
+import { advanceSale } from '../policies/owner-steps.ts';
 
 const done: Outcome = { kind: 'done' };
 

@@ -5,7 +5,6 @@
 import { once } from '../../base/once.ts';
 import type { OwnerPolicy } from '../../trade/owner/policy.ts';
 
-const plain = once(() => import('../../trade/owner/policy.ts'));
 const listedOffers = once(() => import('../../features/listings/selling/listed-offers.ts'));
 const sealedOffers = once(() => import('../../features/listings/selling/sealed-offers.ts'));
 const ownListings = once(() => import('../../features/listings/selling/own-listings.ts'));
@@ -14,9 +13,6 @@ const periods = once(() => import('../../features/feeds/selling/delete-period.ts
 const exposure = once(() => import('../../features/shares/consent/exposure.ts'));
 
 export const ownerPolicy: OwnerPolicy = {
-  async ofDataset(dataset) {
-    return dataset.sealed === undefined ? (await plain()).plainDataset(dataset) : (await sealedOffers()).sealedDataset(dataset.sealed);
-  },
   async ofSale(sale) {
     const { listed } = sale;
     if (listed === undefined) return (await listedOffers()).unlistedSale(sale);

@@ -11,9 +11,9 @@ import { path } from '../../platform/operations/shapes.ts';
 import { createProver } from '../../platform/proving/prover.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { folderName } from '../../platform/tables/home-folders.ts';
+import { HomeTables } from '../../platform/tables/home-tables.ts';
 import { proveAhead } from '../../platform/tables/readings-ahead.ts';
 import { linkRunner } from './files.ts';
-import { TableDatasets } from './table-datasets.ts';
 import { artifact, givenKeys } from './work-shapes.ts';
 
 const requestShape = z.strictObject({
@@ -50,7 +50,7 @@ export class PendingReadingProofs {
       const { home, datasets, files } = requestShape.parse(value);
       const keys = givenKeys(Object.fromEntries(datasets.map(({ datasetId, key }) => [folderName.own(datasetId), key])));
       const tools = {
-        tables: new TableDatasets(home, async () => this.#hash, keys),
+        tables: new HomeTables(home, async () => this.#hash, keys),
         prover: createProver(async () => files, linkRunner(this.#prover)),
         key: files.provingKey.sha256,
       };

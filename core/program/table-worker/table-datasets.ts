@@ -5,21 +5,13 @@ import { alarmTableMethods } from '../../features/alarms/table-methods.ts';
 import { channelTableMethods } from '../../features/channels/table-methods.ts';
 import { feedTableMethods } from '../../features/feeds/tables/table-methods.ts';
 import { listingTableMethods } from '../../features/listings/table-methods.ts';
-import { tableSeals } from '../../features/listings/table-seals.ts';
 import type { FolderKeys } from '../../platform/tables/home-folders.ts';
 import { HomeTables, type TableWorker } from '../../platform/tables/home-tables.ts';
 import { firstFormatTableMethods } from '../migrations/first-format/table-methods.ts';
 import { qualityTableMethods } from './quality-methods.ts';
 
-/** The platform's tables, able to seal and open payloads. */
-export class TableDatasets extends HomeTables {
-  constructor(home: string, hash: () => Promise<FieldHash>, keys: FolderKeys) {
-    super(home, hash, keys, tableSeals);
-  }
-}
-
 export function openTables(home: string, hash: () => Promise<FieldHash>, keys: FolderKeys): TableWorker {
-  const tables = new TableDatasets(home, hash, keys);
+  const tables = new HomeTables(home, hash, keys);
   const ofFeatures = {
     ...listingTableMethods(tables),
     ...feedTableMethods(tables),

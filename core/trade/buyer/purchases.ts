@@ -36,6 +36,8 @@ import {
   boughtMachine,
   unknownHere,
 } from '../rules/purchase-workflow.ts';
+import { openInnerKey } from '../rules/seals/inner-key.ts';
+import { hasTag } from '../rules/seals/sale-facts.ts';
 import { requireStatedPrice } from '../rules/stated-price.ts';
 import { dropCiphertexts, isFinished } from './bought-ciphertexts.ts';
 import { checkDeliveredTests, requireOfferedTests } from './offered-tests.ts';
@@ -173,8 +175,17 @@ export async function advanceBoughtWork(
 
       await saveOrigin(openHome, id, origin);
       await provedPositions(openHome, id, requirement);
-      const expected = { ...opening.expected, datasetId, datasetRoot, ciphertextHash, asked: requestedColumns };
-      const verdict = await tables.receive(id, datasetId, { ...opening.key, key, label }, expected, transferOf(openHome, watch));
+      const { messageKey } = openHome.keysOf(work.pseudonymIndex);
+      const innerKey = (hasTag(soldDescription) && (await openInnerKey(messageKey, offerId, soldDescription))) || undefined;
+      const expected = {
+        origin: { owner, sealedFor: null },
+        ...opening.expected,
+        datasetId,
+        datasetRoot,
+        ciphertextHash,
+        asked: requestedColumns,
+      };
+      const verdict = await tables.receive(id, datasetId, { innerKey, ...opening.key, key, label }, expected, transferOf(openHome, watch));
       return verdict.ok ? checkClaims() : verdict.reason;
     },
   });

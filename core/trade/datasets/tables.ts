@@ -25,7 +25,7 @@ import {
   type ReadyDataset,
   requirePlainDataset,
 } from '../rules/datasets/dataset-record.ts';
-import { type DatasetPolicies, datasetMachine } from '../rules/datasets/dataset-workflow.ts';
+import { datasetMachine } from '../rules/datasets/dataset-workflow.ts';
 import type { Lineage } from '../rules/datasets/lineage.ts';
 import type { Footprint } from '../rules/overlap.ts';
 import { requireDataset } from './datasets.ts';
@@ -111,10 +111,10 @@ export async function addDataset(openHome: LocalHome, work: DatasetWork, lineage
 }
 
 /** Advances a dataset through its steps: commit, encrypt, upload, record, and fetch the identity key. */
-export async function advanceTable(openHome: OpenHome, policy: DatasetPolicies, datasetId: Hex, watch: Watch = {}): Promise<DatasetWork> {
+export async function advanceTable(openHome: OpenHome, datasetId: Hex, watch: Watch = {}): Promise<DatasetWork> {
   const { clock, random, tools } = openHome;
   const files = await openHome.tables;
-  const machine = datasetMachine({ ...tools, policy, clock, random, files, transfer: transferOf(openHome, watch) });
+  const machine = datasetMachine({ ...tools, clock, random, files, transfer: transferOf(openHome, watch) });
   return advance(machine, await requireDataset(openHome, datasetId), supervision(watch));
 }
 

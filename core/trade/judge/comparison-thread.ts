@@ -7,7 +7,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { compareTables } from '../../dataset/table/compare.ts';
 import { loadPoseidon } from '../../platform/proving/poseidon.ts';
 import { temporaryFolder } from '../../platform/tables/keyed-folder.ts';
-import { openPlainTable } from '../../platform/tables/received-table.ts';
+import { openTable } from '../../platform/tables/received-table.ts';
 import { withTable } from '../../platform/tables/table-folder.ts';
 import type { JudgedFile } from './sale-check.ts';
 
@@ -17,7 +17,7 @@ const files = [withTemporaryFolder(inputFiles[0]), withTemporaryFolder(inputFile
 const hash = await loadPoseidon();
 const originals: (string | null)[] = [];
 for (const { ciphertext, folder, key, expected } of files) {
-  const verdict = await openPlainTable(ciphertext, folder, key, expected, hash, {});
+  const verdict = await openTable(ciphertext, folder, key, expected, hash, {});
   if (!verdict.ok) throw new Error(verdict.reason);
   originals.push(verdict.document.original?.sha256 ?? null);
 }

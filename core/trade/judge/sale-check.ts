@@ -12,7 +12,7 @@ import type { PreviewClaim } from '../../platform/rules/market/preview-claim.ts'
 import type { KeyedFolder } from '../../platform/tables/keyed-folder.ts';
 import { temporaryFolder } from '../../platform/tables/keyed-folder.ts';
 import type { TableKey } from '../../platform/tables/payload-file.ts';
-import { type ExpectedTable, openPlainTable } from '../../platform/tables/received-table.ts';
+import { type ExpectedTable, openTable } from '../../platform/tables/received-table.ts';
 import { withTable } from '../../platform/tables/table-folder.ts';
 import { previewOfReceived } from '../../platform/tables/table-preview.ts';
 import type { ColumnMapping } from '../../proofs/conditions/column-mapping.ts';
@@ -42,7 +42,7 @@ export async function checkSale<Claims>(
   checkClaims: (folder: KeyedFolder, claims: Claims) => Promise<string | null>,
 ): Promise<Judgement> {
   const folder = temporaryFolder(path);
-  const verdict = await openPlainTable(ciphertext, folder, key, expected, await loadPoseidon(), {});
+  const verdict = await openTable(ciphertext, folder, key, expected, await loadPoseidon(), {});
   if (!verdict.ok) return verdict;
   const reason = (await checkClaims(folder, claims)) ?? (promised && (await checkPromise(folder, expected, promised)));
   if (reason !== null) return { ok: false, step: 4, reason };

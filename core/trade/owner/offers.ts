@@ -40,9 +40,14 @@ import { isDraftUsable, uploadPreview } from '../market/previews/previews.ts';
 import { type KnownRequest, type RequestWithDescription, requirePublishedRequest } from '../market/requests/published-requests.ts';
 import type { PartChoice, PassingPartView } from '../operations/parts.ts';
 import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
+import { contextOfDataset } from '../rules/datasets/dataset-workflow.ts';
 import { statedIn } from '../rules/offer-description.ts';
 import { saleMachine } from '../rules/offer-workflow.ts';
+import { contractStatement } from '../rules/request-workflow.ts';
 import { commonSaleFields, type SaleKind, type SaleWork, saleDocument } from '../rules/sale-record.ts';
+import { innerKeyOf } from '../rules/seals/inner-key.ts';
+import { recipientOf } from '../rules/seals/recipient.ts';
+import { saleFactsOf, withSeal } from '../rules/seals/sale-facts.ts';
 import { guardedOutbox, type OfferedReadings, requireNoExclusiveConflict } from './exclusive-offers.ts';
 import { isOfferSent, requireCoins, requireOpenRequest, requireStillPossible } from './offer-checks.ts';
 import type { OwnerPolicy, SalePolicy } from './policy.ts';
@@ -345,7 +350,23 @@ async function proveMapping(
       consequence: 'Nothing was offered.',
       remedy: 'Import the file again with shorter titles.',
     });
-  return { statement: await proveStatement(openHome.prover, 'requirement', statement, { signal, key }), words };
+  const proved = await proveStatement(openHome.prover, 'requirement', statement, { signal, key });
+  const dataset = await requireReadyDataset(openHome, datasetId);
+  const recipient = recipientOf(request);
+  if (!dataset.hasInnerKey || dataset.sealed || recipient === null) return { statement: proved, words };
+  const record = {
+    ...dataset,
+    holder: contextOfDataset(dataset).contract,
+    datasetRoot: BigInt(dataset.datasetRoot),
+    ciphertextSize: BigInt(dataset.ciphertextBytes),
+  };
+  const facts = saleFactsOf(openHome.network, record, request, {
+    offerId: BigInt(offerId),
+    answer: BigInt(contractStatement(proved).answer),
+    words,
+  });
+  const innerKey = innerKeyOf(openHome.keysOf(work.pseudonymIndex).account, datasetId);
+  return { statement: proved, words: await withSeal(openHome.random, recipient, innerKey, facts) };
 }
 
 /** Takes back an offer that nobody bought. `resume` advances the offer's workflow. */

@@ -24,14 +24,13 @@ import { lineageOf } from '../datasets/lineage.ts';
 import { termsOfDataset } from '../datasets/terms-of-use.ts';
 import { claimOf } from '../market/previews/previews.ts';
 import { type DatasetWork, requirePlainDataset } from '../rules/datasets/dataset-record.ts';
-import type { DatasetPolicies, DatasetPolicy } from '../rules/datasets/dataset-workflow.ts';
 import { describedOffer } from '../rules/offer-description.ts';
 import type { Footprint } from '../rules/overlap.ts';
 import type { SaleKind, SaleWork } from '../rules/sale-record.ts';
 import { statedPrice } from '../rules/stated-price.ts';
 import { roundingOf } from '../rules/stated-rounding.ts';
 
-export interface OwnerPolicy extends DatasetPolicies {
+export interface OwnerPolicy {
   ofSale(sale: SaleKind): Promise<SalePolicy>;
   readonly upload: UploadPolicy;
   readonly deletion: DeletionPolicy;
@@ -109,12 +108,6 @@ export function plainSale({ listed }: SaleKind): SalePolicy {
     requireMaySend: async () => undefined,
     toolsFor: (openHome, request, watch) => tradeTools(openHome, watch, request.market),
   };
-}
-
-/** Returns the rules for a dataset without an inner encryption. Throws for any other dataset. */
-export function plainDataset(dataset: DatasetWork): DatasetPolicy {
-  requirePlainDataset(dataset);
-  return { describePayload: ({ payloadBytes }) => ({ payloadBytes }), toEncrypt: (work) => work };
 }
 
 /** Returns the description of an offer whose data has no inner encryption, or null if it is too long for the market. */

@@ -16,6 +16,7 @@ import type { Machine } from '../../platform/rules/workflows/workflow.ts';
 import { tradeRequestId } from '../../proofs/conditions/identifiers.ts';
 import { parsePublished, type Requirement, serializeRequest } from '../../proofs/conditions/requirement.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
+import { withRecipient } from './seals/recipient.ts';
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 
@@ -54,13 +55,14 @@ export function requirementOf({ words }: Pick<RequestWork, 'words'>): Requiremen
 /** Creates the draft of a request. Nothing is stored or sent yet. @throws AppError `REQUIREMENT_INVALID`, `TERMS_INVALID` */
 export function draftRequest(
   { deployment, random }: Pick<TradeTools, 'deployment' | 'random'>,
-  { account, index }: PseudonymKeys,
+  keys: PseudonymKeys,
   requirement: Requirement,
   terms: StoredTerms,
   salt = toHex(random.bytes(32)),
 ): RequestWork {
-  const words = serializeRequest(requirement);
-  if (words === null) throw requestTooLong();
+  const { account, index } = keys;
+  const conditions = serializeRequest(requirement);
+  if (conditions === null) throw requestTooLong();
   if (BigInt(terms.price) < 10n)
     throw new AppError('TERMS_INVALID', {
       what: 'The price is too low. The deposit is a tenth of the price, and would be zero.',
@@ -68,6 +70,7 @@ export function draftRequest(
       remedy: 'Set a higher price.',
     });
   const requestId = tradeRequestId(deployment.chainId, deployment.market.address, account.address, salt);
+  const words = withRecipient(conditions, keys, requestId);
   return { version: 2, state: 'drafted', requestId, salt, pseudonymIndex: index, buyer: account.address, words, terms };
 }
 

@@ -32,8 +32,7 @@ import { openForBackup, restoreBackup, saveBackup } from '../../../core/program/
 import { createNetwork } from '../../../core/program/operator/founding/creation.ts';
 import { surveyAuthorities } from '../../../core/program/operator/inspection/authorities.ts';
 import { openOwnAuthority } from '../../../core/program/operator/operator.ts';
-import { advanceTable } from '../../../core/program/policies/owner-steps.ts';
-import { importTable } from '../../../core/trade/datasets/tables.ts';
+import { advanceTable, importTable } from '../../../core/trade/datasets/tables.ts';
 import { startAnvil, vouchsafe } from '../../kit/commands/command-line.ts';
 import {
   type AuthoritiesNetwork,

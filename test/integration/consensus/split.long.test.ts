@@ -26,12 +26,12 @@ import { changeAuthorities } from '../../../core/program/operator/changes/author
 import { needsSplit, splitPkg } from '../../../core/program/operator/changes/pkg-split.ts';
 import { type NetworkOperator, openNetworkOperator, openOwnAuthority } from '../../../core/program/operator/operator.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
-import { advanceSale, advanceTable, draftSale } from '../../../core/program/policies/owner-steps.ts';
+import { advanceSale, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import { restoreHome } from '../../../core/program/recovery/restore/restore.ts';
 import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
 import { saveBought } from '../../../core/trade/buyer/purchases.ts';
 import { isMarketClosed, publishRequest, requests, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
-import { importTable } from '../../../core/trade/datasets/tables.ts';
+import { advanceTable, importTable } from '../../../core/trade/datasets/tables.ts';
 import { listDataset, readCatalogue } from '../../../core/trade/market/catalogue/entries.ts';
 import { tableOfDataset } from '../../../core/trade/owner/converted-dataset.ts';
 import { originalIn } from '../../kit/crypto/folder-keys.ts';

@@ -13,11 +13,12 @@ import { type EnvelopeKind, openEnvelope, sealEnvelope } from '../../../core/fea
 import { customerDocument } from '../../../core/features/fleets/customers/record.ts';
 import { boxKeyOf } from '../../../core/features/fleets/rules/invitation.ts';
 import { openStatus, type Status, sealStatus } from '../../../core/features/fleets/rules/status.ts';
-import { innerKeyOf, partnerKeyOf } from '../../../core/features/listings/rules/seals/keys.ts';
-import { openPayload } from '../../../core/features/listings/rules/seals/payload.ts';
+import { partnerKeyOf } from '../../../core/features/listings/rules/seals/partner-key.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
+import { openPayload } from '../../../core/platform/rules/seals/payload.ts';
 import { nodeAead as aead } from '../../../core/platform/system/node-aead.ts';
 import { unlockMemberHome } from '../../../core/program/home/home-opening.ts';
+import { innerKeyOf } from '../../../core/trade/rules/seals/inner-key.ts';
 import { type ChannelFleet, startChannelFleet } from '../../kit/feeds/channel-fleet.ts';
 import { type Supplier, sealHour, supplierOf } from '../../kit/feeds/data-messages.ts';
 import { lock } from '../../kit/feeds/share-scene.ts';

@@ -13,10 +13,10 @@ import { deliveryOf, FALSE_DELIVERY } from '../../../core/features/listings/rule
 import { periodRange } from '../../../core/features/periods/rules/periods.ts';
 import { writeDeliveries } from '../../../core/features/subscriptions/delivery-table.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
-import { advanceSale, advanceTable, draftSale } from '../../../core/program/policies/owner-steps.ts';
+import { advanceSale, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
-import { importTable } from '../../../core/trade/datasets/tables.ts';
+import { advanceTable, importTable } from '../../../core/trade/datasets/tables.ts';
 import { requireSale } from '../../../core/trade/owner/offers.ts';
 import { saleDocument } from '../../../core/trade/rules/sale-record.ts';
 import { startTradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';

@@ -7,7 +7,7 @@ import { english } from '../../../core/base/sentence.ts';
 import { ClosedPeriods } from '../../../core/features/feeds/selling/closed-periods.ts';
 import type { Notice } from '../../../core/platform/member/work/member-context.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
-import { advanceTable } from '../../../core/program/policies/owner-steps.ts';
+import { advanceTable } from '../../../core/trade/datasets/tables.ts';
 import { memberAt } from '../../kit/commands/cli-member.ts';
 import { HOUR_MS } from '../../kit/feeds/feed-scene.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';

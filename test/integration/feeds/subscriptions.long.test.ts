@@ -14,8 +14,7 @@ import { openForBackup, restoreBackup, saveBackup } from '../../../core/program/
 import { openSelling } from '../../../core/program/member/open-selling.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
 import { changeProxies, waitForServiceUpdates } from '../../../core/program/operator/changes/proxies.ts';
-import { advanceTable } from '../../../core/program/policies/owner-steps.ts';
-import { importTable } from '../../../core/trade/datasets/tables.ts';
+import { advanceTable, importTable } from '../../../core/trade/datasets/tables.ts';
 import { saveTerms } from '../../../core/trade/datasets/terms-of-use.ts';
 import { wakeOnBlocks } from '../../kit/networks/block-wake.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';

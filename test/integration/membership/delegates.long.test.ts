@@ -13,11 +13,11 @@ import { requireDelegate } from '../../../core/platform/member/membership/delega
 import { createMemberHome } from '../../../core/program/home/home-opening.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
-import { advanceSale, advanceTable, draftSale } from '../../../core/program/policies/owner-steps.ts';
+import { advanceSale, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import { restoreMemberHome } from '../../../core/program/recovery/restore/restore.ts';
 import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
-import { importTable } from '../../../core/trade/datasets/tables.ts';
+import { advanceTable, importTable } from '../../../core/trade/datasets/tables.ts';
 import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
 import { startAuthoritiesNetwork } from '../../kit/networks/authorities-network.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';

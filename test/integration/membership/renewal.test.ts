@@ -9,8 +9,7 @@ import { renewalSeconds } from '../../../core/platform/member/home/renewal-time.
 import { renewIfDue } from '../../../core/platform/member/membership/identity/renewal.ts';
 import type { Notice } from '../../../core/platform/member/work/member-context.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
-import { advanceTable } from '../../../core/program/policies/owner-steps.ts';
-import { importTable } from '../../../core/trade/datasets/tables.ts';
+import { advanceTable, importTable } from '../../../core/trade/datasets/tables.ts';
 import { listDataset, readCatalogue } from '../../../core/trade/market/catalogue/entries.ts';
 import { STARTING_WEI, startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 import { shiftDate } from '../../kit/runner/shifted-clock.ts';

@@ -21,7 +21,7 @@ import { previewHandlers } from '../../../core/program/handlers/previews.ts';
 import { createMemberHome, unlockMemberHome } from '../../../core/program/home/home-opening.ts';
 import { openProgram } from '../../../core/program/member/program.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
-import { advanceSale, advanceTable, draftSale } from '../../../core/program/policies/owner-steps.ts';
+import { advanceSale, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import { writeOriginNote } from '../../../core/program/received/origin-note.ts';
 import {
   type RestoreProgress,
@@ -34,7 +34,7 @@ import { loadAllPurchases, saveBought } from '../../../core/trade/buyer/purchase
 import { publishRequest, requests, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
 import { datasets, requireDataset } from '../../../core/trade/datasets/datasets.ts';
 import { lineageOf } from '../../../core/trade/datasets/lineage.ts';
-import { importTable, requireReadyDataset } from '../../../core/trade/datasets/tables.ts';
+import { advanceTable, importTable, requireReadyDataset } from '../../../core/trade/datasets/tables.ts';
 import { agreeToTerms, attachTerms, termsOfDataset } from '../../../core/trade/datasets/terms-of-use.ts';
 import { updateRefusal } from '../../../core/trade/datasets/updates.ts';
 import { listDataset, ownEntryContent, unlistDataset } from '../../../core/trade/market/catalogue/entries.ts';

@@ -14,9 +14,8 @@ import type { Notice } from '../../../core/platform/member/work/member-context.t
 import { createMemberHome } from '../../../core/program/home/home-opening.ts';
 import { openSelling } from '../../../core/program/member/open-selling.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
-import { advanceTable } from '../../../core/program/policies/owner-steps.ts';
 import { restoreMemberHome } from '../../../core/program/recovery/restore/restore.ts';
-import { importTable } from '../../../core/trade/datasets/tables.ts';
+import { advanceTable, importTable } from '../../../core/trade/datasets/tables.ts';
 import { HOUR_MS } from '../../kit/feeds/feed-scene.ts';
 import { wakeOnBlocks } from '../../kit/networks/block-wake.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';

@@ -49,7 +49,7 @@ import { exportPurchases } from '../../../core/program/history/trades/request-ex
 import { protectionView } from '../../../core/program/operations/protection.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
 import { ownerPolicy } from '../../../core/program/policies/owner.ts';
-import { advanceSale, advanceTable, draftSale } from '../../../core/program/policies/owner-steps.ts';
+import { advanceSale, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import { originOf } from '../../../core/program/received/origin.ts';
 import { tradeOfferId } from '../../../core/proofs/conditions/identifiers.ts';
 import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
@@ -58,7 +58,7 @@ import { saveBought } from '../../../core/trade/buyer/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
 import { requireDataset } from '../../../core/trade/datasets/datasets.ts';
 import { makePart, planPart } from '../../../core/trade/datasets/parts.ts';
-import { importTable, proveReadings } from '../../../core/trade/datasets/tables.ts';
+import { advanceTable, importTable, proveReadings } from '../../../core/trade/datasets/tables.ts';
 import { agreeToTerms, attachTerms } from '../../../core/trade/datasets/terms-of-use.ts';
 import { readCatalogue, unlistDataset } from '../../../core/trade/market/catalogue/entries.ts';
 import { ownPreview } from '../../../core/trade/market/previews/previews.ts';

@@ -9,12 +9,12 @@ import { type Channel, channelKeyOf } from '../../../core/features/channels/rule
 import { type DataHeader, payloadKeyOf } from '../../../core/features/channels/rules/data-message.ts';
 import { newestListing, storedListings } from '../../../core/features/listings/listing-records.ts';
 import { orderIn } from '../../../core/features/listings/rules/order.ts';
-import { signOrigin } from '../../../core/features/listings/rules/seals/origin.ts';
-import { sealPayload } from '../../../core/features/listings/rules/seals/payload.ts';
 import { saltOf } from '../../../core/features/listings/selling/own-listings.ts';
 import { validClaim } from '../../../core/features/listings/selling/partners.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { loadPoseidon } from '../../../core/platform/proving/poseidon.ts';
+import { signOrigin } from '../../../core/platform/rules/seals/origin.ts';
+import { sealPayload } from '../../../core/platform/rules/seals/payload.ts';
 import { nodeAead } from '../../../core/platform/system/node-aead.ts';
 import { payloadOf } from '../../../core/platform/tables/table-folder.ts';
 import { openTables } from '../../../core/program/table-worker/table-datasets.ts';

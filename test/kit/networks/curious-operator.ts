@@ -21,7 +21,7 @@ import { HomeStore } from '../../../core/platform/home/home-store.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { contractDomain, enrolmentTypes } from '../../../core/platform/rules/membership/enrolment.ts';
 import type { TableKey } from '../../../core/platform/tables/payload-file.ts';
-import { readPayload } from '../tables/payloads.ts';
+import { readPayload } from '../../../core/platform/tables/payload-file.ts';
 
 /** Records every byte that a server of this process receives or sends. */
 export function recordTraffic() {

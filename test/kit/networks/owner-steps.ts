@@ -1,6 +1,5 @@
 /** Two of the owner's steps that tests call directly, put together as the program does it. */
 import type { TradingHome } from '../../../core/platform/member/home/ports.ts';
-import { ownerPolicy } from '../../../core/program/policies/owner.ts';
 import { advanceSale } from '../../../core/program/policies/owner-steps.ts';
 import { takeBack as takeBackAndResume } from '../../../core/trade/owner/offers.ts';
 import { type DatasetPorts, datasetMachine as datasetMachineUnder } from '../../../core/trade/rules/datasets/dataset-workflow.ts';

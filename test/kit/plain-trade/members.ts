@@ -8,7 +8,7 @@ import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requ
 import { importDataset } from '../../../core/trade/datasets/import.ts';
 import { advanceTable } from '../../../core/trade/datasets/tables.ts';
 import { advanceSale, draftSale } from '../../../core/trade/owner/offers.ts';
-import { type OwnerPolicy, plainDataset, plainSale } from '../../../core/trade/owner/policy.ts';
+import { type OwnerPolicy, plainSale } from '../../../core/trade/owner/policy.ts';
 
 export interface PlainTrade {
   readonly owner: HomeConfig;
@@ -24,7 +24,6 @@ const tradeWorld = { openTables: openPlainTables } as WorldAdditions;
 const nothing = async () => undefined;
 
 const ownerPolicy: OwnerPolicy = {
-  ofDataset: async (dataset) => plainDataset(dataset),
   ofSale: async (sale) => plainSale(sale),
   deletion: { dropCaches: nothing, endLocally: nothing, wasOnSale: async () => false, endAtNodes: nothing },
   upload: { requireAgreed: nothing, requirePartAgreed: nothing },
@@ -55,7 +54,7 @@ export async function playTrade(trade: PlainTrade) {
     await publishRequest(buyer, requestId);
 
     const { datasetId } = (await importDataset(owner, { path: trade.file, columns: null, pseudonymIndex: 0 }, {})).work;
-    await advanceTable(owner, ownerPolicy, datasetId);
+    await advanceTable(owner, datasetId);
     const { offerId } = await draftSale(owner, ownerPolicy, requestId, datasetId);
     await advanceSale(owner, ownerPolicy, offerId);
 

@@ -100,7 +100,7 @@ export const canaries: readonly Canary[] = [
   {
     name: 'anybody who knows the listing can derive the partner key',
     edit: {
-      file: 'core/features/listings/rules/seals/keys.ts',
+      file: 'core/trade/rules/seals/inner-key.ts',
       find: "privateKey, 'partner-key'",
       replace: "fromHex(listingId), 'partner-key'",
     },

@@ -12,7 +12,7 @@ import { isReceivedFor } from '../../listings/purchases/sealed-purchase.ts';
 import type { SubscriptionSnapshot } from '../../listings/rules/buyer-rules.ts';
 import type { FeedOffer } from '../../listings/rules/feed-books.ts';
 import { KEY_COLUMN, openKeyCell } from '../../listings/rules/seals/key-trade.ts';
-import { partnerKeyOf } from '../../listings/rules/seals/keys.ts';
+import { partnerKeyOf } from '../../listings/rules/seals/partner-key.ts';
 import type { SubscriptionRecord } from '../../subscriptions/record.ts';
 import { hasKeyTradeFailed, isKeyRetryDue, keyTradesOf, newestBoughtKey, newestRequest } from '../../subscriptions/rules/key-rules.ts';
 import { fitsChannel } from '../channel-feeds.ts';

@@ -5,8 +5,9 @@
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
 import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
+import { derived } from '../../../platform/rules/seals/derived.ts';
 import { ANCESTORS_MAX, EMPTY_ROOT, revisionNumber } from '../../feeds/rules/revisions.ts';
-import { derived, periodNumber } from '../../listings/rules/listing.ts';
+import { periodNumber } from '../../listings/rules/listing.ts';
 import type { Channel } from './channel.ts';
 import type { EnvelopeKind } from './envelope.ts';
 

@@ -13,7 +13,7 @@ import type { Random } from '../../../base/ports.ts';
 import { type Aead, aeadNonceBytes, aeadTagBytes } from '../../../crypto/aead.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import { isDigestSignedBy, signDigest } from '../../../platform/rules/chain/signatures.ts';
-import { derived } from '../../listings/rules/listing.ts';
+import { derived } from '../../../platform/rules/seals/derived.ts';
 import type { Channel } from './channel.ts';
 
 const VERSION = 1;

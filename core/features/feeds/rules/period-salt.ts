@@ -6,7 +6,7 @@
  */
 import { concatBytes, fromBigEndian, fromHex, type Hex, toBigEndian, toHex } from '../../../base/bytes.ts';
 import type { Random } from '../../../base/ports.ts';
-import { derived } from '../../listings/rules/listing.ts';
+import { derived } from '../../../platform/rules/seals/derived.ts';
 
 function mark(listingId: Hex, period: number): Uint8Array {
   const number = toBigEndian(BigInt(period), 4);

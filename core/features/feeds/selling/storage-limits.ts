@@ -9,8 +9,8 @@ import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { askAll } from '../../../platform/http/connection/several-hosts.ts';
 import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import type { NodeLimits } from '../../../platform/rules/market/messages.ts';
+import { sealedLength } from '../../../platform/rules/seals/payload.ts';
 import { responseTimeout } from '../../../platform/system/timeout.ts';
-import { sealedLength } from '../../listings/rules/seals/payload.ts';
 import { invalidChoice } from './choice.ts';
 import { periodsInRetention, type StoredFeed } from './records.ts';
 

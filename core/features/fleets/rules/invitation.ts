@@ -19,9 +19,9 @@ import { termsSchema } from '../../../platform/rules/market/terms-of-use.ts';
 import { invitationExtrasSchema } from '../../../platform/rules/membership/admission.ts';
 import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { inGroups, isSameCode } from '../../../platform/rules/network/signer-code.ts';
+import { derived } from '../../../platform/rules/seals/derived.ts';
 import { readTemplate, type Template, templateText } from '../../feeds/rules/template.ts';
 import { INVITATION_LENGTH_MAX } from '../../listings/rules/invitation.ts';
-import { derived } from '../../listings/rules/listing.ts';
 import { CUSTOMER_MACHINES_MAX } from './limits.ts';
 
 const FORMAT = 'vouchsafe-invitation-2';

@@ -14,8 +14,8 @@ import { visibleText } from '../../../base/visible-text.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import { type BoxLabel, type MessageKey, messageKeyFrom, openBox, sealBox } from '../../../crypto/message-box.ts';
 import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
+import { derived } from '../../../platform/rules/seals/derived.ts';
 import { templateSchema } from '../../feeds/rules/template.ts';
-import { derived } from '../../listings/rules/listing.ts';
 import { boxKeyOf, type InvitationKey, invitationIdOf } from './invitation.ts';
 import { CUSTOMER_MACHINES_MAX, DECISIONS_MAX, MACHINE_NAME_MAX, refusalCauses, SECOND_USES_MAX } from './limits.ts';
 

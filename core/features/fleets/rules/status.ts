@@ -14,9 +14,9 @@ import type { Random } from '../../../base/ports.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import { type BoxLabel, boxOverheadBytes, openBox, sealBox } from '../../../crypto/message-box.ts';
 import { isDigestSignedBy, signDigest } from '../../../platform/rules/chain/signatures.ts';
+import { derived } from '../../../platform/rules/seals/derived.ts';
 import { COLUMNS_MAX, machineStatusSchema, statusTime } from '../../alarms/rules/machine-status.ts';
 import { slotName } from '../../channels/rules/channel.ts';
-import { derived } from '../../listings/rules/listing.ts';
 import { boxKeyOf, type InvitationKey, invitationIdOf } from './invitation.ts';
 import { CUSTOMER_MACHINES_MAX } from './limits.ts';
 

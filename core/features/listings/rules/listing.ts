@@ -5,13 +5,10 @@
  * Invariant: a listing's id is a hash of the owner's address and a salt, so nobody else can sign a listing with that id.
  */
 
-import { hmac } from '@noble/hashes/hmac.js';
-import { sha256 } from '@noble/hashes/sha2.js';
 import { TypedDataEncoder } from 'ethers/hash';
 import { z } from 'zod';
 import { isAppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../../base/bytes.ts';
-import { Encoder } from '../../../base/codec.ts';
 import { tryParseJson } from '../../../base/json.ts';
 import type { Random } from '../../../base/ports.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
@@ -26,6 +23,7 @@ import type { CatalogueDeployment } from '../../../platform/rules/market/catalog
 import { datasetDescriptionSchema } from '../../../platform/rules/market/dataset-description.ts';
 import { outliersField } from '../../../platform/rules/market/stated-outliers.ts';
 import { contractDomain, hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
+import { derived, listingIdOf } from '../../../platform/rules/seals/derived.ts';
 import { hasTests, requirementSchemaFor } from '../../../proofs/conditions/requirement.ts';
 import { cadenceSchema } from '../../periods/rules/periods.ts';
 import { RECORD_WITHIN_SECONDS_MAX, RECORDING_SECONDS } from './deadline.ts';
@@ -201,17 +199,6 @@ export const listingPageSchema = z.object({
   next: hexOfLength(32).nullable(),
 });
 export type ListingPage = z.infer<typeof listingPageSchema>;
-
-export function listingIdOf(owner: Hex, salt: Hex): Hex {
-  return toHex(sha256(new Encoder().text('vouchsafe:listing:1').bytes(fromHex(owner)).bytes(fromHex(salt)).finish()));
-}
-
-/** Derives 32 bytes from a key. Each purpose gives independent bytes. */
-export function derived(key: Uint8Array, purpose: string, ...subjects: readonly Hex[]): Uint8Array {
-  const encoder = new Encoder().text(`vouchsafe:listing:1:${purpose}`);
-  for (const subject of subjects) encoder.bytes(fromHex(subject));
-  return hmac(sha256, key, encoder.finish());
-}
 
 /**
  * Returns the secret in the link of an unlisted listing. It is derived from the owner's key, so an owner who restores its keys gets the

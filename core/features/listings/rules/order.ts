@@ -8,6 +8,7 @@ import { fromHex, type Hex, toHex, utf8 } from '../../../base/bytes.ts';
 import { PRICE_MIN_WEI } from '../../../base/coins.ts';
 import { tryParseJson } from '../../../base/json.ts';
 import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
+import { derived } from '../../../platform/rules/seals/derived.ts';
 import {
   hasTests,
   PUBLISHED_JSON_BYTES_MAX,
@@ -20,7 +21,7 @@ import {
 } from '../../../proofs/conditions/requirement.ts';
 import type { ListingName } from './link.ts';
 import { type ListedPromise, orderedConditions, testedConditions } from './listed-tests.ts';
-import { derived, type Listing, periodNumber } from './listing.ts';
+import { type Listing, periodNumber } from './listing.ts';
 
 /**
  * The longest lifetime of a request for a listing, counted from its block (rule O7). Buyers ask for less, to allow for clock differences.

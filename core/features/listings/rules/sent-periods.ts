@@ -2,7 +2,7 @@
 import { fromBigEndian, fromHex, type Hex, toBigEndian, toHex } from '../../../base/bytes.ts';
 import { PeriodMap } from '../../../platform/rules/archive/period-map.ts';
 import type { SentRevision, SentRun } from '../../../platform/rules/archive/sent-revision.ts';
-import { derived } from './listing.ts';
+import { derived } from '../../../platform/rules/seals/derived.ts';
 
 /** Why the maker does not take a message. Each side has its own sentence for a cause, so no text travels. */
 export const messageRefusals = ['invalid', 'too-large', 'columns', 'outside-subscription', 'conflict', 'no-revisions', 'too-old'] as const;

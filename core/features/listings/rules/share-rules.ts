@@ -13,10 +13,11 @@ import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import { isDigestSignedBy, signDigest, signerOfDigest } from '../../../platform/rules/chain/signatures.ts';
 import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { inGroups } from '../../../platform/rules/network/signer-code.ts';
+import { derived } from '../../../platform/rules/seals/derived.ts';
 import { type Cadence, periodAt } from '../../periods/rules/periods.ts';
-import { derived, type Listing } from './listing.ts';
+import type { Listing } from './listing.ts';
 import type { ShareClaim } from './order.ts';
-import { partnerKeyOf } from './seals/keys.ts';
+import { partnerKeyOf } from './seals/partner-key.ts';
 
 /** A share as its owner stores it. */
 export const shareSchema = z.strictObject({

@@ -21,6 +21,7 @@ import type { ErrorView } from '../../../platform/operations/shapes.ts';
 import { noContract } from '../../../platform/rules/chain/chain.ts';
 import { whileOnline } from '../../../platform/rules/chain/while-online.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
+import { listingIdOf } from '../../../platform/rules/seals/derived.ts';
 import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../../proofs/conditions/requirement.ts';
 import { uploadTerms } from '../../../trade/datasets/terms-of-use.ts';
 import { claimOf, ownPreview, savePreviewSent } from '../../../trade/market/previews/previews.ts';
@@ -33,7 +34,6 @@ import { hasValidTests, testedConditions } from '../rules/listed-tests.ts';
 import {
   DESCRIPTION_LENGTH_MAX,
   type Listing,
-  listingIdOf,
   listingIn,
   openListing,
   SHARES_MAX,

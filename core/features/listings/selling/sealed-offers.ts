@@ -6,42 +6,23 @@
  */
 
 import { AppError } from '../../../base/app-error.ts';
-import { assert } from '../../../base/assert.ts';
 import { say } from '../../../base/sentence.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { tradeTools } from '../../../platform/member/home/trade-tools.ts';
 import type { TradeRequest } from '../../../platform/rules/market/market.ts';
-import type { TableWorker } from '../../../platform/tables/home-tables.ts';
+import { isSealedFor } from '../../../platform/rules/market/sealed-payload.ts';
+import { listingIdOf } from '../../../platform/rules/seals/derived.ts';
 import { columnMappingOf } from '../../../proofs/conditions/column-mapping.ts';
 import { serializeForPublishing } from '../../../proofs/conditions/requirement.ts';
 import type { DraftedOffer, SalePolicy } from '../../../trade/owner/policy.ts';
-import type { CommittedDataset, DatasetWork, SealPurpose } from '../../../trade/rules/datasets/dataset-record.ts';
-import type { DatasetPolicy } from '../../../trade/rules/datasets/dataset-workflow.ts';
+import type { DatasetWork } from '../../../trade/rules/datasets/dataset-record.ts';
+import { innerKeyOf, offerInnerKey } from '../../../trade/rules/seals/inner-key.ts';
 import { statedPrice } from '../../../trade/rules/stated-price.ts';
-import { listingIdOf } from '../rules/listing.ts';
 import { isKeySalt, isKeySaltFor } from '../rules/seals/key-trade.ts';
-import { innerKeyOf, offerInnerKey } from '../rules/seals/keys.ts';
-import { signOrigin } from '../rules/seals/origin.ts';
-import { SEAL_SALT_BYTES, sealedLength } from '../rules/seals/payload.ts';
-import { isSealedFor } from '../rules/seals/purpose.ts';
 import { requireOrderWithoutTests } from '../rules/without-tests.ts';
 import { checksOf, type Listed } from './listed-offers.ts';
 
 type SealedListed = Listed & Required<Pick<Listed, 'seal'>>;
-
-/** Returns the rules that give a dataset its inner encryption, in which the owner signs the dataset's `purpose`. */
-export function sealedDataset(purpose: SealPurpose): DatasetPolicy {
-  return {
-    describePayload: ({ payloadBytes, manifestHash }) => ({ payloadBytes: sealedLength(payloadBytes), manifestHash }),
-    toEncrypt: (work, { keysOf, random }): CommittedDataset & Parameters<TableWorker['encrypt']>[0] => {
-      const { account } = keysOf(work.pseudonymIndex);
-      const { datasetId, owner, manifestHash } = work;
-      assert(manifestHash !== undefined, 'the commitment of a sealed dataset notes its manifest');
-      const origin = signOrigin(account, purpose, { datasetId, datasetRoot: BigInt(work.datasetRoot), manifestHash });
-      return { ...work, seal: { innerKey: innerKeyOf(account, datasetId), salt: random.bytes(SEAL_SALT_BYTES), origin, owner } };
-    },
-  };
-}
 
 /** Returns the rules for an offer of a sealed listing. That includes a key trade, which sells the key of a feed's channel. */
 export function sealedSale(listed: SealedListed): SalePolicy {

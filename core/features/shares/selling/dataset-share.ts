@@ -10,6 +10,7 @@ import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import { watchFor } from '../../../platform/member/work/progress.ts';
+import { listingIdOf } from '../../../platform/rules/seals/derived.ts';
 import type { Watch } from '../../../platform/rules/workflows/watch.ts';
 import { SLOTS_MAX } from '../../../proofs/conditions/requirement.ts';
 import { requireDataset } from '../../../trade/datasets/datasets.ts';
@@ -18,7 +19,6 @@ import { requireVersion2Dataset } from '../../../trade/datasets/terms-of-use.ts'
 import { originalOf } from '../../../trade/owner/contents.ts';
 import { newestListing, type StoredListing } from '../../listings/listing-records.ts';
 import { newPublicConditions, requireNoNewPublicColumns } from '../../listings/partners/public-conditions.ts';
-import { listingIdOf } from '../../listings/rules/listing.ts';
 import { leastConditions } from '../../listings/rules/suggestion.ts';
 import { draftOfDataset, runningListing } from '../../listings/selling/dataset-draft.ts';
 import type { Selling } from '../../listings/selling/listings.ts';

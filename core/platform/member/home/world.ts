@@ -17,7 +17,6 @@ import { proxyClients } from '../../network-file/proxy-clients.ts';
 import { loadPoseidon } from '../../proving/poseidon.ts';
 import { createProver, type FilesOfCircuit } from '../../proving/prover.ts';
 import type { Panel } from '../../rules/authorities/panel.ts';
-import { noSeals } from '../../rules/market/sealed-payload.ts';
 import type { TransferOptions } from '../../rules/messages/service-ports.ts';
 import type { Network, NetworkProxy } from '../../rules/network/network-file.ts';
 import { systemClock, systemTimers } from '../../system/system-clock.ts';
@@ -73,10 +72,10 @@ export function completeWorld(additions: WorldAdditions, given: Partial<World> =
   };
 }
 
-/** Opens tables without the features. They refuse sealed data, and a call of a feature's method throws. */
+/** Opens tables without the features. A call of a feature's method throws. */
 export async function openPlainTables(home: string, keys: FolderKeys): Promise<TableWorker> {
   const { HomeTables } = await import('../../tables/home-tables.ts');
-  const tables: PlainTables = new HomeTables(home, loadPoseidon, keys, noSeals);
+  const tables: PlainTables = new HomeTables(home, loadPoseidon, keys);
   // The two types differ only if features are compiled too.
   return tables as TableWorker;
 }

@@ -146,3 +146,6 @@ export const nodeLimitsSchema = z.object({
   freeListingVersions: z.int().min(0),
 });
 export type NodeLimits = z.infer<typeof nodeLimitsSchema>;
+
+/** A judge's answer once it has stored a complaint. */
+export const complaintReceiptSchema = z.object({ version: z.literal(3) });

@@ -1,9 +1,8 @@
 /**
- * A *sealed* payload has an inner layer of encryption for chosen partners, and the owner's signature (docs/spec/shares.md#sealed-shares).
- * The platform only recognises such a payload, and stores the result of its check. A feature supplies the cryptography as {@link Seals}.
+ * A *sealed* payload has an inner layer of encryption, and the owner's signature (docs/spec/trade.md#the-seal).
+ * This file has its shapes. The cryptography is in ../seals.
  */
 import { z } from 'zod';
-import { assert } from '../../../base/assert.ts';
 import { concatBytes, equalBytes, type Hex, toBigEndian, utf8 } from '../../../base/bytes.ts';
 import { hexOfLength } from '../membership/enrolment.ts';
 import { outliersField } from './stated-outliers.ts';
@@ -32,10 +31,20 @@ export const checkedSealSchema = z.object({
 });
 export type CheckedSeal = z.infer<typeof checkedSealSchema>;
 
+/** What the owner of a free share signs inside a seal. The listing's id follows from the owner's address and `listingSalt`. */
+export const sealPurposeSchema = checkedSealSchema.omit({ listingId: true });
+export type SealPurpose = z.infer<typeof sealPurposeSchema>;
+
+type SealedFor = Pick<CheckedSeal, 'listingId' | 'period'>;
+
+export function isSealedFor(seal: SealedFor | undefined, { listingId, period }: SealedFor): boolean {
+  return seal?.listingId === listingId && seal.period === period;
+}
+
 /** `owner` is the account that must have signed a sealed payload. With `sealedFor`, it must be sealed for that listing and period. */
 export interface ExpectedOrigin {
   readonly owner: Hex;
-  readonly sealedFor: Pick<CheckedSeal, 'listingId' | 'period'> | null;
+  readonly sealedFor: SealedFor | null;
 }
 
 export interface SignedData {
@@ -59,18 +68,3 @@ export interface Sealing {
   readonly origin: string;
   readonly owner: Hex;
 }
-
-export interface Seals {
-  seal(sealing: Sealing, payload: PayloadStream): AsyncIterable<Uint8Array>;
-  /** Removes the inner layer. The caller must check `origin`. @throws AppError `FILE_*` for a wrong key; MalformedTable */
-  open(innerKey: Uint8Array, sealed: PayloadStream): Promise<PayloadStream & { readonly origin: string }>;
-  /** Returns what `origin` states, or null unless the expected owner has signed `data` for the expected purpose. */
-  checkOrigin(origin: string, expected: ExpectedOrigin, data: SignedData): CheckedSeal | null;
-}
-
-function unsupported(): never {
-  assert(false, 'only a program with the feature for seals may seal or open a payload');
-}
-
-/** For code that never has an inner key, such as the judge. Each method throws, so no sealed payload is made or accepted. */
-export const noSeals: Seals = { seal: unsupported, open: unsupported, checkOrigin: unsupported };

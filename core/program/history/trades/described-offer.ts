@@ -2,7 +2,6 @@
 
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
-import { sealIn } from '../../../features/listings/rules/seals/keys.ts';
 import type { ReadingHome } from '../../../platform/member/home/ports.ts';
 import { loadPoseidon } from '../../../platform/proving/poseidon.ts';
 import type { TradeOffer } from '../../../platform/rules/market/market.ts';
@@ -13,6 +12,8 @@ import { type OfferedTests, readOfferedTests } from '../../../trade/buyer/offere
 import type { RequestWithDescription } from '../../../trade/market/requests/published-requests.ts';
 import { type Stated, statedIn } from '../../../trade/rules/offer-description.ts';
 import { type OfferNotes, offerNotes } from '../../../trade/rules/offer-notes.ts';
+import { sealIn } from '../../../trade/rules/seals/inner-key.ts';
+import { hasTag } from '../../../trade/rules/seals/sale-facts.ts';
 
 /** An offer as a buyer sees it. */
 export interface DescribedOffer extends TradeOffer, Stated {
@@ -34,7 +35,7 @@ export async function readDescribedOffer(openHome: ReadingHome, offer: TradeOffe
   const { words, answer: proved } = await openHome.trade.publishedOffer(offer.offerId);
   const stated = statedIn(words);
   const mapping = readPublishedMapping(words, requirement, proved, await loadPoseidon());
-  const isSealed = sealIn(words) !== null;
+  const isSealed = sealIn(words) !== null && !hasTag(words);
   const notes = mapping && offerNotes(requirement, mapping, isSealed ? sealedRounding : stated.rounding, stated.outliers);
   const tests = await readOfferedTests(openHome, known, offer.offerId, { words, answer: proved });
   return { ...offer, ...stated, answer: mapping, described: describedHash(proved, words), isSealed, notes, preview: claimIn(words), tests };

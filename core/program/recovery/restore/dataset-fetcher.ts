@@ -17,17 +17,17 @@ import { decodeHeader, encodeIdentityKey } from '../../../crypto/scheme-encoding
 import { headerHash } from '../../../crypto/scheme-hashes.ts';
 import { periodOfSalt } from '../../../features/feeds/rules/period-salt.ts';
 import { newestListing, storedListings } from '../../../features/listings/listing-records.ts';
-import { listingIdOf } from '../../../features/listings/rules/listing.ts';
 import { isKeySalt } from '../../../features/listings/rules/seals/key-trade.ts';
-import { innerKeyOf } from '../../../features/listings/rules/seals/keys.ts';
 import type { SealedFor } from '../../../features/listings/rules/seals/purpose.ts';
 import { type ChainHistory, createChainHistory, type RecordedDataset } from '../../../platform/chain/readers/chain-history.ts';
 import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import type { ChainDataRecord } from '../../../platform/rules/chain/chain-reader.ts';
 import { type Keyed, notRestorable, type Restored } from '../../../platform/rules/documents/restored.ts';
 import type { CheckedSeal } from '../../../platform/rules/market/sealed-payload.ts';
+import { sealPurposeSchema } from '../../../platform/rules/market/sealed-payload.ts';
 import { downloadFromFastest } from '../../../platform/rules/messages/fastest-download.ts';
 import { everyProxy } from '../../../platform/rules/network/network-proxies.ts';
+import { listingIdOf } from '../../../platform/rules/seals/derived.ts';
 import { isTransient } from '../../../platform/scheduler/retry-policy.ts';
 import { holdsTable, isUnconverted, payloadOf, setOriginalSent } from '../../../platform/tables/table-folder.ts';
 import { datasetIdOf } from '../../../proofs/identifiers.ts';
@@ -42,9 +42,9 @@ import {
   isPeriodDataset,
   isPlainDataset,
   type ReadyDataset,
-  sealPurposeSchema,
 } from '../../../trade/rules/datasets/dataset-record.ts';
 import { datasetIdentity } from '../../../trade/rules/datasets/dataset-workflow.ts';
+import { innerKeyOf } from '../../../trade/rules/seals/inner-key.ts';
 
 interface FolderDescription {
   readonly isConverted: boolean;

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import { say } from '../../../base/sentence.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
-import { checkedSealSchema } from '../../../platform/rules/market/sealed-payload.ts';
+import { sealPurposeSchema } from '../../../platform/rules/market/sealed-payload.ts';
 import { hexOfLength, hexUpTo } from '../../../platform/rules/membership/enrolment.ts';
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
@@ -16,13 +16,6 @@ export const DATASET_NAME_LENGTH_MAX = 200;
 
 /** Truncates a long text instead of refusing it, because older versions saved names and keywords without a length limit. */
 const cutText = z.string().transform((text) => text.slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed());
-
-/**
- * What the owner signs inside a seal. The listing's id follows from the owner's address and `listingSalt`.
- * `period` is null if the listing is for a single dataset, and not for a feed.
- */
-export const sealPurposeSchema = checkedSealSchema.omit({ listingId: true });
-export type SealPurpose = z.infer<typeof sealPurposeSchema>;
 
 const facts = z.strictObject({
   /** The format of the root that the id may have on the chain. Markets accept only 2, so a dataset with 1 is offered as a copy. */
@@ -46,20 +39,21 @@ const facts = z.strictObject({
    * Such a dataset is not shown in lists, and is not matched against requests.
    */
   ofFeed: z.literal(true).exactOptional(),
-  /**
-   * Set from the start if the dataset is shared sealed, that is, with a second encryption that only the owner and its partners can remove.
-   */
+  /** Set from the start if the dataset is made for one free share, and may be offered under no other listing. */
   sealed: sealPurposeSchema.exactOptional(),
 });
-/** `manifestHash` is set only for a dataset that is about to be sealed. */
-const committed = facts.extend({ datasetRoot: decimal, payloadBytes: z.int().positive(), manifestHash: hexOfLength(32).exactOptional() });
+const committed = facts.extend({ datasetRoot: decimal, payloadBytes: z.int().positive(), manifestHash: hexOfLength(32) });
 const encrypted = committed.extend({
+  /** Only sealing needs it, so a restored record has none. */
+  manifestHash: hexOfLength(32).exactOptional(),
   context: hexUpTo(2048),
   header: hexUpTo(2048),
   headerHash: hexOfLength(32),
   ciphertextHash: hexOfLength(32),
   ciphertextBytes: z.int().positive(),
   recordedAt: z.int(),
+  /** Set if this home has sealed the file itself, or has opened its seal and checked all of it. See {@link isReadableByOperator}. */
+  hasInnerKey: z.literal(true).exactOptional(),
 });
 const recorded = encrypted.extend({
   /**
@@ -99,7 +93,12 @@ export function asDraft(work: DatasetWork): DatasetWork {
 /** Whether a feed has made the dataset for one of its periods. */
 export const isPeriodDataset = ({ ofFeed }: DatasetWork): boolean => ofFeed === true;
 
-/** Whether the dataset has only the paper's encryption, and no seal inside it. */
+/** Whether the dataset's file has only the paper's encryption, which the master secret opens. Only files of older releases do. */
+export function isReadableByOperator(work: DatasetWork): boolean {
+  return 'header' in work && work.sealed === undefined && !work.hasInnerKey;
+}
+
+/** Whether the dataset may be offered to any buyer, because it was not made for one free share. */
 export const isPlainDataset = ({ sealed }: DatasetWork): boolean => sealed === undefined;
 
 /**

@@ -1,6 +1,6 @@
 /**
  * Publishes an owner's dataset, so that it can be offered (paper sections 6.4 and 6.5).
- * The steps are: compute the commitment (a hash of all readings), encrypt the data, upload it to the storage nodes (proxies), record it on
+ * The steps are: compute the commitment (a hash of all readings), seal and encrypt the data, upload it to the storage nodes (proxies), record it on
  * the chain, and fetch the dataset's private key from the key service (PKG). The first two steps work offline.
  * Invariants: the workflow encrypts exactly the data from which it computed the commitment. Each attempt to encrypt uses a fresh key.
  * The header, which holds the dataset's encrypted key, never changes once it is recorded.
@@ -19,12 +19,16 @@ import { headerHash } from '../../../crypto/scheme-hashes.ts';
 import type { ChainDataRecord, ChainReader } from '../../../platform/rules/chain/chain-reader.ts';
 import { dataRecordTypes, signTypedData } from '../../../platform/rules/chain/typed-data.ts';
 import type { Documents } from '../../../platform/rules/documents/documents.ts';
+import type { Sealing } from '../../../platform/rules/market/sealed-payload.ts';
 import { unrecordedLifetimeMs } from '../../../platform/rules/messages/proxy-messages.ts';
 import type { PkgPort, Proxies, ProxyPort, TransferOptions } from '../../../platform/rules/messages/service-ports.ts';
 import type { Network } from '../../../platform/rules/network/network-file.ts';
+import { signOrigin } from '../../../platform/rules/seals/origin.ts';
+import { SEAL_SALT_BYTES, sealedLength } from '../../../platform/rules/seals/payload.ts';
 import type { Outbox } from '../../../platform/rules/workflows/outbox.ts';
 import { type Machine, submitOrAcceptDone } from '../../../platform/rules/workflows/workflow.ts';
 import { identityOfDataset } from '../header-check.ts';
+import { innerKeyOf } from '../seals/inner-key.ts';
 import { type CommittedDataset, type DatasetState, type DatasetWork, datasetDocument, type ReadyDataset } from './dataset-record.ts';
 import { uploadFiles, uploadToSome } from './upload.ts';
 
@@ -34,22 +38,14 @@ export interface DatasetFiles {
    * Computes the commitment to the imported data. Returns its root hash, the length of the payload, and the hash of the payload's manifest.
    */
   commit(work: DatasetWork, options: TransferOptions): Promise<{ datasetRoot: bigint; payloadBytes: number; manifestHash: Hex }>;
-  /** Encrypts the payload. `work` comes from {@link DatasetPolicy.toEncrypt}. Replaces any file left by an earlier attempt. */
-  encrypt(work: CommittedDataset, key: Uint8Array, label: FileLabel, options: TransferOptions): Promise<{ sha256: Hex; bytes: number }>;
+  /** Seals and encrypts the payload. Replaces any file left by an earlier attempt. */
+  encrypt(
+    work: CommittedDataset & { readonly seal: Sealing },
+    key: Uint8Array,
+    label: FileLabel,
+    options: TransferOptions,
+  ): Promise<{ sha256: Hex; bytes: number }>;
   ciphertextPath(datasetId: Hex): string;
-}
-
-/** Decides whether a dataset's payload gets an inner encryption, which the network's operators cannot remove. */
-export interface DatasetPolicy {
-  /** Returns what the dataset's record notes about the payload. Its length must include the inner encryption. */
-  describePayload(payload: { payloadBytes: number; manifestHash: Hex }): Pick<CommittedDataset, 'payloadBytes' | 'manifestHash'>;
-  /** Returns the dataset for {@link DatasetFiles.encrypt}, with the keys of its inner encryption if it has one. It is never stored. */
-  toEncrypt(work: CommittedDataset, tools: Pick<DatasetPorts, 'keysOf' | 'random'>): CommittedDataset;
-}
-
-/** The part of the owner's policy (core/trade/owner/policy.ts) that this workflow needs. */
-export interface DatasetPolicies {
-  ofDataset(work: DatasetWork): Promise<DatasetPolicy>;
 }
 
 export interface WorkflowPorts {
@@ -63,7 +59,6 @@ export interface WorkflowPorts {
 }
 
 export interface DatasetPorts extends WorkflowPorts {
-  readonly policy: DatasetPolicies;
   readonly files: DatasetFiles;
   readonly chain: Pick<ChainReader, 'dataRecord'>;
   readonly pkg: PkgPort;
@@ -93,21 +88,15 @@ type DatasetIn<State extends DatasetState> = Extract<DatasetWork, { state: State
 
 /** Creates the state machine that prepares an imported dataset for offers. */
 export function datasetMachine(ports: DatasetPorts): Machine<DatasetState, DatasetWork> {
-  const { documents, files, policy, transfer } = ports;
+  const { documents, files, transfer } = ports;
   return {
     save: (work) => documents.save(datasetDocument(work.datasetId), work),
     stages: {
       imported: {
         waitsFor: 'me',
         step: async (work) => {
-          const { datasetRoot, ...plain } = await files.commit(work, transfer);
-          const payload = (await policy.ofDataset(work)).describePayload(plain);
-          return {
-            ...work,
-            state: 'committed',
-            datasetRoot: datasetRoot.toString(),
-            ...payload,
-          };
+          const { datasetRoot, payloadBytes, manifestHash } = await files.commit(work, transfer);
+          return { ...work, state: 'committed', datasetRoot: String(datasetRoot), payloadBytes: sealedLength(payloadBytes), manifestHash };
         },
       },
       committed: { waitsFor: 'me', step: async (work) => (work.state === 'committed' ? encryptDataset(ports, work) : undefined) },
@@ -134,10 +123,9 @@ function sourceContext(network: Network, work: CommittedDataset): SourceContext 
 
 async function encryptDataset(ports: DatasetPorts, work: CommittedDataset): Promise<DatasetWork> {
   const { files, network, engine, parameters, clock, random, transfer } = ports;
-  const policy = await ports.policy.ofDataset(work);
   const context = sourceContext(network, work);
   const { header, key } = encapsulate(engine, parameters, context, random);
-  const { sha256, bytes } = await files.encrypt(policy.toEncrypt(work, ports), key, fileLabelOf(context), transfer);
+  const { sha256, bytes } = await files.encrypt({ ...work, seal: sealingOf(ports, work) }, key, fileLabelOf(context), transfer);
   return {
     ...work,
     state: 'encrypted',
@@ -147,7 +135,15 @@ async function encryptDataset(ports: DatasetPorts, work: CommittedDataset): Prom
     ciphertextHash: sha256,
     ciphertextBytes: bytes,
     recordedAt: Math.floor(clock.nowMs() / 1000),
+    hasInnerKey: true,
   };
+}
+
+function sealingOf({ keysOf, random }: DatasetPorts, work: CommittedDataset): Sealing {
+  const { account } = keysOf(work.pseudonymIndex);
+  const { datasetId, owner, manifestHash } = work;
+  const origin = signOrigin(account, work.sealed, { datasetId, datasetRoot: BigInt(work.datasetRoot), manifestHash });
+  return { innerKey: innerKeyOf(account, datasetId), salt: random.bytes(SEAL_SALT_BYTES), origin, owner };
 }
 
 /** Uploads the dataset to `threshold` proxies. Fewer than that many are assumed to lie, so the others can copy it from an honest one. */

@@ -10,7 +10,7 @@ import { type BoxLabel, boxOverheadBytes, type MessageKey, openBox, sealBox } fr
 import { type MadeTable, TIME_TITLE } from '../../../../dataset/readings/table-of-readings.ts';
 import type { SizeBound } from '../../../../dataset/table/size-limit.ts';
 import { hexOfLength } from '../../../../platform/rules/membership/enrolment.ts';
-import { derived } from '../listing.ts';
+import { derived } from '../../../../platform/rules/seals/derived.ts';
 
 const KEY_BYTES = 32;
 const boxSchema = hexOfLength(KEY_BYTES + boxOverheadBytes);

@@ -10,10 +10,6 @@ import { checkedSealSchema } from '../../../../platform/rules/market/sealed-payl
 export const sealedForSchema = checkedSealSchema.pick({ listingId: true, period: true });
 export type SealedFor = z.infer<typeof sealedForSchema>;
 
-export function isSealedFor(seal: SealedFor | undefined, { listingId, period }: SealedFor): boolean {
-  return seal?.listingId === listingId && seal.period === period;
-}
-
 /** Returns what the data of a listing must be sealed for, or null if the listing is not sealed. */
 export function sealedForOf(
   listing: Pick<SealedFor, 'listingId'> & { readonly sealedData?: true },

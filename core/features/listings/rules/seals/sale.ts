@@ -5,8 +5,8 @@
  */
 import { PRICE_MIN_WEI } from '../../../../base/coins.ts';
 import type { TradeOffer, TradeReader } from '../../../../platform/rules/market/market.ts';
+import { sealIn } from '../../../../trade/rules/seals/inner-key.ts';
 import { orderIn } from '../order.ts';
-import { sealIn } from './keys.ts';
 
 /**
  * A trade is sealed only if both the request and the offer say so, and its price is the market's minimum.

@@ -1,4 +1,5 @@
 /** Every partner of a feed has a period's inner key and its signed origin. With the operator, one could seal other data for the rest. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,17 +8,17 @@ import { toHex } from '../../../../../core/base/bytes.ts';
 import { pseudonymKeys, storedSeed } from '../../../../../core/crypto/key-derivation.ts';
 import { manifestHashOf } from '../../../../../core/dataset/table/payload.ts';
 import type { Column } from '../../../../../core/dataset/table/table.ts';
-import { listingIdOf } from '../../../../../core/features/listings/rules/listing.ts';
-import { signOrigin } from '../../../../../core/features/listings/rules/seals/origin.ts';
-import { sealedLength, sealPayload } from '../../../../../core/features/listings/rules/seals/payload.ts';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
+import { listingIdOf } from '../../../../../core/platform/rules/seals/derived.ts';
+import { signOrigin } from '../../../../../core/platform/rules/seals/origin.ts';
+import { sealedLength, sealPayload } from '../../../../../core/platform/rules/seals/payload.ts';
 import { encryptToFile } from '../../../../../core/platform/system/encrypted-file.ts';
 import { nodeAead } from '../../../../../core/platform/system/node-aead.ts';
+import { HomeTables } from '../../../../../core/platform/tables/home-tables.ts';
+import { openTable } from '../../../../../core/platform/tables/received-table.ts';
 import { payloadOf } from '../../../../../core/platform/tables/table-folder.ts';
-import { TableDatasets } from '../../../../../core/program/table-worker/table-datasets.ts';
 import { keyed, testKeys } from '../../../../kit/crypto/folder-keys.ts';
 import { seededRandom } from '../../../../kit/runner/seeded-random.ts';
-import { openTable } from '../../../../kit/tables/payloads.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'vouchsafe-forged-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -36,7 +37,7 @@ interface Change {
 
 async function tableWith({ time, heat, last = 22n }: Change) {
   const home = mkdtempSync(join(root, 'home-'));
-  const tables = new TableDatasets(home, loadPoseidon, testKeys);
+  const tables = new HomeTables(home, loadPoseidon, testKeys);
   const columns: Column[] = [
     { kind: 'time', title: 'time', unit: 's', decimals: 0, rounded: false, zone: 'Europe/Berlin', ...time },
     { kind: 'number', title: 'heat', unit: 'Cel', decimals: 0, rounded: false, ...heat },

@@ -7,8 +7,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { ImportOptions } from '../../../../../core/dataset/import/options.ts';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
 import type { EarlierImport } from '../../../../../core/platform/tables/gap-check.ts';
+import { HomeTables } from '../../../../../core/platform/tables/home-tables.ts';
 import { writeTableDocument } from '../../../../../core/platform/tables/table-folder.ts';
-import { TableDatasets } from '../../../../../core/program/table-worker/table-datasets.ts';
 import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 
 const id = `0x${'11'.repeat(32)}` as const;
@@ -20,7 +20,7 @@ const bad = { codes: { Bad: 'bad' } } as const;
 async function imported(text: string, answers: ImportOptions, isNew = false) {
   const home = mkdtempSync(join(tmpdir(), 'gap-check-'));
   onTestFinished(() => rmSync(home, { recursive: true }));
-  const tables = new TableDatasets(home, loadPoseidon, testKeys);
+  const tables = new HomeTables(home, loadPoseidon, testKeys);
   writeFileSync(join(home, 'a.csv'), text);
   const { source } = (await tables.importTable(join(home, 'a.csv'), id, { units: new Map(), answers }, {})).report;
   await tables.finishImport(id);

@@ -9,7 +9,7 @@ import { parseImportOptions } from '../../../../../core/cli/datasets/import-flag
 import { withOptions } from '../../../../../core/dataset/import/options.ts';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
 import type { ImportChoices } from '../../../../../core/platform/tables/home-tables.ts';
-import { TableDatasets } from '../../../../../core/program/table-worker/table-datasets.ts';
+import { HomeTables } from '../../../../../core/platform/tables/home-tables.ts';
 import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 
 const wide = 'time,Power (kW),Power (kW),state\n2026-01-30T00:10Z,1.5,20.25,on\n2026-01-30T00:20Z,2.5,21.25,off\n';
@@ -20,7 +20,7 @@ async function imported(text: string, choices: Partial<ImportChoices>) {
   onTestFinished(() => rmSync(home, { recursive: true }));
   const file = join(home, 'readings.csv');
   writeFileSync(file, text);
-  const tables = new TableDatasets(home, loadPoseidon, testKeys);
+  const tables = new HomeTables(home, loadPoseidon, testKeys);
   const { columns, report } = await tables.importTable(file, `0x${'01'.repeat(32)}`, { units: new Map(), ...choices }, {});
   return { columns, titles: columns.map(({ title }) => title), report };
 }

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
-import { TableDatasets } from '../../../../../core/program/table-worker/table-datasets.ts';
+import { HomeTables } from '../../../../../core/platform/tables/home-tables.ts';
 import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 
 test.each([
@@ -17,7 +17,7 @@ test.each([
   onTestFinished(() => rmSync(home, { recursive: true }));
   const file = join(home, 'readings.csv');
   writeFileSync(file, `${title}time,value\n2026-01-30 00:10,1.5\n2026-01-30 00:20,2.5\n`);
-  const tables = new TableDatasets(home, loadPoseidon, testKeys);
+  const tables = new HomeTables(home, loadPoseidon, testKeys);
   const datasetId = `0x${'01'.repeat(32)}` as const;
   await tables.importTable(file, datasetId, { units: new Map(), answers: importOptions }, {});
   await tables.finishImport(datasetId);

@@ -1,19 +1,20 @@
 /** A crash can leave a partial file inside a finished dataset, where the clean-up at the start does not look. */
+
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
+import { HomeTables } from '../../../../../core/platform/tables/home-tables.ts';
 import { type KeyedFolder, readNote, writeDescription, writeNote } from '../../../../../core/platform/tables/keyed-folder.ts';
-import { TableDatasets } from '../../../../../core/program/table-worker/table-datasets.ts';
 import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 
-let tables: TableDatasets;
+let tables: HomeTables;
 let folder: KeyedFolder;
 
 beforeEach(() => {
   const home = mkdtempSync(join(tmpdir(), 'vouchsafe-keyed-folder-'));
-  tables = new TableDatasets(home, loadPoseidon, testKeys);
+  tables = new HomeTables(home, loadPoseidon, testKeys);
   folder = tables.ownFiles('0x01');
   mkdirSync(join(folder.path, 'readings'), { recursive: true });
   return () => rmSync(home, { recursive: true });

@@ -1,4 +1,5 @@
 /** An owner checks its encrypted file against the bytes that it has hashed, and hashes again only if they differ. */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,16 +8,16 @@ import { afterAll, expect, test, vi } from 'vitest';
 import { fromHex } from '../../../../../core/base/bytes.ts';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
 import { KeyedFile, randomKey, sealBytes } from '../../../../../core/platform/system/keyed-file.ts';
+import { HomeTables } from '../../../../../core/platform/tables/home-tables.ts';
 import { fileIn } from '../../../../../core/platform/tables/keyed-folder.ts';
 import { setOriginalSent } from '../../../../../core/platform/tables/table-folder.ts';
-import { TableDatasets } from '../../../../../core/program/table-worker/table-datasets.ts';
 import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'vouchsafe-own-check-'));
 mkdirSync(join(home, 'ciphertexts'));
 afterAll(() => rmSync(home, { recursive: true }));
 const hash = vi.fn(loadPoseidon);
-const tables = new TableDatasets(home, hash, testKeys);
+const tables = new HomeTables(home, hash, testKeys);
 
 async function committed(value: number) {
   const facts = { datasetId: `0x00${randomKey().slice(4)}`, seed: randomKey() } as const;

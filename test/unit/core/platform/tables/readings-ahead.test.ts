@@ -1,4 +1,5 @@
 /** Concurrent callers prove each segment once. The files are real, and the test decides when a proof ends. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,8 +7,8 @@ import { afterAll, expect, test, vi } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
 import { randomKey } from '../../../../../core/platform/system/keyed-file.ts';
+import { HomeTables } from '../../../../../core/platform/tables/home-tables.ts';
 import { proveSegments } from '../../../../../core/platform/tables/readings-ahead.ts';
-import { TableDatasets } from '../../../../../core/program/table-worker/table-datasets.ts';
 import type { ReadingsProofs } from '../../../../../core/proofs/conditions/statements.ts';
 import { type Prover, proofShape } from '../../../../../core/proofs/proof.ts';
 import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
@@ -32,7 +33,7 @@ function heldProofs() {
     return proof;
   });
   const prover = { prove } as unknown as Prover;
-  const open = new TableDatasets(home, loadPoseidon, testKeys);
+  const open = new HomeTables(home, loadPoseidon, testKeys);
   const call = ({ name = '0', key = KEY, tables = open } = {}) => {
     const controller = new AbortController();
     const onDone = vi.fn();
@@ -94,6 +95,6 @@ test('shares no proof between columns or proving keys, and finds the stored ones
   gate.resolve();
   await Promise.all([call(), call({ name: '1' }), call({ key: `0x${'22'.repeat(32)}` })].map(({ outcome }) => outcome));
   expect(prove).toHaveBeenCalledTimes(3 * SEGMENTS);
-  expect(await call({ tables: new TableDatasets(home, loadPoseidon, testKeys) }).outcome).toBe('0,1,2');
+  expect(await call({ tables: new HomeTables(home, loadPoseidon, testKeys) }).outcome).toBe('0,1,2');
   expect(prove).toHaveBeenCalledTimes(3 * SEGMENTS);
 });

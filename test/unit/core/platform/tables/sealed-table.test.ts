@@ -1,24 +1,25 @@
 /** A reader takes a sealed table only if its owner has signed it for the expected listing and period. */
+
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { fromHex } from '../../../../../core/base/bytes.ts';
 import { addressOfPrivateKey } from '../../../../../core/crypto/key-derivation.ts';
-import { listingIdOf } from '../../../../../core/features/listings/rules/listing.ts';
-import { signOrigin } from '../../../../../core/features/listings/rules/seals/origin.ts';
-import { sealedLength } from '../../../../../core/features/listings/rules/seals/payload.ts';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
 import { NOT_SEALED } from '../../../../../core/platform/rules/market/sealed-payload.ts';
+import { listingIdOf } from '../../../../../core/platform/rules/seals/derived.ts';
+import { signOrigin } from '../../../../../core/platform/rules/seals/origin.ts';
+import { sealedLength } from '../../../../../core/platform/rules/seals/payload.ts';
 import { randomKey } from '../../../../../core/platform/system/keyed-file.ts';
+import { HomeTables } from '../../../../../core/platform/tables/home-tables.ts';
 import type { ExpectedTable } from '../../../../../core/platform/tables/received-table.ts';
-import { TableDatasets } from '../../../../../core/program/table-worker/table-datasets.ts';
 import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'vouchsafe-sealed-table-'));
 mkdirSync(join(home, 'ciphertexts'));
 afterAll(() => rmSync(home, { recursive: true }));
-const tables = new TableDatasets(home, loadPoseidon, testKeys);
+const tables = new HomeTables(home, loadPoseidon, testKeys);
 
 const accountOf = (privateKey: Uint8Array) => ({ privateKey, address: addressOfPrivateKey(privateKey) });
 const owner = accountOf(fromHex(randomKey()));

@@ -7,8 +7,8 @@ import { afterAll, expect, test } from 'vitest';
 import { english } from '../../../../../core/base/sentence.ts';
 import { describeMisreadUnit, misreadUnits } from '../../../../../core/dataset/units/misread.ts';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
+import { HomeTables } from '../../../../../core/platform/tables/home-tables.ts';
 import { writeTableDocument } from '../../../../../core/platform/tables/table-folder.ts';
-import { TableDatasets } from '../../../../../core/program/table-worker/table-datasets.ts';
 import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'unit-check-'));
@@ -51,7 +51,7 @@ test('names a time zone with several meanings', () => {
 });
 
 test('compares with the rows of the original file, until the owner confirms the units', async () => {
-  const tables = new TableDatasets(home, loadPoseidon, testKeys);
+  const tables = new HomeTables(home, loadPoseidon, testKeys);
   const id = `0x${'11'.repeat(32)}` as const;
   const file = join(home, 'pump.csv');
   writeFileSync(file, 'time,P,Power (W)\n,psi,W\n2026-07-01T12:00:00Z,2.5,1.00 kW\n2026-07-01T12:10:00Z,2.6,2.00 kW\n');

@@ -1,4 +1,5 @@
 /** Tests the steps on made-up homes. test/integration/released/home-migration.test.ts tests the runner and the folders of released homes. */
+
 import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -20,13 +21,13 @@ import { loadJobs } from '../../../../../core/platform/member/work/agenda/stored
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
 import { KeyedFile } from '../../../../../core/platform/system/keyed-file.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
+import { HomeTables } from '../../../../../core/platform/tables/home-tables.ts';
 import { setOriginalSent } from '../../../../../core/platform/tables/table-folder.ts';
 import { ensureCurrentFormat } from '../../../../../core/program/home/current-format.ts';
 import { saveUnconverted } from '../../../../../core/program/migrations/first-format/folder.ts';
 import { runMigrations } from '../../../../../core/program/migrations/runner.ts';
 import { migrations } from '../../../../../core/program/migrations/steps.ts';
 import { FileWorker } from '../../../../../core/program/table-worker/files.ts';
-import { TableDatasets } from '../../../../../core/program/table-worker/table-datasets.ts';
 import { importSettingsDocument, settingsOf } from '../../../../../core/trade/datasets/import-settings.ts';
 import { lineageOfTable } from '../../../../../core/trade/datasets/lineage.ts';
 import { datasetDocument } from '../../../../../core/trade/rules/datasets/dataset-record.ts';
@@ -132,7 +133,7 @@ test.each([
 ])('only an upload or a part goes on sending its original: %s, part %s', async (state, isPart, stateAfter) => {
   const store = await homeWith({});
   const documents = homeDocuments(store);
-  const tables = new TableDatasets(store.folder, loadPoseidon, (name) => store.folderKey(name));
+  const tables = new HomeTables(store.folder, loadPoseidon, (name) => store.folderKey(name));
   const path = join(store.folder, 'oven.zip');
   writeFileSync(path, zipOf({ 'oven.csv': 'time,heat\n2026-01-10 08:00,1\n2026-01-11 08:00,2\n' }));
   const { report, ...table } = await tables.importTable(path, id, { units: new Map() }, {});

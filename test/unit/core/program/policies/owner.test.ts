@@ -1,6 +1,6 @@
 /** Tests that the program chooses the owner's rules from the stored record. */
 import { expect, test, vi } from 'vitest';
-import { listingIdOf } from '../../../../../core/features/listings/rules/listing.ts';
+import { listingIdOf } from '../../../../../core/platform/rules/seals/derived.ts';
 // The policy loads this module on first use, which must not count towards a test's time limit.
 import '../../../../../core/features/listings/selling/sealed-offers.ts';
 import { ownerPolicy } from '../../../../../core/program/policies/owner.ts';

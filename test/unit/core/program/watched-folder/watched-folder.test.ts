@@ -15,9 +15,9 @@ import type { OpenHome } from '../../../../../core/platform/member/home/open-hom
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
 import { recordReader } from '../../../../../core/platform/rules/documents/documents.ts';
 import { HomeFolders } from '../../../../../core/platform/tables/home-folders.ts';
+import { HomeTables } from '../../../../../core/platform/tables/home-tables.ts';
 import { inspectTable } from '../../../../../core/platform/tables/import/inspect.ts';
 import { beginDeletion } from '../../../../../core/program/policies/owner-steps.ts';
-import { TableDatasets } from '../../../../../core/program/table-worker/table-datasets.ts';
 import { WatchedFolder, type WatchPorts } from '../../../../../core/program/watched-folder/watched-folder.ts';
 import { datasets, removeDataset, requireDataset } from '../../../../../core/trade/datasets/datasets.ts';
 import { importDataset } from '../../../../../core/trade/datasets/import.ts';
@@ -53,7 +53,7 @@ beforeEach(async () => {
     clock: { nowMs: () => nowMs++ },
     outbox: { has: async () => false },
     random: { bytes: randomBytes },
-    tables: Promise.resolve(new TableDatasets(home, loadPoseidon, testKeys)),
+    tables: Promise.resolve(new HomeTables(home, loadPoseidon, testKeys)),
     keysOf: () => ({ account: { address: `0x${'11'.repeat(20)}` } }),
     ...recordReader(documents, (error) => expect.fail(error.code)),
   } as unknown as OpenHome;

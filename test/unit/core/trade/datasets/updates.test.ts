@@ -15,8 +15,8 @@ import type { Link } from '../../../../../core/platform/hosting/link.ts';
 import type { OpenHome } from '../../../../../core/platform/member/home/open-home.ts';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
 import { recordReader } from '../../../../../core/platform/rules/documents/documents.ts';
+import { HomeTables } from '../../../../../core/platform/tables/home-tables.ts';
 import { FileWorker } from '../../../../../core/program/table-worker/files.ts';
-import { TableDatasets } from '../../../../../core/program/table-worker/table-datasets.ts';
 import { datasets, eraseDataset, removeDataset, requireDataset } from '../../../../../core/trade/datasets/datasets.ts';
 import { importDataset, previewImport, proposeUpdate } from '../../../../../core/trade/datasets/import.ts';
 import { importSettingsDocument } from '../../../../../core/trade/datasets/import-settings.ts';
@@ -36,14 +36,14 @@ import { unzip, zipOf } from '../../../../kit/tables/zip.ts';
 
 let folder = '';
 let home = '';
-let tables: TableDatasets;
+let tables: HomeTables;
 let openHome: OpenHome;
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'vouchsafe-updates-'));
   home = join(folder, 'home');
   mkdirSync(home);
-  tables = new TableDatasets(home, loadPoseidon, testKeys);
+  tables = new HomeTables(home, loadPoseidon, testKeys);
   const documents = new MemoryDocuments();
   let nowMs = 0;
   openHome = {

@@ -8,7 +8,7 @@ import { AppError } from '../../../../../core/base/app-error.ts';
 import { toHex } from '../../../../../core/base/bytes.ts';
 import { previewHash } from '../../../../../core/dataset/table/preview.ts';
 import { getListing, getListingPreview, putListing, putListingPreview } from '../../../../../core/features/listings/node-requests.ts';
-import { type Listing, listingIdOf, sealForLink, signListing } from '../../../../../core/features/listings/rules/listing.ts';
+import { type Listing, sealForLink, signListing } from '../../../../../core/features/listings/rules/listing.ts';
 import { DiskBlobStore } from '../../../../../core/platform/blobs/blob-store.ts';
 import { ProxyClient } from '../../../../../core/platform/clients/proxy.ts';
 import { copyServiceDatabase } from '../../../../../core/platform/home/service-database.ts';
@@ -16,6 +16,7 @@ import { entityRoles } from '../../../../../core/platform/rules/chain/chain-read
 import { serializeEntryContent, signEntry } from '../../../../../core/platform/rules/market/catalogue.ts';
 import { termsHash } from '../../../../../core/platform/rules/market/terms-of-use.ts';
 import { type CopyStatus, hasCopiesOf, PAGE_ITEMS } from '../../../../../core/platform/rules/messages/copies.ts';
+import { listingIdOf } from '../../../../../core/platform/rules/seals/derived.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
 import { tradeOfferId } from '../../../../../core/proofs/conditions/identifiers.ts';
 import { orderFreeing } from '../../../../../core/trade/storage-node/footprint.ts';

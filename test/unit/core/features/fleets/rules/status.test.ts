@@ -11,8 +11,8 @@ import { hasNews } from '../../../../../../core/features/alarms/rules/status-rul
 import { PIECE_BYTES } from '../../../../../../core/features/channels/rules/slots.ts';
 import { boxKeyOf, invitationIdOf } from '../../../../../../core/features/fleets/rules/invitation.ts';
 import { openStatus, sealStatus, statusBytes, statusSchema } from '../../../../../../core/features/fleets/rules/status.ts';
-import { derived } from '../../../../../../core/features/listings/rules/listing.ts';
 import { signDigest } from '../../../../../../core/platform/rules/chain/signatures.ts';
+import { derived } from '../../../../../../core/platform/rules/seals/derived.ts';
 import { seededRandom } from '../../../../../kit/runner/seeded-random.ts';
 
 const random = seededRandom('status');

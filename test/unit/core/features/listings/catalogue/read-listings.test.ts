@@ -11,16 +11,10 @@ import {
   putListingPreview,
 } from '../../../../../../core/features/listings/node-requests.ts';
 import { onlyAddsChart } from '../../../../../../core/features/listings/rules/later-chart.ts';
-import {
-  type Listing,
-  listingIdOf,
-  openListing,
-  PAGE_LISTINGS,
-  secretOf,
-  signListing,
-} from '../../../../../../core/features/listings/rules/listing.ts';
+import { type Listing, openListing, PAGE_LISTINGS, secretOf, signListing } from '../../../../../../core/features/listings/rules/listing.ts';
 import { entityRoles } from '../../../../../../core/platform/rules/chain/chain-reader.ts';
 import type { CatalogueProxy } from '../../../../../../core/platform/rules/market/ports.ts';
+import { listingIdOf } from '../../../../../../core/platform/rules/seals/derived.ts';
 import { systemRandom } from '../../../../../../core/platform/system/system-random.ts';
 import type { ProxyConfig } from '../../../../../../core/program/storage-node/start.ts';
 import { codeOf, createWorld, freshPseudonym, MemoryDocuments, network, type World } from '../../../../../kit/services/services-scene.ts';

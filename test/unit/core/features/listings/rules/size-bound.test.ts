@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest';
 import { CELLS_MAX } from '../../../../../../core/dataset/readings/table-of-readings.ts';
 import { isWithinBound } from '../../../../../../core/dataset/table/size-limit.ts';
-import { sealedLength } from '../../../../../../core/features/listings/rules/seals/payload.ts';
 import { datasetBound, deliveryBound, fileBytesMax, refusalOfSize } from '../../../../../../core/features/listings/rules/size-bound.ts';
 import { type Cadence, periodAt } from '../../../../../../core/features/periods/rules/periods.ts';
 import { TEXT_LENGTH_MAX } from '../../../../../../core/features/sources/journal/batch.ts';
+import { sealedLength } from '../../../../../../core/platform/rules/seals/payload.ts';
 import { FIRST, texts, times } from '../../../../../kit/tables/delivered-tables.ts';
 import { tableOf } from '../../../../../kit/tables/small-table.ts';
 

@@ -8,9 +8,9 @@ import { afterAll, afterEach, describe, expect, test, vi } from 'vitest';
 import { loadPoseidon } from '../../../../../../core/platform/proving/poseidon.ts';
 import { KeyedFile } from '../../../../../../core/platform/system/keyed-file.ts';
 import type { ImportChoices } from '../../../../../../core/platform/tables/home-tables.ts';
+import { HomeTables } from '../../../../../../core/platform/tables/home-tables.ts';
 import { listInputs, originalOf } from '../../../../../../core/platform/tables/import/input-file.ts';
 import { inspectTable } from '../../../../../../core/platform/tables/import/inspect.ts';
-import { TableDatasets } from '../../../../../../core/program/table-worker/table-datasets.ts';
 import { testKeys } from '../../../../../kit/crypto/folder-keys.ts';
 import { zipOf } from '../../../../../kit/tables/zip.ts';
 
@@ -35,7 +35,7 @@ function folderOf(files: Readonly<Record<string, string>>): string {
 }
 
 function imported(path: string, choices: Partial<ImportChoices> = {}, onProgress?: (done: number, total: number) => void) {
-  const tables = new TableDatasets(mkdtempSync(join(root, 'home-')), loadPoseidon, testKeys);
+  const tables = new HomeTables(mkdtempSync(join(root, 'home-')), loadPoseidon, testKeys);
   return tables.importTable(path, `0x${'01'.repeat(32)}`, { units: new Map(), ...choices }, onProgress ? { onProgress } : {});
 }
 

@@ -1,10 +1,10 @@
 /** A sealed payload opens only with its inner key and unchanged, and its length hides that of the payload. */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { concatBytes } from '../../../../../../../core/base/bytes.ts';
-import { openPayload, sealedLength, sealPayload } from '../../../../../../../core/features/listings/rules/seals/payload.ts';
-import { beginsSealed } from '../../../../../../../core/platform/rules/market/sealed-payload.ts';
-import { nodeAead } from '../../../../../../../core/platform/system/node-aead.ts';
+import { concatBytes } from '../../../../../../core/base/bytes.ts';
+import { beginsSealed } from '../../../../../../core/platform/rules/market/sealed-payload.ts';
+import { openPayload, sealedLength, sealPayload } from '../../../../../../core/platform/rules/seals/payload.ts';
+import { nodeAead } from '../../../../../../core/platform/system/node-aead.ts';
 
 const innerKey = new Uint8Array(32).fill(1);
 const sealing = { innerKey, salt: new Uint8Array(32), origin: '{}', owner: '0x' } as const;

@@ -1,17 +1,17 @@
 /**
- * Sealing adds a second, inner encryption to a dataset's bytes (its payload), which only the owner and its partners can remove.
- * This file seals and opens a payload as a stream, in constant memory (docs/spec/shares.md, "The sealed payload").
+ * Sealing adds a second, inner encryption to a dataset's bytes (its payload), whose key only the owner can give away.
+ * This file seals and opens a payload as a stream, in constant memory (docs/spec/trade.md#the-sealed-payload).
  * The result then goes through the ordinary file encryption. The payload is padded, so the sealed length reveals only its approximate size.
  */
 import { hkdf } from '@noble/hashes/hkdf.js';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { assert } from '../../../../base/assert.ts';
-import { ByteSource } from '../../../../base/byte-source.ts';
-import { concatBytes, fromBigEndian, toBigEndian, utf8 } from '../../../../base/bytes.ts';
-import { type Aead, aeadTagBytes } from '../../../../crypto/aead.ts';
-import { chunkCount, FileOpener, FileSealer, fileRefused } from '../../../../crypto/file-stream.ts';
-import { MalformedTable } from '../../../../dataset/table/table.ts';
-import { type PayloadStream, SEALED_MARK, type Sealing } from '../../../../platform/rules/market/sealed-payload.ts';
+import { assert } from '../../../base/assert.ts';
+import { ByteSource } from '../../../base/byte-source.ts';
+import { concatBytes, fromBigEndian, toBigEndian, utf8 } from '../../../base/bytes.ts';
+import { type Aead, aeadTagBytes } from '../../../crypto/aead.ts';
+import { chunkCount, FileOpener, FileSealer, fileRefused } from '../../../crypto/file-stream.ts';
+import { MalformedTable } from '../../../dataset/table/table.ts';
+import { type PayloadStream, SEALED_MARK, type Sealing } from '../market/sealed-payload.ts';
 
 export const SEAL_SALT_BYTES = 32;
 const HEADER_BYTES = SEALED_MARK.length + SEAL_SALT_BYTES;
