@@ -26,6 +26,7 @@ const namedFolders = [
   ],
   [/^test\/(?:contracts\/forge|assurance\/(?:forge|market-proof))\./, /^(?:contracts|test\/(?:assurance|contracts|vectors))\//],
   [/^test\/assurance\/consensus-model\./, /^(?:core\/consensus|test\/(?:assurance|simulator))\//],
+  [/^test\/assurance\/sale-model\./, /^test\/assurance\//],
 ];
 /**
  * These checks measure other checks or the build. Any module could change their verdict, but they run again only for their own inputs:

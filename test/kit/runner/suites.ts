@@ -30,7 +30,7 @@ const trade = ['test/integration/trades/story-proofs.test.ts'];
  * Some folders are listed whole, because their many files add up.
  */
 const expensive = [
-  'test/assurance/reduction.test.ts',
+  'test/assurance/{reduction,sale-model}.test.ts',
   'test/circuits/*.test.ts',
   'test/contracts/forge.test.ts',
   'test/integration/feeds/feed-to-table.test.ts',
