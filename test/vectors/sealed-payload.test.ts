@@ -1,8 +1,8 @@
-/** Compares the seal with known answers, and with a plain reading of docs/spec/shares.md#sealed-shares that shares no code with it. */
-import { createDecipheriv, createHash, createHmac, hkdfSync } from 'node:crypto';
+/** Compares the seal with known answers, and with a plain reading of docs/spec/trade.md#the-seal that shares no code with it. */
+import { createDecipheriv, createHash, createHmac, hkdfSync, randomBytes } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { verifyMessage } from 'ethers';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { nodeAead } from '../../core/platform/system/node-aead.ts';
 import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';
 import { addressOfPrivateKey } from '../../core/crypto/key-derivation.ts';
@@ -10,6 +10,10 @@ import { listingIdOf } from '../../core/platform/rules/seals/derived.ts';
 import { innerKeyOf } from '../../core/trade/rules/seals/inner-key.ts';
 import { partnerKeyOf } from '../../core/features/listings/rules/seals/partner-key.ts';
 import { signOrigin } from '../../core/platform/rules/seals/origin.ts';
+import { signComplaint } from '../../core/trade/rules/seals/complaint.ts';
+import { withRecipient } from '../../core/trade/rules/seals/recipient.ts';
+import { type SaleFacts, withSeal } from '../../core/trade/rules/seals/sale-facts.ts';
+import { pseudonymKeys, storedSeed } from '../../core/crypto/key-derivation.ts';
 import { sealPayload } from '../../core/platform/rules/seals/payload.ts';
 
 const filled = (byte: string): Hex => `0x${byte.repeat(32)}`;
@@ -73,4 +77,56 @@ test('follows the specification', async () => {
   cipher.setAAD(mark).setAuthTag(file.subarray(-16));
   const content = Buffer.concat([cipher.update(file.subarray(50, -16)), cipher.final()]);
   expect(content).toEqual(Buffer.concat([Buffer.from(origin.padEnd(1024)), fromHex('0x0000000000000009'), payload], 8192));
+});
+
+describe('a sale', () => {
+  const buyerSeed = fromHex(`0x${'66'.repeat(64)}`);
+  const buyer = pseudonymKeys(storedSeed(buyerSeed), 0);
+  const requestId = filled('77');
+  const offerId = fromHex(`0x${'00'.repeat(31)}08`);
+  const datasetKey = '0x9999';
+  const saleOrigin = signOrigin(account, undefined, { datasetId, datasetRoot: 5n, manifestHash });
+  const requestText = withRecipient('{"title":"Kühler"}', buyer, requestId);
+  const { to } = JSON.parse(requestText);
+  // The specification lists the facts in this order.
+  const facts: SaleFacts = {
+    offerId: '8',
+    answer: '9',
+    offerText: '{"price":"100"}',
+    requestText,
+    requirementHash: '10',
+    identity: `vouchsafe:1:dataset:1:0x${'aa'.repeat(20)}:${account.address}:${datasetId}`,
+    owner: account.address,
+    datasetId,
+    datasetRoot: '5',
+    headerHash: filled('bb'),
+    ciphertextHash: filled('cc'),
+    ciphertextSize: '8288',
+    parametersHash: filled('dd'),
+  };
+  const complaint = signComplaint(buyer.account, 8n, { datasetKey, innerKey: toHex(innerKey) });
+  const withoutInnerKey = signComplaint(buyer.account, 8n, { datasetKey, innerKey: null });
+  /** The box is random, and has its own known answer in message-box.json. */
+  const makeTag = async () => JSON.parse(await withSeal({ bytes: randomBytes }, to.key, innerKey, facts)).seal.tag;
+
+  test('gives the known answers', async () => {
+    const inputs = { buyerSeed: toHex(buyerSeed), buyer: buyer.account.address, requestId, innerKey: toHex(innerKey), manifestHash, facts };
+    const answers = { ...inputs, to, tag: await makeTag(), origin: saleOrigin, complaint, withoutInnerKey };
+    await expect(`${JSON.stringify(answers, null, 2)}\n`).toMatchFileSnapshot('sealed-sale.json');
+  });
+
+  test('follows the specification', async () => {
+    const signerOf = (signed: Uint8Array, signature: string) => verifyMessage(signed, signature).toLowerCase();
+    expect(to.key).toBe(toHex(buyer.messageKey.publicKey));
+    expect(signerOf(derived(fromHex(requestId), 'request-key', fromHex(to.key)), to.signature)).toBe(buyer.account.address);
+    expect(await makeTag()).toBe(toHex(derived(innerKey, 'sale', ...Object.values(facts).map((fact) => Buffer.from(fact)))));
+
+    const root = fromHex(`0x${'00'.repeat(31)}05`);
+    const data = derived(fromHex(account.address), 'sale-origin', fromHex(datasetId), root, fromHex(manifestHash));
+    expect(signerOf(data, JSON.parse(saleOrigin).signature)).toBe(account.address);
+
+    const keys = (inner: Uint8Array) => derived(offerId, 'complaint', fromHex(datasetKey), inner);
+    expect(signerOf(keys(innerKey), complaint.signature)).toBe(buyer.account.address);
+    expect(signerOf(keys(new Uint8Array()), withoutInnerKey.signature)).toBe(buyer.account.address);
+  });
 });
