@@ -18,6 +18,7 @@ export const tradeCodes = {
   OFFER_OTHER_PRICE: 'The owner made the offer for a different price or exclusive period than the request states.',
   OFFER_OVERLAP_UNKNOWN: 'Vouchsafe cannot tell whether two datasets have readings in common, which matters for an exclusive sale.',
   OFFER_RECEIPTS_MISSING: 'Too few storage nodes promised to deliver the data.',
+  OFFER_REQUEST_CHANGED: 'The network shows another buyer, key or conditions for a request than when its offer was drafted.',
   OFFER_TESTS_NOT_PROMISED: 'The request has quality tests, and the offer does not promise them.',
   OFFER_TESTS_NOT_PROVED: 'The request demands proofs of its quality tests, and one of them is not recorded for this offer.',
   OFFER_TESTS_UNKNOWN:
@@ -42,6 +43,7 @@ export const tradeCodes = {
   QUEUE_OUTDATED: 'A queued step was not sent, because something has changed since you agreed to it.',
   QUEUE_SENDING: 'Vouchsafe has already begun to send your earlier choice for this data.',
   RECEIVED_DATA_DAMAGED: 'A received file has changed on this disk since it was downloaded or checked.',
+  REQUEST_WITHOUT_KEY: 'The request names no key for which data or a preview could be sealed.',
   REQUIREMENT_CLOSED: 'The request gets no more offers, because its buyer has closed it or its deadline has passed.',
   REQUIREMENT_CONTRADICTS_CHAIN: "The request's text does not match its recorded conditions.",
   REQUIREMENT_IMPOSSIBLE: 'No data can meet the request, because its conditions contradict each other.',

@@ -7,8 +7,8 @@ import { partyNames } from '../output/party-names.ts';
 import { describePrice } from '../output/price-text.ts';
 
 export async function loadHolders(call: Call, datasetId: string) {
-  const { recipients, onOffer } = await call('dataset.holders', { datasetId });
-  const members = [...recipients, ...onOffer].flatMap(({ member }) => member ?? []);
+  const { recipients, onOffer, unsold } = await call('dataset.holders', { datasetId });
+  const members = [...recipients, ...onOffer, ...unsold].flatMap(({ member }) => member ?? []);
   const names = members.length === 0 ? undefined : await partyNames(call, members);
   const linesOf = (heading: string, list: readonly HolderView[], empty: string) => [
     list.length === 0 ? `${heading}: ${empty}` : `${heading}:`,
@@ -17,7 +17,12 @@ export async function loadHolders(call: Call, datasetId: string) {
   return {
     recipients,
     onOffer,
-    lines: [...linesOf('Who has this data', recipients, 'nobody'), ...linesOf('On offer now', onOffer, 'nothing')],
+    unsold,
+    lines: [
+      ...linesOf('Who has this data', recipients, 'nobody'),
+      ...linesOf('On offer now', onOffer, 'nothing'),
+      ...(unsold.length === 0 ? [] : linesOf('Got an offer without buying, and could read the data if the operator helps', unsold, '')),
+    ],
   };
 }
 

@@ -712,7 +712,7 @@ const declarations = {
       ...pick(datasetView, 'overallState', 'overallOffers', 'offerParts', 'tags', 'versions', 'uploadedBeyond'),
       ...renamed(datasetView, { recordedInBlock: 'block', misreadUnits: 'warnings' }),
       removedReadings: messages,
-      ...optional({ recipients: list(holderView.shape), onOffer: list(holderView.shape) }),
+      ...optional({ recipients: list(holderView.shape), onOffer: list(holderView.shape), unsold: list(holderView.shape) }),
       obstacle: errorView.nullable(),
     },
     '`offers` is the number of offers. `offerParts` lists the parts that Vouchsafe has cut for offers, listings and shares. `overallState` and `overallOffers` count those parts too. `removedReadings` names readings that an earlier import removed. `obstacle` is an error or null. `recipients` lists who has the data, and `onOffer` the open offers, listings and shares. Both cover all versions and parts.',

@@ -4,6 +4,7 @@
  */
 
 import type { Hex } from '../../base/bytes.ts';
+import { english } from '../../base/sentence.ts';
 import type { ResponseOf } from '../../platform/operations/table.ts';
 import type { TradeTrustView } from '../../trade/operations/offers.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
@@ -25,12 +26,14 @@ export function listOffers(request: string, options: HomeOptions): Promise<void>
   return withMember(options, async (call) => {
     const requestId = id32(request, 'request');
     const offers = await call('requirement.offers', { requestId, everybody: true });
-    const { words, marketClosed } = await call('requirement.get', { requestId });
+    const { words, marketClosed, obstacle } = await call('requirement.get', { requestId });
     const read = offers.flatMap(({ offerId, chainState, stated }) =>
       chainState === 'open' && stated?.described !== undefined ? { offerId, described: stated.described } : [],
     );
     await call('purchase.read', { offers: read });
     if (words !== null) printMisread(words);
+    if (obstacle?.code === 'REQUEST_WITHOUT_KEY')
+      printMessage([obstacle.what, obstacle.consequence, obstacle.remedy].map(english).join(' '));
     if (marketClosed) printMessage(marketClosedNotice);
     else if (offers.length === 0) print('No offer yet: waiting for owners.');
     const trust = await call('offer.trust', {});

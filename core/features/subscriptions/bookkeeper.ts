@@ -20,6 +20,7 @@ import { provedIn } from '../listings/rules/as-listed.ts';
 import { laterSubscriptions } from '../listings/rules/buyer-rules.ts';
 import { FeedBooks, type FeedOffer, type FeedRequest, type KeptPeriod } from '../listings/rules/feed-books.ts';
 import { orderIn, testedSlotsIn } from '../listings/rules/order.ts';
+import { lacksKey } from '../listings/rules/seals/partner-key.ts';
 import { keptPeriods } from './purchases/kept-deliveries.ts';
 import { limitsIn } from './rules/limits.ts';
 
@@ -147,6 +148,7 @@ export class Bookkeeper {
       market,
       version: order.version,
       hasTests: testedSlotsIn(words) !== null,
+      lacksKey: lacksKey(request),
       price: request.price,
       publishedAt: atSeconds,
       deadline: Number(deadline),

@@ -639,13 +639,12 @@ export class HomeTables extends HomeFolders {
     return verdict;
   }
 
-  /** Restores the owner's lost dataset folder from the encrypted file. */
+  /** Checks the encrypted file of an own dataset. If the dataset's folder is lost, the file's table restores it. */
   async bringBack(datasetId: Hex, key: TableKey, expected: ExpectedTable, options: TransferOptions): Promise<PayloadVerdict> {
     const folder = this.ownFiles(datasetId);
     const verdict = await openTable(this.ciphertextPath(datasetId), checkingFolderOf(folder), key, expected, await this.hash(), options);
-    if (verdict.ok) {
-      await renameDurably(checkingFolderOf(folder).path, folder.path);
-    }
+    if (verdict.ok && !holdsTable(folder.path)) await renameDurably(checkingFolderOf(folder).path, folder.path);
+    else await rm(checkingFolderOf(folder).path, { recursive: true, force: true });
     return verdict;
   }
 

@@ -15,6 +15,8 @@ export const migrations: readonly Migration[] = [
     format: 2,
     steps: [
       () => import('./strip-markers.ts'),
+      // The steps that read a dataset's record must come after this one.
+      () => import('./unsealed-commitments.ts'),
       () => import('./split-agenda.ts'),
       () => import('./obsolete-documents.ts'),
       () => import('./ended-transactions.ts'),

@@ -38,7 +38,7 @@ export const holdersView = z.strictObject({
   /** The storage nodes release the key once the price is locked, so this includes refunded buyers. */
   recipients: z.array(holderView),
   onOffer: z.array(holderView),
-  /** The offers that have ended without a sale. */
+  /** The offers that have ended without a sale, or that the chain does not show. Their buyers have the inner key. */
   unsold: z.array(holderView),
 });
 export type HoldersView = z.infer<typeof holdersView>;

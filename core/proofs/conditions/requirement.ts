@@ -21,6 +21,8 @@ export const REQUEST_TESTS_MAX = 64;
 const NEWEST_VERSION = 3;
 export const CLAIMS_MAX = 8;
 export const PUBLISHED_JSON_BYTES_MAX = 4096;
+/** The room for a request's field `to`, which is added when the request is published. */
+export const RECIPIENT_BYTES = 229;
 export const KEYWORDS_MAX = 16;
 export const KEYWORD_LENGTH_MAX = 64;
 export const TITLE_LENGTH_MAX = 120;
@@ -240,17 +242,17 @@ export function needsNewerVersion(json: string): boolean {
 
 /** Returns the JSON that `parsePublished` reads, or null if it is too long for the contract. */
 export function serializeRequest(requirement: Requirement): string | null {
-  if (requirement.version === 2) return serializeForPublishing(requirement);
+  if (requirement.version === 2) return serializeForPublishing(requirement, RECIPIENT_BYTES);
   const slots = requirement.slots.map(({ kind, claims, ...slot }) => ({
     ...slot,
     ...(kind !== 'number' && { kind }),
     ...(claims.length > 0 && { claims }),
   }));
-  return serializeForPublishing({ ...requirement, slots });
+  return serializeForPublishing({ ...requirement, slots }, RECIPIENT_BYTES);
 }
 
-/** Serializes a value as JSON for publishing. Returns null if the JSON is too long for the contract. */
-export function serializeForPublishing(value: object): string | null {
+/** Serializes a value as JSON for publishing. Returns null unless the contract has room for it and `reservedBytes` more. */
+export function serializeForPublishing(value: object, reservedBytes = 0): string | null {
   const json = JSON.stringify(value);
-  return utf8(json).length <= PUBLISHED_JSON_BYTES_MAX ? json : null;
+  return utf8(json).length + reservedBytes <= PUBLISHED_JSON_BYTES_MAX ? json : null;
 }

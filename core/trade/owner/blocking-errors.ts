@@ -14,6 +14,7 @@ import { tableOfDataset } from './converted-dataset.ts';
 import { requireNoLastingConflict } from './exclusive-offers.ts';
 import { isOfferSent, requireCoins, requireNotRevoked, requireOpenRequest } from './offer-checks.ts';
 import { offeredData } from './offered-data.ts';
+import { requireSealable } from './recipients.ts';
 
 /** Without a connection, the list has only what this computer knows. */
 export async function blockingErrors(
@@ -35,6 +36,7 @@ export async function blockingErrors(
   const checks = [
     () => requireOpenRequest(openHome, request),
     () => requirePlainDataset(source),
+    () => data && requireSealable(openHome, request, datasetId),
     () => requireNotRevoked(openHome, source.owner),
     () => requirement.named && requireOwnName(openHome, source.owner),
     () => data && requireNoLastingConflict(openHome, request, { datasetId, footprint: data.planned.footprint }),

@@ -39,19 +39,20 @@ import { uploadTerms } from '../datasets/terms-of-use.ts';
 import { isDraftUsable, uploadPreview } from '../market/previews/previews.ts';
 import { type KnownRequest, type RequestWithDescription, requirePublishedRequest } from '../market/requests/published-requests.ts';
 import type { PartChoice, PassingPartView } from '../operations/parts.ts';
-import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
+import type { DatasetWork, ReadyDataset } from '../rules/datasets/dataset-record.ts';
 import { contextOfDataset } from '../rules/datasets/dataset-workflow.ts';
 import { statedIn } from '../rules/offer-description.ts';
 import { saleMachine } from '../rules/offer-workflow.ts';
 import { contractStatement } from '../rules/request-workflow.ts';
 import { commonSaleFields, type SaleKind, type SaleWork, saleDocument } from '../rules/sale-record.ts';
 import { innerKeyOf } from '../rules/seals/inner-key.ts';
-import { recipientOf } from '../rules/seals/recipient.ts';
+import { recipientOf, requestHashOf, requireKey } from '../rules/seals/recipient.ts';
 import { saleFactsOf, withSeal } from '../rules/seals/sale-facts.ts';
 import { guardedOutbox, type OfferedReadings, requireNoExclusiveConflict } from './exclusive-offers.ts';
 import { isOfferSent, requireCoins, requireOpenRequest, requireStillPossible } from './offer-checks.ts';
 import type { OwnerPolicy, SalePolicy } from './policy.ts';
 import { requireKnownTests, requirePromiseHolds, testChains, withEnoughReadings } from './quality-tests.ts';
+import { needsTag, noteRecipient, requireSameRequest, requireSealable } from './recipients.ts';
 import { askedCut, askedFacts, readKnownColumns, triedCut } from './requested-part.ts';
 
 /** The result of checking a dataset against the conditions of a request. */
@@ -122,6 +123,8 @@ export interface OfferChoices {
   /** Offers the data even if it is unknown whether the same readings are in an exclusive trade, which promises them to one buyer only. */
   readonly acceptOverlap?: boolean | undefined;
   readonly preview?: PreviewLevel | undefined;
+  /** The hash of the request that the caller has checked (`requestHashOf`). */
+  readonly requestHash?: Hex;
   /** Skips the check for exclusive trades, to show that the market refuses the offer too. */
   readonly breaksExclusive?: boolean;
 }
@@ -129,12 +132,12 @@ export interface OfferChoices {
 /**
  * Checks that a dataset, or its part, can be offered, and returns the positions of the columns that answer the request.
  * @throws AppError `OFFER_NOT_MET`, `OFFER_EXCLUSIVE`, `OFFER_OVERLAP_UNKNOWN`, `OWNER_NOT_NAMED`, `REQUIREMENT_CLOSED`,
- * `CHAIN_INSUFFICIENT_FUNDS`
+ * `REQUEST_WITHOUT_KEY`, `CHAIN_INSUFFICIENT_FUNDS`
  */
 export async function requireOfferable(
   openHome: OpenHome,
   policy: SalePolicy,
-  published: KnownRequest,
+  published: RequestWithDescription,
   { datasetId, owner, pseudonymIndex }: DatasetWork,
   choices: OfferChoices & { readonly part?: PartChoice | undefined },
   offered: OfferedReadings,
@@ -145,6 +148,7 @@ export async function requireOfferable(
   // After a restored backup, an offer can be on the market although this home has no record of it.
   const isSent = await whileOnline(() => isOfferSent(openHome, request.requestId, offered.datasetId), 'offline' as const);
   if (isSent !== true) await requireOpenRequest(openHome, request);
+  if (isSent !== true) await requireSealable(openHome, request, offered.datasetId, choices.preview);
   if (requirement.named && policy.checksName) await requireOwnName(openHome, owner);
 
   // Offline, the checks of the enrolment, of exclusive trades and of the coins are skipped. The offer's job repeats them.
@@ -198,6 +202,7 @@ export async function draftSale(
   const published = await requirePublishedRequest(openHome, requestId);
   const { request, requirement } = published;
   const policy = await ownerPolicy.ofSale({ listed });
+  requireSameRequest(choices.requestHash, request);
   policy.requireMayOffer(dataset, request);
   const footprint = await lineageOf(openHome, datasetId);
   const uncut = { ...choices, part: { whole: true } };
@@ -219,6 +224,7 @@ export async function draftSale(
     datasetId,
     pseudonymIndex: dataset.pseudonymIndex,
     positions,
+    recipient: { buyer: request.buyer, key: recipientOf(request), requestHash: requestHashOf(request) },
     ...(preview && { preview }),
     ...(listed && { listed }),
     ...(acceptOverlap && { acceptsOverlap: true }),
@@ -251,6 +257,7 @@ export async function advanceSale(openHome: TradingHome, ownerPolicy: OwnerPolic
   const published = await requirePublishedRequest(openHome, work.requestId);
   const { request, requirement } = published;
   const policy = await ownerPolicy.ofSale(work);
+  if (work.state !== 'offered' && work.state !== 'ended') requireSameRequest(work.recipient?.requestHash, request);
   const tools = policy.toolsFor(openHome, request, watch);
   const guarded = policy.checksOverlaps ? { ...tools, outbox: guardedOutbox(openHome, tools.outbox, request, work) } : tools;
   const requireMayProve = () => {
@@ -263,8 +270,11 @@ export async function advanceSale(openHome: TradingHome, ownerPolicy: OwnerPolic
     ciphertextPath: tables.ciphertextPath(work.datasetId),
     prove: async () => {
       await requireMayProve();
-      return proveMapping(openHome, policy, work, published, await tables.commitment(dataset, transferOf(openHome, watch)), watch);
+      const commitment = await tables.commitment(dataset, transferOf(openHome, watch));
+      const proved = await proveMapping(openHome, policy, work, published, commitment, watch);
+      return needsTag(dataset) ? { ...proved, words: await sealOffer(openHome, work, dataset, request, proved) } : proved;
     },
+    noteRecipient: () => noteRecipient(openHome, policy.notedUnder ?? work.datasetId, work, request.buyer),
     leaveTerms: (description) => uploadTerms(openHome, work.pseudonymIndex, statedIn(description).terms),
     leavePreview: (description) => uploadPreview(openHome, work, request, description, watch.signal),
     requireStillWanted: async () => {
@@ -321,11 +331,17 @@ export async function sendSale(
     ciphertextPath: tables.ciphertextPath(datasetId),
     prove: async () => ({ statement, words }),
     proveColumns: async () => undefined,
+    noteRecipient: async () => undefined,
     leaveTerms: async () => undefined,
     leavePreview: async () => undefined,
     requireStillWanted: async () => undefined,
   };
   return advance(saleMachine(tradeTools(openHome, {}, request.market), ports), work);
+}
+
+interface ProvedOffer {
+  readonly statement: ProvedStatement;
+  readonly words: string;
 }
 
 async function proveMapping(
@@ -335,7 +351,7 @@ async function proveMapping(
   { request, requirement }: RequestWithDescription,
   commitment: Commitment,
   { signal, onProgress }: Watch,
-): Promise<{ readonly statement: ProvedStatement; readonly words: string }> {
+): Promise<ProvedOffer> {
   onProgress?.({ step: 'prove', done: 0, total: 1 });
   const { datasetId, offerId, positions } = work;
   const key = provingKeyOf(tradeTools(openHome, {}, request.market), 'requirement');
@@ -350,23 +366,26 @@ async function proveMapping(
       consequence: 'Nothing was offered.',
       remedy: 'Import the file again with shorter titles.',
     });
-  const proved = await proveStatement(openHome.prover, 'requirement', statement, { signal, key });
-  const dataset = await requireReadyDataset(openHome, datasetId);
-  const recipient = recipientOf(request);
-  if (!dataset.hasInnerKey || dataset.sealed || recipient === null) return { statement: proved, words };
+  return { statement: await proveStatement(openHome.prover, 'requirement', statement, { signal, key }), words };
+}
+
+/** Adds the seal to a proved offer. The tag covers the home's own record of the dataset, never the chain's. */
+function sealOffer(
+  { network, keysOf, random }: TradingHome,
+  { offerId, recipient }: SaleWork,
+  dataset: ReadyDataset,
+  request: RequestWithDescription['request'],
+  { statement, words }: ProvedOffer,
+): Promise<string> {
   const record = {
     ...dataset,
     holder: contextOfDataset(dataset).contract,
     datasetRoot: BigInt(dataset.datasetRoot),
     ciphertextSize: BigInt(dataset.ciphertextBytes),
   };
-  const facts = saleFactsOf(openHome.network, record, request, {
-    offerId: BigInt(offerId),
-    answer: BigInt(contractStatement(proved).answer),
-    words,
-  });
-  const innerKey = innerKeyOf(openHome.keysOf(work.pseudonymIndex).account, datasetId);
-  return { statement: proved, words: await withSeal(openHome.random, recipient, innerKey, facts) };
+  const offer = { offerId: BigInt(offerId), answer: BigInt(contractStatement(statement).answer), words };
+  const innerKey = innerKeyOf(keysOf(dataset.pseudonymIndex).account, dataset.datasetId);
+  return withSeal(random, requireKey(recipient?.key), innerKey, saleFactsOf(network, record, request, offer));
 }
 
 /** Takes back an offer that nobody bought. `resume` advances the offer's workflow. */

@@ -50,6 +50,8 @@ export interface SalePolicy {
   readonly checksName: boolean;
   /** Whether the offer is checked against the exclusive trades of datasets with the same readings. */
   readonly checksOverlaps: boolean;
+  /** The id under which the home notes the offer's buyer. The default is the dataset's. */
+  readonly notedUnder?: Hex | undefined;
   /** Throws unless the dataset may be offered for the request. It is called before the draft, and again before each proof. */
   requireMayOffer(dataset: DatasetWork, request: TradeRequest & { readonly words: string }): void;
   /** Returns the offer's public JSON description, or null if it is too long for the market. */

@@ -17,6 +17,9 @@ import { PUBLISHED_JSON_BYTES_MAX, serializeForPublishing } from '../../proofs/c
 import type { StatedPrice } from './stated-price.ts';
 import { roundingShape, type StatedRounding } from './stated-rounding.ts';
 
+/** The room for the field `seal`, which is added after the proof (seals/sale-facts.ts). */
+export const SEAL_BYTES = 269;
+
 export const statedShape = z.object({
   terms: hexOfLength(32).nullable().catch(null),
   extent: extentShape.nullable().catch(null),
@@ -41,7 +44,7 @@ interface Description extends Stated, Partial<StatedPrice> {
  */
 export function describedOffer(mapping: ColumnMapping, { rounding, ...stated }: Description): string | null {
   const withColumns = (length: number) =>
-    serializeForPublishing({ ...mapping, ...stated, rounding: { ...rounding, columns: rounding.columns.slice(0, length) } });
+    serializeForPublishing({ ...mapping, ...stated, rounding: { ...rounding, columns: rounding.columns.slice(0, length) } }, SEAL_BYTES);
   if (stated.withheld !== undefined && withColumns(rounding.columns.length) === null) {
     const { withheld: _, ...rest } = stated;
     return describedOffer(mapping, { ...rest, rounding });
@@ -56,7 +59,7 @@ export function describedOffer(mapping: ColumnMapping, { rounding, ...stated }: 
     const { price: _, exclusiveUntil: __, ...rest } = stated;
     return describedOffer(mapping, { ...rest, rounding });
   }
-  return shortest && withColumns(PUBLISHED_JSON_BYTES_MAX - utf8(shortest).length);
+  return shortest && withColumns(PUBLISHED_JSON_BYTES_MAX - SEAL_BYTES - utf8(shortest).length);
 }
 
 /** Parses the unproved fields from an offer's JSON description. A missing or malformed field becomes null. */

@@ -43,6 +43,8 @@ export interface SalePorts {
    * It throws before it sends anything if a test fails.
    */
   proveColumns(work: SaleWork): Promise<void>;
+  /** Stores who gets the offer. It is called before anything for the buyer leaves the home. */
+  noteRecipient(): Promise<void>;
   /**
    * Uploads the offer's terms of use to the proxies. `description` is the offer's JSON description, which contains the hash of the terms.
    */
@@ -85,6 +87,7 @@ export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWo
             await ports.proveColumns(work);
             await ports.leaveTerms(work.words);
             const receipts = await collectReceipts(tools, ports, work);
+            await ports.noteRecipient();
             await ports.leavePreview(work.words);
             await sendOffer(tools, ports, work, receipts);
           }

@@ -7,16 +7,16 @@
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
-import { toHex } from '../../base/bytes.ts';
+import { toHex, utf8 } from '../../base/bytes.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import type { TradeTools } from '../../platform/rules/market/tools.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { Machine } from '../../platform/rules/workflows/workflow.ts';
 import { tradeRequestId } from '../../proofs/conditions/identifiers.ts';
-import { parsePublished, type Requirement, serializeRequest } from '../../proofs/conditions/requirement.ts';
+import { PUBLISHED_JSON_BYTES_MAX, parsePublished, type Requirement, serializeRequest } from '../../proofs/conditions/requirement.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
-import { withRecipient } from './seals/recipient.ts';
+import { recipientOf, withRecipient } from './seals/recipient.ts';
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 
@@ -26,7 +26,7 @@ const commonFields = z.strictObject({
   salt: hexOfLength(32),
   pseudonymIndex: z.int().min(0),
   buyer: hexOfLength(20),
-  /** The requirement as JSON. */
+  /** The requirement as JSON. Publishing adds the field `to`. */
   words: z.string(),
   terms: z.strictObject({ price: decimal, deadline: z.int().positive(), exclusiveUntil: z.int().min(0), everyReading: z.boolean() }),
 });
@@ -55,14 +55,13 @@ export function requirementOf({ words }: Pick<RequestWork, 'words'>): Requiremen
 /** Creates the draft of a request. Nothing is stored or sent yet. @throws AppError `REQUIREMENT_INVALID`, `TERMS_INVALID` */
 export function draftRequest(
   { deployment, random }: Pick<TradeTools, 'deployment' | 'random'>,
-  keys: PseudonymKeys,
+  { account, index }: PseudonymKeys,
   requirement: Requirement,
   terms: StoredTerms,
   salt = toHex(random.bytes(32)),
 ): RequestWork {
-  const { account, index } = keys;
-  const conditions = serializeRequest(requirement);
-  if (conditions === null) throw requestTooLong();
+  const words = serializeRequest(requirement);
+  if (words === null) throw requestTooLong();
   if (BigInt(terms.price) < 10n)
     throw new AppError('TERMS_INVALID', {
       what: 'The price is too low. The deposit is a tenth of the price, and would be zero.',
@@ -70,7 +69,6 @@ export function draftRequest(
       remedy: 'Set a higher price.',
     });
   const requestId = tradeRequestId(deployment.chainId, deployment.market.address, account.address, salt);
-  const words = withRecipient(conditions, keys, requestId);
   return { version: 2, state: 'drafted', requestId, salt, pseudonymIndex: index, buyer: account.address, words, terms };
 }
 
@@ -96,20 +94,23 @@ export function requestMachine(
           if (work.state !== 'proved') return undefined;
           await requireSupported();
           const { statement, ...published } = work;
+          const keys = keysOf(work.pseudonymIndex);
+          const words = recipientOf(work) === null ? withRecipient(work.words, keys, work.requestId) : work.words;
+          if (utf8(words).length > PUBLISHED_JSON_BYTES_MAX) throw requestTooLong();
           const [, requirementHash, exampleRoot] = statement.publicSignals as [string, string, string];
           const { price, deadline, exclusiveUntil, everyReading } = work.terms;
           const terms = { price, deadline, exclusiveUntil, everyReading };
           const { blockNumber } = await outbox.perform(
             `publish-${work.requestId.slice(2)}`,
-            keysOf(work.pseudonymIndex).account,
+            keys.account,
             {
               contract: 'tradeMarket',
               method: 'publish',
-              arguments: [work.salt, requirementHash, terms, exampleRoot, contractStatement(statement), work.words],
+              arguments: [work.salt, requirementHash, terms, exampleRoot, contractStatement(statement), words],
             },
             transfer.signal,
           );
-          return { ...published, state: 'published', publishedInBlock: blockNumber };
+          return { ...published, words, state: 'published', publishedInBlock: blockNumber };
         },
       },
       published: { waitsFor: 'owner' },

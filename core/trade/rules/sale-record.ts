@@ -24,6 +24,11 @@ const commonFields = z.strictObject({
   positions: z.array(z.int().min(0)).min(1).max(REQUEST_SLOTS_MAX),
   preview: previewLevel.exactOptional(),
   /**
+   * The request as it was when the offer was drafted. The inner key and the preview are encrypted for `key`, which is null if the buyer
+   * has signed none. An offer that was restored from the chain, or drafted by an older release, lacks this field.
+   */
+  recipient: z.strictObject({ buyer: hexOfLength(20), key: hexOfLength(32).nullable(), requestHash: hexOfLength(32) }).exactOptional(),
+  /**
    * An exclusive trade forbids selling the same data to others. This flag is set if the program cannot tell whether the data overlaps such
    * a trade, and the owner has confirmed that it does not. The confirmation applies only to this draft.
    */
@@ -85,7 +90,12 @@ export const saleDocument = documentFamily('sale-', saleWorkSchema);
 
 /** Returns the fields that an offer has in every state. */
 export function commonSaleFields(sale: SaleWork) {
-  const { version, offerId, requestId, datasetId, pseudonymIndex, positions, preview, listed, isCorrected } = sale;
-  const optional = { ...(preview && { preview }), ...(listed && { listed }), ...(isCorrected && { isCorrected }) };
+  const { version, offerId, requestId, datasetId, pseudonymIndex, positions, preview, recipient, listed, isCorrected } = sale;
+  const optional = {
+    ...(preview && { preview }),
+    ...(recipient && { recipient }),
+    ...(listed && { listed }),
+    ...(isCorrected && { isCorrected }),
+  };
   return { version, offerId, requestId, datasetId, pseudonymIndex, positions, ...optional };
 }

@@ -9,7 +9,6 @@ import { shareRoute } from '../../app/item-routes.ts';
 import { UsesCoins, useLanguage, useTexts } from '../../app/texts.ts';
 import { classNames, Hint, Notice, Pager, PersonName, Price, Row, Section, Stack, StateBadge, Text, Time } from '../../ui/index.ts';
 import { TermsName } from '../catalogue/terms-of-use.tsx';
-import { Disclosure } from '../my-requests/disclosure.tsx';
 import { zoneName, zoneOfDataset } from '../parts/part-draft.ts';
 import { useIsOffline } from '../queue/use-queue.ts';
 import { ShareBadge } from '../shares/facts.tsx';
@@ -35,7 +34,11 @@ export function DatasetHolders({ dataset, holders }: { readonly dataset: Dataset
       <Section title={t('onOffer')} lead={hasVersions ? t('versions.stay') : undefined}>
         {onOffer.length === 0 ? <Text tone="quiet">{t('onOffer.none')}</Text> : table(t('onOffer.table'), onOffer)}
       </Section>
-      {unsold.length > 0 && <Disclosure title={t('unsold')}>{table(t('unsold'), unsold)}</Disclosure>}
+      {unsold.length > 0 && (
+        <Section title={t('unsold')} lead={t('unsold.lead')}>
+          {table(t('unsold'), unsold)}
+        </Section>
+      )}
     </>
   );
 }
@@ -65,7 +68,11 @@ function HolderTable({ label, rows, dataset }: TableProps) {
           </thead>
           <tbody>
             {rows.slice(offset, offset + PAGE_SIZE).map((holder) => (
-              <HolderRow key={holder.offerId ?? holder.shareId ?? holder.listingId} holder={holder} dataset={dataset} />
+              <HolderRow
+                key={`${holder.offerId ?? holder.shareId ?? holder.listingId} ${holder.member}`}
+                holder={holder}
+                dataset={dataset}
+              />
             ))}
           </tbody>
         </table>

@@ -20,9 +20,9 @@ import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requ
 import { requireDataset } from '../../../core/trade/datasets/datasets.ts';
 import { importTable } from '../../../core/trade/datasets/tables.ts';
 import type { DatasetFiles } from '../../../core/trade/rules/datasets/dataset-workflow.ts';
+import { datasetMachine } from '../../../core/trade/rules/datasets/dataset-workflow.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { startAuthoritiesNetwork } from '../../kit/networks/authorities-network.ts';
-import { datasetMachine } from '../../kit/networks/owner-steps.ts';
 import { writeReadings } from '../../kit/networks/trade-network.ts';
 import { codeOf } from '../../kit/services/services-scene.ts';
 

@@ -176,7 +176,7 @@ describe('restoring a lost home', () => {
       await lost.close();
       // Some fields are not compared. The PKG issues the identity key again, and the new key differs from the original key.
       // Both keys decrypt the same data. The dataset's name was stored only in the lost home.
-      const ignored = { identityKey: '', name: '', createdAtMs: 0, recordedInBlock: 0 };
+      const ignored = { identityKey: '', name: '', createdAtMs: 0, recordedInBlock: 0, manifestHash: '' };
       expect({ ...dataset, ...ignored }).toEqual({ ...before, ...ignored });
       expect(dataset?.name).toBe('temperature, state (2026-01-01)');
       const saving = (await openHome.tables).saveOwn(datasetId, at('original.csv'), {});

@@ -83,7 +83,7 @@ test('an order that version 0.6.0 has stored without its tests gets them when it
   const [paid] = (await buyer.call('order.list', {})).items;
   const record = (await net.buyer.documents.load(orderDocument(paid?.requestId ?? ''))) as OrderRecord;
   const { tests: _, moreSlots: __, ...listing } = record.listing;
-  const moved = await draftSuccessor(net.buyer, { ...record, listing });
+  const moved = await draftSuccessor(net.buyer, { ...record, listing }, 'successor');
   expect(moved?.listing).toEqual(record.listing);
   const draft = await net.buyer.documents.load(requestDocument(moved?.successors?.[0] ?? ''));
   expect(draft?.words).toContain('healthy');

@@ -68,13 +68,14 @@ import { plainSale, type SalePolicy } from '../../../core/trade/owner/policy.ts'
 import { planPreview } from '../../../core/trade/owner/preview-plan.ts';
 import { datasetDocument } from '../../../core/trade/rules/datasets/dataset-record.ts';
 import type { DatasetFiles } from '../../../core/trade/rules/datasets/dataset-workflow.ts';
+import { datasetMachine } from '../../../core/trade/rules/datasets/dataset-workflow.ts';
 import { TESTS_WITHOUT_COLUMNS } from '../../../core/trade/rules/failed-tests.ts';
 import { statedIn } from '../../../core/trade/rules/offer-description.ts';
 import { saleDocument } from '../../../core/trade/rules/sale-record.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { loadedBy } from '../../kit/commands/loaded-modules.ts';
 import { stepsInReadme } from '../../kit/commands/manual-commands.ts';
-import { datasetMachine, takeBack } from '../../kit/networks/owner-steps.ts';
+import { takeBack } from '../../kit/networks/owner-steps.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 
 const DAY = 24 * 3600;

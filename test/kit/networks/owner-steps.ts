@@ -1,9 +1,7 @@
-/** Two of the owner's steps that tests call directly, put together as the program does it. */
+/** The owner's step that tests call directly, put together as the program does it. */
 import type { TradingHome } from '../../../core/platform/member/home/ports.ts';
 import { advanceSale } from '../../../core/program/policies/owner-steps.ts';
 import { takeBack as takeBackAndResume } from '../../../core/trade/owner/offers.ts';
-import { type DatasetPorts, datasetMachine as datasetMachineUnder } from '../../../core/trade/rules/datasets/dataset-workflow.ts';
 
 export const takeBack = (openHome: TradingHome, offerId: string) =>
   takeBackAndResume(openHome, offerId, () => advanceSale(openHome, offerId));
-export const datasetMachine = (ports: Omit<DatasetPorts, 'policy'>) => datasetMachineUnder({ ...ports, policy: ownerPolicy });

@@ -91,8 +91,10 @@ export const canaries: readonly Canary[] = [
     name: 'a period of a sealed feed is uploaded without a seal',
     edit: {
       file: 'core/trade/rules/datasets/dataset-workflow.ts',
-      find: '(await policy.ofDataset(work)).describePayload(plain)',
-      replace: '((work = { ...work }), delete work.sealed, { payloadBytes: plain.payloadBytes })',
+      find: 'const { files, network, engine, parameters, clock, random, transfer } = ports;',
+      replace: `const { files, network, engine, parameters, clock, random, transfer } = ports;
+        const sealingOf = () => undefined;
+        work = { ...work, payloadBytes: (await files.commit(work, transfer)).payloadBytes };`,
     },
     options: SEALED_FEED,
     caughtAs: /"no sealed dataset is uploaded without its seal" is violated: the operator reads/,
@@ -100,9 +102,9 @@ export const canaries: readonly Canary[] = [
   {
     name: 'anybody who knows the listing can derive the partner key',
     edit: {
-      file: 'core/trade/rules/seals/inner-key.ts',
+      file: 'core/features/listings/rules/seals/partner-key.ts',
       find: "privateKey, 'partner-key'",
-      replace: "fromHex(listingId), 'partner-key'",
+      replace: "Buffer.from(listingId), 'partner-key'",
     },
     options: SEALED_FEED,
     caughtAs: /"a box opens only for the partner" is violated: a box opens for \S+, who is not the partner/,

@@ -28,15 +28,15 @@ export interface FeedSize extends Pick<StoredFeed, 'cadence' | 'keepDays'> {
   readonly hasEnded: boolean;
 }
 
-export type Sized = Pick<StoredFeed, 'cadence' | 'keepDays' | 'columns' | 'sealedData'> & { readonly historyPeriods?: number };
+export type Sized = Pick<StoredFeed, 'cadence' | 'keepDays' | 'columns'> & { readonly historyPeriods?: number };
 
 /**
  * Estimates the size of a feed that has no periods yet.
- * A sealed (end-to-end encrypted) period is padded, which can make a short one several times larger.
+ * The seal pads each period, which can make a short one several times larger.
  */
-export function sizeOf({ cadence, keepDays, columns, sealedData, historyPeriods = 0 }: Sized, rows: number): FeedSize {
+export function sizeOf({ cadence, keepDays, columns, historyPeriods = 0 }: Sized, rows: number): FeedSize {
   const payloadBytes = CELL_BYTES * rows * (columns.length + 1);
-  return { cadence, keepDays, bytes: sealedData ? sealedLength(payloadBytes) : payloadBytes, closed: 0, historyPeriods, hasEnded: false };
+  return { cadence, keepDays, bytes: sealedLength(payloadBytes), closed: 0, historyPeriods, hasEnded: false };
 }
 
 export interface Nodes {

@@ -26,6 +26,7 @@ import { offerReplaced, refusalOfOrdered } from '../rules/buyer-rules.ts';
 import { type Listing, needsApproval } from '../rules/listing.ts';
 import { chainPrice, orderIn } from '../rules/order.ts';
 import { hasPaidFor, roomForOffers } from '../rules/owner-rules.ts';
+import { lacksKey } from '../rules/seals/partner-key.ts';
 import { sealedForOf } from '../rules/seals/purpose.ts';
 import { otherPartner } from '../rules/share-rules.ts';
 import { fetchPaid, hasPassedCheck, ignoreRefusal, notFromOwner, runPurchase, signingGuard, whyAbsent } from './automatic-purchase.ts';
@@ -190,11 +191,11 @@ export class Order {
     const { openHome, agenda, changed } = member;
     const before = await this.#read();
     if (before.state === 'waiting' && !before.isOpen) await this.publish(caller);
-    if (before.state === 'waiting') await this.#moveToNewestMarket(caller);
+    if (before.state === 'waiting') await this.#replaceRequest(caller);
     if (before.bought === undefined && before.wanted !== undefined)
       await this.#buy(before.wanted, caller).catch(async (error: unknown) => {
         const isLost = isAppError(error) && meansLostOffer(error.code);
-        if (!isLost || !(await this.#moveToNewestMarket(caller))) throw error;
+        if (!isLost || !(await this.#replaceRequest(caller))) throw error;
       });
     const work = before.bought && (await loadPurchase(openHome, String(before.bought.offerId)));
     if (before.bought?.state === 'sold' && work?.state !== 'refused') await runPurchase(member, String(before.bought.offerId), caller);
@@ -224,14 +225,16 @@ export class Order {
 
   /**
    * A network can have several market contracts, each with its own list of storage nodes.
-   * If nodes of this order's market have been retired, this publishes the request again on the newest market. Returns whether it did.
+   * If nodes of this order's market have been retired, or its request names no key, this publishes the request again on the newest market.
+   * Returns whether it did.
    */
-  async #moveToNewestMarket(caller: Caller): Promise<boolean> {
+  async #replaceRequest(caller: Caller): Promise<boolean> {
     const { openHome } = this.#member;
-    if (openHome.network.markets.length === 1) return false;
-    const { isOpen, bought, market } = await this.#read();
-    if (!isOpen || bought !== undefined || !hasRetiredNodes(openHome.network, market)) return false;
-    const moved = await draftSuccessor(openHome, this.record);
+    const { isOpen, bought, open, request } = await this.#read();
+    if (!isOpen || bought !== undefined || request === undefined) return false;
+    const isRetired = hasRetiredNodes(openHome.network, request.market);
+    if (!isRetired && (open.length > 0 || !lacksKey(request))) return false;
+    const moved = await draftSuccessor(openHome, this.record, isRetired ? 'successor' : 'successor-with-key');
     if (moved === null) return false;
     await this.#save(moved);
     await this.publish(caller);
@@ -269,7 +272,7 @@ export class Order {
       const wanted = open.find((offer) => refusalOfOrdered(offer, this.record) === null);
       const unbought = isClosed(newest) || isCancelled ? 'cancelled' : isPast ? 'lapsed' : wanted === undefined ? 'waiting' : 'buying';
       const state: OrderView['state'] = bought === undefined ? unbought : (boughtStates[bought.state] ?? 'refunded');
-      return { state, isOpen, openRequests, market: tables.request(newest)?.market, bought, open, wanted };
+      return { state, isOpen, openRequests, request: tables.request(newest), bought, open, wanted };
     });
   }
 }

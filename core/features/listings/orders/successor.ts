@@ -1,7 +1,7 @@
 /**
  * Moves a waiting order to the network's newest market contract.
  * Each market has its own list of storage nodes, so an order on an older market may not be deliverable after some of them are retired.
- * This file detects that case, and drafts the replacement request, called the successor.
+ * This file detects that case, and drafts the replacement request, called the successor. A request without a key gets one too.
  */
 
 import { type Hex, toHex } from '../../../base/bytes.ts';
@@ -21,7 +21,7 @@ import { checkedOrder } from './prepare-order.ts';
 import type { OrderRecord } from './record.ts';
 
 /** Whether the market at `address` has a storage node that the newest market lacks. */
-export function hasRetiredNodes({ markets, proxies }: Network, address: Hex | undefined): boolean {
+export function hasRetiredNodes({ markets, proxies }: Network, address: Hex): boolean {
   const current = new Set(proxies.map(({ signingKey }) => signingKey));
   return markets.some((market) => market.address === address && market.proxies.some(({ signingKey }) => !current.has(signingKey)));
 }
@@ -30,7 +30,11 @@ export function hasRetiredNodes({ markets, proxies }: Network, address: Hex | un
  * Stores the draft, and returns the change of the order's record.
  * Returns null if the listing has a new version, because the owner would not answer (rule O6).
  */
-export async function draftSuccessor(openHome: OpenHome, record: OrderRecord): Promise<Partial<OrderRecord> | null> {
+export async function draftSuccessor(
+  openHome: OpenHome,
+  record: OrderRecord,
+  purpose: 'successor' | 'successor-with-key',
+): Promise<Partial<OrderRecord> | null> {
   const { secret, requestId, deadline, pseudonymIndex, successors = [] } = record;
   const link = linkOf({ listingId: record.listing.listingId, secret });
   const { listing: newest } = await readListing(openHome, link);
@@ -39,7 +43,7 @@ export async function draftSuccessor(openHome: OpenHome, record: OrderRecord): P
   if (newest.version !== listing.version && !keepsVersion(listing, newest)) return null;
   const keys = openHome.keysOf(pseudonymIndex);
   // The salt is derived instead of random, so every copy of the home drafts the same request, and the order is not duplicated.
-  const salt = toHex(derived(keys.account.privateKey, 'successor', requestId));
+  const salt = toHex(derived(keys.account.privateKey, purpose, requestId));
   const { address } = keys.account;
   const description = buildOrderRequirement({ listing, secret }, address, undefined, await claimFor(openHome, listing, keys.account));
   const order = await checkedOrder(openHome, listing, description);

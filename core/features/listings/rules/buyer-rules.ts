@@ -297,7 +297,7 @@ export function requestStep(snapshot: SubscriptionSnapshot, times: RequestTimes 
   if (newest === undefined || !ordersAccepted(newest, subscribed)) return { kind: 'publish' };
   if (newest.limits?.revision !== limitsOf(snapshot).revision) return { kind: 'publish' };
   if (isOver(snapshot, times) || periodsLeft(snapshot) === 0) return null;
-  if (snapshot.needsKeyRequest) return { kind: 'publish' };
+  if (snapshot.needsKeyRequest || newest.lacksKey) return { kind: 'publish' };
   const isLast = newest.deadline >= endSeconds(snapshot) + times.late;
   // Replace a request that a fast clock made too long, once that clock has been corrected.
   const isTooLong = isRefused(newest, times) && newest.deadline > nowSeconds + times.life;

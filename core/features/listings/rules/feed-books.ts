@@ -35,6 +35,8 @@ export interface FeedRequest {
   /** The version of the listing that the request names. */
   readonly version: number;
   readonly hasTests?: boolean;
+  /** Set if the request names no key for the seals of its offers, so that the owner cannot answer it. */
+  readonly lacksKey?: boolean;
   readonly price: bigint;
   readonly publishedAt: number;
   readonly deadline: number;

@@ -14,6 +14,7 @@ import { deliveryIn } from '../../../platform/rules/market/delivery-claim.ts';
 import { depositOf } from '../../../platform/rules/market/market.ts';
 import { ifWritable } from '../../../platform/system/atomic-file.ts';
 import { parsePublished } from '../../../proofs/conditions/requirement.ts';
+import { requestHashOf } from '../../../trade/rules/seals/recipient.ts';
 import { newestListing, type StoredListing } from '../listing-records.ts';
 import { type Order, orderIn, testedSlotsIn } from '../rules/order.ts';
 import type { ListingRequest } from '../rules/owner-rules.ts';
@@ -23,6 +24,7 @@ import { offeredPeriods, recordDeliveries } from './delivered.ts';
 export interface BookedRequest extends ListingRequest, Pick<IndexedRequest, 'market' | 'blockNumber'> {
   /** The contract in which the buyer wants the proofs of its tests. */
   readonly testRecords: Hex | undefined;
+  readonly requestHash: Hex;
 }
 
 /**
@@ -190,7 +192,7 @@ function* allItems<Item>(read: (page: { offset: number; limit: number }) => { it
     yield* read({ offset: Math.max(0, end - PAGE), limit: Math.min(end, PAGE) }).items.reverse();
 }
 
-function ensureAccount({ listings }: BookState, listingId: Hex, buyer: Hex): BuyerAccount | undefined {
+export function ensureAccount({ listings }: BookState, listingId: Hex, buyer: Hex): BuyerAccount | undefined {
   const accounts = listings.get(listingId)?.accounts;
   if (accounts?.has(buyer) === false)
     accounts.set(buyer, { requests: [], history: new Map(), bought: new ItemSet(), paidFor: new ItemSet(), paid: 0, earned: 0n });
@@ -203,7 +205,7 @@ function noteRequest(book: BookState, { words, ...request }: IndexedRequest): vo
   if (!order || !account) return;
   const testedSlots = testedSlotsIn(words);
   const testRecords = testedSlots === null ? undefined : (parsePublished(words)?.testRecords as Hex | undefined);
-  const booked = { ...request, order, testedSlots, testRecords };
+  const booked = { ...request, order, testedSlots, testRecords, requestHash: requestHashOf({ ...request, words }) };
   const at = account.requests.findIndex(({ requestId }) => requestId === request.requestId);
   account.requests[at === -1 ? account.requests.length : at] = booked;
   account.requests.sort((left, right) => left.blockNumber - right.blockNumber);

@@ -13,6 +13,7 @@ import { isEarlierMarket } from '../../../platform/rules/authorities/split.ts';
 import { qualityKeysAt } from '../../../platform/rules/network/quality-keys.ts';
 import { encodeSlots, requirementHash } from '../../../proofs/conditions/encoding.ts';
 import type { Requirement } from '../../../proofs/conditions/requirement.ts';
+import { notedRecipients } from '../../../trade/owner/recipients.ts';
 import type { StoredListing } from '../listing-records.ts';
 import { keepsVersion } from '../rules/later-chart.ts';
 import { testedConditions } from '../rules/listed-tests.ts';
@@ -20,7 +21,7 @@ import { type Listing, needsApproval } from '../rules/listing.ts';
 import { testedSlotsOf } from '../rules/order.ts';
 import { answeredRequest, brokenRule, firstAskedAt, type Promised } from '../rules/owner-rules.ts';
 import { brokenShareRule, type Claimed, hasShareEnded } from '../rules/share-rules.ts';
-import { type BookedRequest, type BookState, type BuyerAccount, historyKey } from './book.ts';
+import { type BookedRequest, type BookState, type BuyerAccount, ensureAccount, historyKey } from './book.ts';
 import { knownListing } from './own-listings.ts';
 import { loadEpoch, validClaim } from './partners.ts';
 
@@ -50,6 +51,8 @@ function admittedConditions(listing: Listing, poseidon: FieldHash): Admitted {
 
 export async function listBuyers(openHome: LocalHome, stored: StoredListing, book: BookState, now: bigint): Promise<Buyer[]> {
   const { listing: newest, secret } = knownListing(openHome, stored);
+  // A forged chain can drop a buyer who got an offer.
+  for (const { buyer } of await notedRecipients(openHome, newest.listingId)) ensureAccount(book, newest.listingId, buyer);
   const accounts = [...(book.listings.get(newest.listingId)?.accounts ?? [])];
   if (accounts.length === 0) return [];
 

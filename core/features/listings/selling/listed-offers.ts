@@ -45,10 +45,11 @@ export function listedSale(listed: Listed): SalePolicy {
  * Returns which checks apply to an offer for a listing. The owner's name is not checked, because the buyer has already chosen the owner,
  * and must not be able to cause an error on the listing.
  */
-export function checksOf(listed: Listed): Pick<SalePolicy, 'checksName' | 'checksOverlaps' | 'requireMaySend'> {
+export function checksOf(listed: Listed): Pick<SalePolicy, 'checksName' | 'checksOverlaps' | 'notedUnder' | 'requireMaySend'> {
   return {
     checksName: false,
     checksOverlaps: !listed.skipsOverlaps,
+    notedUnder: listed.delivery || listed.isKeyTrade ? listed.listingId : undefined,
     async requireMaySend(openHome, work) {
       await requireShareKept(openHome, work);
       await requireStillListed(openHome, work, listed);

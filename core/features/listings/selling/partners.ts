@@ -121,9 +121,9 @@ export async function breaksShare(openHome: ReadingHome, sale: SaleWork): Promis
   const listing = newestListing(stored);
   const claimed = sale.listed && ordered && validClaim(openHome, stored, ordered);
   if (claimed === undefined || brokenShareRule(claimed, listing, await loadEpoch(openHome)) !== null) return true;
-  // The draft must be encrypted for this claim's key, because a forged chain could replace an ended share's request with that of a running
+  // The draft must be encrypted for this claim's buyer and key, because a forged chain could replace an ended share's request with that of a running
   // share.
-  if (claimed.partnerKey !== sale.listed?.seal?.partnerKey) return true;
+  if (claimed.partnerKey !== sale.listed?.seal?.partnerKey || (sale.recipient && sale.recipient.buyer !== ordered?.buyer)) return true;
   if (listing.feed === null) return false;
   const usesChannel = hasChannel(stored, claimed.share.shareId);
   if (sale.listed?.isKeyTrade) return !usesChannel;

@@ -10,13 +10,11 @@
 import { type AppError, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import { say } from '../../../base/sentence.ts';
 import { adoptNews } from '../../../platform/member/home/node-news.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import { depositOf } from '../../../platform/rules/market/market.ts';
 import { SLOW_RETRY_MS } from '../../../platform/scheduler/retry-policy.ts';
 import { requireVersion2Dataset } from '../../../trade/datasets/terms-of-use.ts';
-import { requireJudges } from '../../../trade/market/judge-check.ts';
 import { requirePublishedRequest } from '../../../trade/market/requests/published-requests.ts';
 import { draftSale, notMetError, sales } from '../../../trade/owner/offers.ts';
 import { isDraft, withdrawSale } from '../../../trade/owner/withdrawal.ts';
@@ -92,8 +90,6 @@ export class Responder {
   readonly #requestRound: () => void;
   /** The recent failures, by request and period. */
   readonly #failed = new Map<string, { readonly atMs: number; readonly error: unknown }>();
-  /** The markets whose judges, who decide unconfirmed sales, have passed the check before a sealed (end-to-end encrypted) offer. */
-  readonly #sealingMarkets = new Set<Hex>();
 
   constructor(member: MemberContext, book: Book, channels: ListingChannels, requestRound: () => void) {
     this.#member = member;
@@ -204,7 +200,6 @@ export class Responder {
     };
     const items = room === 0 ? [] : await dueItems();
     for (const item of items.length > 0 && (await isLive(this.#member.openHome, buyer, round.now)) ? items : []) {
-      if (asks.listing.sealedData) await this.#requireJudges(asks.request.market);
       await this.#makeRoom(round, buyer, deposit);
       if (partnersOnly && item === items[0]) await fundShare(this.#member.openHome, stored, buyer.buyer, asks.listing.price);
       await this.#offer(round, asks, buyer.claimed, item).catch((error: unknown) => {
@@ -214,8 +209,9 @@ export class Responder {
       });
     }
 
-    // A feed may delete an expired dataset while its offer is being made. That error is not reported to the owner.
-    const error = errors.find((each) => isAppError(each) && (each.code !== 'DATASET_DELETED' || asks.listing.feed === null));
+    // The owner can do nothing about a request without a key, or about a feed that deletes an expired dataset while its offer is being made.
+    const unreported = ['REQUEST_WITHOUT_KEY', ...(asks.listing.feed === null ? [] : ['DATASET_DELETED'])];
+    const error = errors.find((each) => isAppError(each) && !unreported.includes(each.code));
     if (error !== undefined) throw error;
   }
 
@@ -273,13 +269,6 @@ export class Responder {
     return items.filter(({ delivery }) => delivery !== null && isDue(delivery.period)).slice(0, count);
   }
 
-  /** Checks the market's judges once. A judge that does not know our rule for sealed sales would decide against the owner. */
-  async #requireJudges(market: Hex): Promise<void> {
-    if (this.#sealingMarkets.has(market)) return;
-    await requireJudges(await this.#member.openHome.pkg.current(), market, say`Nothing was offered.`);
-    this.#sealingMarkets.add(market);
-  }
-
   async #offer(
     round: Round,
     asks: NonNullable<Buyer['asks']>,
@@ -302,7 +291,8 @@ export class Responder {
     if (columns === null) throw notMetError();
 
     // The owner has promised these conditions, so their units are not in doubt.
-    const choices = { listed, columns, acceptUnits: true, preview: delivery === null ? listing.preview?.level : undefined };
+    const preview = delivery === null ? listing.preview?.level : undefined;
+    const choices = { listed, columns, acceptUnits: true, preview, requestHash: request.requestHash };
     const { offerId } = await draftSale(openHome, this.#member.ownerPolicy, requestId, datasetId, choices, {
       signal: this.#member.closing,
     });

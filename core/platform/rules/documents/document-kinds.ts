@@ -130,6 +130,8 @@ export const memberKinds = {
   'terms-of-': { belongsTo: 'dataset-', whenDeleted: 'removed-if-unused', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
   /** The previews of a dataset that have been sent to others. Later previews of the same readings take them into account. */
   'preview-sent-': { belongsTo: 'dataset-', whenDeleted: 'removed-if-unused', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
+  /** Everybody who got an offer of a dataset, or of any period of a feed, even if the chain never showed that offer. */
+  'offered-to-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** The copy that is offered in place of a dataset of version 1. */
   'renewed-': { belongsTo: 'dataset-', whenDeleted: 'removed', afterPhrase: 'made-again', afterNetwork: 'kept' },
   /** The copies of a dataset that a delegate sells. */

@@ -21,6 +21,7 @@ import { termsOfDataset, termsView } from '../../../trade/datasets/terms-of-use.
 import { histories } from '../../../trade/datasets/versions.ts';
 import { loadPublishedRequest, timeNow } from '../../../trade/market/requests/views.ts';
 import { sales } from '../../../trade/owner/offers.ts';
+import { notedRecipients } from '../../../trade/owner/recipients.ts';
 import { isDraft } from '../../../trade/owner/withdrawal.ts';
 import { datasetDocument } from '../../../trade/rules/datasets/dataset-record.ts';
 import type { Lineage } from '../../../trade/rules/datasets/lineage.ts';
@@ -120,10 +121,20 @@ async function offersOf(member: MemberContext, ids: readonly Hex[]): Promise<Tra
     const recorded = trades.get(sale.offerId);
     if (recorded !== undefined && !(recorded.list === 'unsold' && isDraft(sale))) continue;
     const { request, requirement } = (await readRequest(sale.requestId)) ?? {};
-    const described = request && { ...orderedBy(request.words), member: request.buyer, price: String(request.price) };
+    const described = request && {
+      ...orderedBy(request.words),
+      member: sale.recipient?.buyer ?? request.buyer,
+      price: String(request.price),
+    };
     trades.set(sale.offerId, { ...(await unrecordedOffer(openHome, sale)), ...described, title: requirement?.title ?? null });
   }
-  return [...trades.values()];
+  // The operator can read an offer and drop it, or rewrite the chain.
+  const all = [...trades.values()];
+  for (const sentId of ids)
+    for (const { buyer, offerId, atMs } of await notedRecipients(openHome, sentId))
+      if (!all.some((trade) => trade.sentId === sentId && trade.member === buyer))
+        all.push({ list: 'unsold', sentId, offerId, state: 'unsold', member: buyer, atMs });
+  return all;
 }
 
 function listOf(state: IndexedOffer['state']): List {

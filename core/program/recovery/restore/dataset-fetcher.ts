@@ -29,7 +29,7 @@ import { downloadFromFastest } from '../../../platform/rules/messages/fastest-do
 import { everyProxy } from '../../../platform/rules/network/network-proxies.ts';
 import { listingIdOf } from '../../../platform/rules/seals/derived.ts';
 import { isTransient } from '../../../platform/scheduler/retry-policy.ts';
-import { holdsTable, isUnconverted, payloadOf, setOriginalSent } from '../../../platform/tables/table-folder.ts';
+import { holdsTable, isUnconverted, setOriginalSent } from '../../../platform/tables/table-folder.ts';
 import { datasetIdOf } from '../../../proofs/identifiers.ts';
 import { loadDeletion, newDeletion, saveDeletion } from '../../../trade/datasets/deletion-records.ts';
 import { lineageOf, saveLineage } from '../../../trade/datasets/lineage.ts';
@@ -136,20 +136,23 @@ export class DatasetFetcher {
     const belongs = sourceContext.datasetId === datasetId && BigInt(sourceContext.datasetRoot) === record.datasetRoot;
     if (key === null || !belongs) throw notRestorable(say`The recorded header cannot be decrypted with the dataset's key.`);
 
-    if (folder === undefined)
-      await this.#fetchTable(keys, record, key, context, await sealedForRecord(this.#openHome, { datasetId, salt, owner }, known));
+    const sealedFor = await sealedForRecord(this.#openHome, { datasetId, salt, owner }, known);
+    const fetchFile = () => this.#fetchFile(keys, record, key, context, sealedFor);
+    let file = folder === undefined ? await fetchFile() : undefined;
     const found = folder ?? (await this.#describeFolder(datasetId));
     const seed = held?.seed ?? found?.seed;
     if (found === undefined || seed == null)
       throw notRestorable(say`The import of this dataset was interrupted, so its folder lacks a secret that proofs need.`);
-
-    if (found.isOriginalPrivate) await this.#followRecord(datasetId, seed, Number(sourceContext.plaintextLength));
 
     // A converted table has the recorded root only if it was published after its conversion.
     const tables = await this.#openHome.tables;
     const { signal } = this.#options;
     const hasOldRoot =
       found.isConverted && (await tables.recomputeOwn({ datasetId, seed }, signal ? { signal } : {})) !== record.datasetRoot;
+    // Even if the home has the table, it must open the file. An offer would otherwise vouch for a record that the operator has forged.
+    if (folder !== undefined && !hasOldRoot) file = await fetchFile();
+    if (found.isOriginalPrivate && file?.hasOriginal) await this.#noteOriginalSent(datasetId);
+
     const work: ReadyDataset = {
       version: hasOldRoot ? 1 : 2,
       state: 'ready',
@@ -173,6 +176,7 @@ export class DatasetFetcher {
       ciphertextHash: record.ciphertextHash,
       ciphertextBytes: Number(record.ciphertextSize),
       recordedAt,
+      ...(file?.isSealed && { hasInnerKey: true as const }),
       recordedInBlock: blockNumber,
       identityKey: toHex(encodeIdentityKey(engine, identityKey)),
     };
@@ -190,12 +194,10 @@ export class DatasetFetcher {
     return { isConverted: isConverted === true, seed, fileName: original?.name, isOriginalPrivate: isOriginalPrivate === true, seal };
   }
 
-  /** A draft in a backup of 0.7.0 or earlier may have been published later with its original file. Its recorded payload is then longer. */
-  async #followRecord(datasetId: Hex, seed: Hex, payloadBytes: number): Promise<void> {
-    const folder = this.#openHome.folders.ownFiles(datasetId);
-    if ((await payloadOf(folder, seed)).bytes === payloadBytes) return;
+  /** A draft in a backup of 0.7.0 or earlier may have been published later with its original file. */
+  async #noteOriginalSent(datasetId: Hex): Promise<void> {
     await saveLineage(this.#openHome, { ...(await lineageOf(this.#openHome, datasetId)), hasOriginal: true });
-    await setOriginalSent(folder, true);
+    await setOriginalSent(this.#openHome.folders.ownFiles(datasetId), true);
   }
 
   /** An upload holds neither the dataset's name nor that of its file, so the dataset is named by its columns and days. */
@@ -222,14 +224,14 @@ export class DatasetFetcher {
     });
   }
 
-  /** Downloads, unpacks and checks one of the user's own datasets, in the same way as bought data. */
-  async #fetchTable(
+  /** Downloads, unpacks and checks one of the user's own datasets, in the same way as bought data. Returns undefined for the first format. */
+  async #fetchFile(
     keys: PseudonymKeys,
     record: ChainDataRecord,
     key: Uint8Array,
     context: Uint8Array,
     sealedFor: SealedFor | null,
-  ): Promise<void> {
+  ): Promise<{ readonly isSealed: boolean; readonly hasOriginal: boolean } | undefined> {
     const { datasetId, datasetRoot, ciphertextHash, ciphertextSize } = record;
     const tables = await this.#openHome.tables;
     const { signal } = this.#options;
@@ -241,8 +243,9 @@ export class DatasetFetcher {
     const label = fileLabelOf(decodeSourceContext(context));
     const expected = { datasetId, datasetRoot, asked: null, origin: { owner: keys.account.address, sealedFor } };
     const verdict = await tables.bringBack(datasetId, { key, label, innerKey: innerKeyOf(keys.account, datasetId) }, expected, transfer);
-    if (verdict.ok) return;
-    if (sealedFor === null && (await tables.bringBackFirst(datasetId, { key, label }, transfer))) return;
+    if (verdict.ok) return { isSealed: verdict.isSealed, hasOriginal: verdict.document.original !== null };
+    const mayBeFirstFormat = sealedFor === null && !holdsTable(tables.ownFolder(datasetId));
+    if (mayBeFirstFormat && (await tables.bringBackFirst(datasetId, { key, label }, transfer))) return undefined;
     throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict.reason)}.`);
   }
 

@@ -4,7 +4,9 @@
  * a request a requirement, and the field `words` holds the published JSON description of a request or offer.
  */
 
+import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { viewOfError } from '../../../platform/hosting/link.ts';
 import { memoized, revisionsOf } from '../../../platform/member/home/memo.ts';
 import { orStoredIndex } from '../../../platform/member/home/stored-index.ts';
 import { blockingErrorOf, isQueued, type MemberContext, whileOnline } from '../../../platform/member/work/member-context.ts';
@@ -16,6 +18,7 @@ import { offerCount, publishedRequestView, timeNow } from '../../market/requests
 import { type RequirementView, requestTexts } from '../../operations/requests.ts';
 import { isPast } from '../../rules/deadline.ts';
 import { type RequestWork, requestDocument, requirementOf } from '../../rules/request-workflow.ts';
+import { recipientOf } from '../../rules/seals/recipient.ts';
 import { isMarketClosed, requests } from './publish-request.ts';
 
 export const requestJob = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;
@@ -92,8 +95,17 @@ async function ownRequestView(member: MemberContext, work: RequestWork, now: big
   if (work.state !== 'published') return stored;
   const request = await whileOnline(() => orStoredIndex(openHome, () => openHome.trade.request(work.requestId)), null);
   if (request === null) return stored;
-  const { publishedInBlock, obstacle, words } = stored;
-  return { ...(await publishedRequestView(member, { request, requirement: words }, now)), publishedInBlock, obstacle };
+  const view = await publishedRequestView(member, { request, requirement: stored.words }, now);
+  const obstacle = stored.obstacle ?? (view.state === 'open' && recipientOf(work) === null ? viewOfError(withoutKey()) : null);
+  return { ...view, publishedInBlock: stored.publishedInBlock, obstacle };
+}
+
+function withoutKey(): AppError {
+  return new AppError('REQUEST_WITHOUT_KEY', {
+    what: 'An older version of Vouchsafe has published this request, so it names no key for which data could be sealed.',
+    consequence: 'You can buy the offers that it has, but owners can offer only data that they uploaded before their update.',
+    remedy: 'Close this request, and publish it again.',
+  });
 }
 
 export function storedRequestView(member: MemberContext, work: RequestWork, now: bigint): RequirementView {

@@ -7,7 +7,6 @@
 
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
-import { assert } from '../../../base/assert.ts';
 import { fromHex, type Hex, utf8 } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { createSharedTasks } from '../../../base/shared-tasks.ts';
@@ -24,6 +23,7 @@ import { bindingClaimIn, openPreview, type PreviewClaim, previewLabel } from '..
 import { failureToReport, resultsOf, transientErrors } from '../../../platform/rules/messages/service-ports.ts';
 import { requireDataset } from '../../datasets/datasets.ts';
 import type { SaleWork } from '../../rules/sale-record.ts';
+import { requireKey } from '../../rules/seals/recipient.ts';
 
 const previewSentDocument = documentFamily('preview-sent-', z.strictObject({ version: z.literal(1), levels: z.array(previewLevel) }));
 
@@ -110,7 +110,7 @@ export function otherPreviewError(sale: SaleWork): AppError {
 }
 
 /**
- * Encrypts an offer's preview for the buyer, and uploads it to the storage nodes.
+ * Encrypts an offer's preview for the key that the buyer has signed, and uploads it to the storage nodes.
  * One node is enough, because the buyer can verify the preview by its hash.
  */
 export async function uploadPreview(
@@ -123,10 +123,9 @@ export async function uploadPreview(
   const claim = bindingClaimIn(description);
   if (claim === null) return;
   const offerId = BigInt(work.offerId);
-  const buyer = await openHome.chain.entity(request.buyer);
-  assert(buyer !== null, 'the buyer of a request must be enrolled');
+  const buyerKey = requireKey(work.recipient?.key);
   const text = await ownPreview(openHome, work.datasetId, claim.level, signal);
-  const box = await sealBox(openHome.random, fromHex(buyer.messageKey), previewLabel(offerId), utf8(text));
+  const box = await sealBox(openHome.random, fromHex(buyerKey), previewLabel(offerId), utf8(text));
   await savePreviewSent(openHome, work.datasetId, description);
 
   const nodes = tradeTools(openHome, {}, request.market).proxies(openHome.keysOf(work.pseudonymIndex));

@@ -18,7 +18,7 @@ import type { Requirement } from '../../../../core/proofs/conditions/requirement
 import { publishRequest, saveRequestDraft } from '../../../../core/trade/buyer/requests/publish-request.ts';
 import { requireDataset } from '../../../../core/trade/datasets/datasets.ts';
 import { importTable } from '../../../../core/trade/datasets/tables.ts';
-import { datasetMachine } from '../../networks/owner-steps.ts';
+import { datasetMachine } from '../../../../core/trade/rules/datasets/dataset-workflow.ts';
 import { writeReadings } from '../../networks/trade-network.ts';
 import { replaceValidator } from '../certified-proposer.ts';
 import type { Ask } from '../lying-node.ts';

@@ -54,6 +54,13 @@ async function migrated(stored: Record<string, unknown>) {
   return { store, documents: homeDocuments(store) };
 }
 
+test('a dataset that was committed without a seal becomes a draft again', async () => {
+  const facts = { version: 2, datasetId: id, salt: id, name: 'Oven', pseudonymIndex: 0, seed: id, keywords: [], createdAtMs: 1 };
+  const draft = { ...facts, owner: id.slice(0, 42), state: 'imported' };
+  const { documents } = await migrated({ [`dataset-${id.slice(2)}`]: { ...draft, state: 'committed', datasetRoot: '5', payloadBytes: 9 } });
+  expect(await documents.load(datasetDocument(id))).toEqual(draft);
+});
+
 test("the migrations lead to today's format without a gap", () => {
   expect(migrations.map(({ format }) => format)).toEqual(Array.from({ length: HOME_FORMAT - 1 }, (_, index) => index + 2));
 });

@@ -37,9 +37,3 @@ test.each([
   const share = await ownerPolicy.ofSale({ listed: { ...listed, listingId: listingIdOf(plain.owner, id), seal } });
   expect(() => share.requireMayOffer(sealed, request)).toThrow(refusal);
 });
-
-test('only a sealed dataset gets room for an inner encryption', async () => {
-  const payload = { payloadBytes: 100, manifestHash: id };
-  expect((await ownerPolicy.ofDataset(plain)).describePayload(payload)).toEqual({ payloadBytes: 100 });
-  expect((await ownerPolicy.ofDataset(sealed)).describePayload(payload).payloadBytes).toBeGreaterThan(100);
-});

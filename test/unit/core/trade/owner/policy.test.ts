@@ -7,11 +7,10 @@ import type { OpenHome } from '../../../../../core/platform/member/home/open-hom
 import type { MemberContext } from '../../../../../core/platform/member/work/member-context.ts';
 import type { StoredDocument } from '../../../../../core/platform/rules/documents/documents.ts';
 import { deletionDocuments } from '../../../../../core/trade/datasets/deletion-records.ts';
-import { advanceTable } from '../../../../../core/trade/datasets/tables.ts';
 import { advanceDeletion, beginDeletion } from '../../../../../core/trade/owner/deletion/delete-dataset.ts';
 import { advanceSale, draftSale } from '../../../../../core/trade/owner/offers.ts';
 import { openRequests } from '../../../../../core/trade/owner/open-requests.ts';
-import { type OwnerPolicy, plainDataset, plainSale } from '../../../../../core/trade/owner/policy.ts';
+import { type OwnerPolicy, plainSale } from '../../../../../core/trade/owner/policy.ts';
 import { type DatasetWork, datasetDocument } from '../../../../../core/trade/rules/datasets/dataset-record.ts';
 import { saleDocument } from '../../../../../core/trade/rules/sale-record.ts';
 
@@ -103,7 +102,6 @@ function scene(refusing: string, records: { dataset?: object; sale?: object; del
   };
   const ownerPolicy = {
     ofSale: vi.fn(async () => salePolicy),
-    ofDataset: vi.fn(async () => ({ describePayload: method('describePayload'), toEncrypt: method('toEncrypt') })),
     deletion: {
       dropCaches: method('dropCaches'),
       endLocally: method('endLocally'),
@@ -134,15 +132,6 @@ describe('the trade', () => {
     expect(ownerPolicy.ofSale).toHaveBeenCalledWith(sale);
   });
 
-  test.each([
-    { method: 'describePayload', state: 'imported' },
-    { method: 'toEncrypt', state: 'committed' },
-  ])('asks $method before a dataset leaves the state $state', async ({ method, state }) => {
-    const { openHome, ownerPolicy, dataset } = scene(method, { dataset: { state } });
-    await expect(advanceTable(openHome, ownerPolicy, id)).rejects.toBe(refusal);
-    expect(ownerPolicy.ofDataset).toHaveBeenCalledWith(dataset);
-  });
-
   test('asks dropCaches before it stores a deletion', async () => {
     const { openHome, ownerPolicy } = scene('dropCaches', { dataset: { state: 'ready' } });
     await expect(beginDeletion(openHome, ownerPolicy, id)).rejects.toBe(refusal);
@@ -170,8 +159,7 @@ describe('the plain rules', () => {
     expect(() => plainSale({ listed })).toThrow('needs the policy of that feature');
   });
 
-  test('refuse to offer or encrypt a sealed dataset', () => {
+  test('refuse to offer the dataset of a free share', () => {
     expect(() => plainSale({}).requireMayOffer(sealed, request as never)).toThrow(isSealed);
-    expect(() => plainDataset(sealed)).toThrow(isSealed);
   });
 });

@@ -51,9 +51,8 @@ test('refuses a history that does not fit into enough nodes', () => {
   expect(() => withHistory(node(3e8), node(0), node(), node())).toThrow(/past periods need about 884 MB.* 300 MB are free/);
 });
 
-test('counts the padding of short sealed periods', () => {
+test('counts the padding of short periods', () => {
   const feed = { ...hourly, columns: [] };
   const nodes = { limits: Array(4).fill(node(45e6)), spare: 1 };
-  expect(checkRoom(nodes, sizeOf(feed, 60), [])).toEqual([]);
-  expect(checkRoom(nodes, sizeOf({ ...feed, sealedData: true }, 60), []).map(english)).toEqual([expect.stringContaining('53 MB more')]);
+  expect(checkRoom(nodes, sizeOf(feed, 60), []).map(english)).toEqual([expect.stringContaining('53 MB more')]);
 });

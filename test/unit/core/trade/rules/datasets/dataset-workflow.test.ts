@@ -49,7 +49,6 @@ function publish(online: readonly boolean[], send: () => void = () => undefined,
     return { blockNumber: 12 };
   };
   const ports = {
-    policy: { ofDataset: async () => ({ describePayload: (payload: unknown) => payload, toEncrypt: (work: unknown) => work }) },
     documents: { save: async (_: unknown, work: DatasetWork) => saved.push(work) },
     files: {
       commit: async () => ({ datasetRoot: 4n, payloadBytes: 800 }),
