@@ -261,7 +261,7 @@ export async function importTimeRange(
   const pseudonymIndex = wholeNumber(options.pseudonym, '--pseudonym');
 
   const { datasetId, name, rows, columns, rounded, warnings } = await withMember(options, async (call) => {
-    const chosen = options.columns && withColumnOptions(await parseColumns(call, source, options.columns), options);
+    const chosen = options.columns && withColumnOptions(await parseTitledColumns(call, source, options.columns), options);
     return call('source.import', { ...asked, columns: chosen, pseudonymIndex });
   });
 

@@ -57,8 +57,8 @@ export async function askDelegate(
   if (completedRequest === null) return null;
   const delegate = await delegates.of(profile);
   if (name === 'source.import') {
-    const table = await ports.ask(delegate, 'tableOfStretch', request, context);
-    return ports.ask(await ports.vaultOf(profile), 'addStretch', { request, table }, context);
+    const stretch = await ports.ask(delegate, 'tableOfStretch', request, context);
+    return ports.ask(await ports.vaultOf(profile), 'addStretch', { request, stretch }, context);
   }
   // A source without a URL reads files from a folder.
   // For that, the delegate needs the user's saved import settings (presets), which the vault stores.

@@ -126,7 +126,11 @@ async function createHandlers(reopening: ReopeningProgram, call: Call, sample: S
     tableOfStretch: async (value: unknown) => {
       const request = operations['source.import'].request.parse(value);
       const { requireFitInMessage, tableOfStretch } = await import('../../../core/features/feeds/selling/source-import.ts');
-      return reopening.use(async ({ journalOf }) => requireFitInMessage(await tableOfStretch(await journalOf(request.name), request)));
+      return reopening.use(async ({ call, journalOf }) => {
+        const { kind } = await call('source.get', { name: request.name });
+        const { table, chosen } = await tableOfStretch(await journalOf(request.name), kind, request);
+        return { table: requireFitInMessage(table), chosen };
+      });
     },
     setUpSample: async (price: unknown, { signal }: CallContext) => {
       await sample.machine?.setUp();

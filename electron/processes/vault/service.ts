@@ -10,6 +10,7 @@ import { z } from 'zod';
 import { AppError } from '../../../core/base/app-error.ts';
 import { say } from '../../../core/base/sentence.ts';
 import { totalBalance } from '../../../core/features/delegates/maintenance.ts';
+import { columnChoice } from '../../../core/features/feeds/operations/feeds.ts';
 import type { CallContext, Link } from '../../../core/platform/hosting/link.ts';
 import { attachNetwork } from '../../../core/platform/member/home/home-opening.ts';
 import { notApplied } from '../../../core/platform/member/home/membership-errors.ts';
@@ -108,9 +109,10 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
       leaveReadings: () => handOverProofs(openHome, agenda, () => waitForPeer(surroundings, 'data')),
       presets: () => importPresets(openHome.documents),
       addStretch: async (value: unknown, { signal }: CallContext) => {
-        const { request, table } = z.strictObject({ request: operations['source.import'].request, table: madeTable }).parse(value);
+        const stretchShape = z.strictObject({ table: madeTable, chosen: z.array(columnChoice) });
+        const { request, stretch } = z.strictObject({ request: operations['source.import'].request, stretch: stretchShape }).parse(value);
         const { addStretch } = await import('../../../core/features/feeds/selling/source-import.ts');
-        return addStretch(member, request, table, signal);
+        return addStretch(member, request, stretch, signal);
       },
       copiedDatasets: () => copiedDatasets(openHome),
       grantCopy: (datasetId: unknown) => grantCopy(openHome, datasetIds.element.parse(datasetId)),

@@ -112,7 +112,10 @@ test('reusing the series of a sealed share needs the same consent for a feed, a 
   expect((await plant.cli(...feed('kiln.heat'), '--dry-run')).warnings[0]).toContain('sealed share: "kiln"');
   await expectRefusal('kiln', feed('kiln.heat'));
   await expectRefusal('kiln', heat('--unsealed'));
-  await expectRefusal('kiln', ['dataset', 'publish', await stretch(1, 3)]);
+  const overlapping = await stretch(1, 3);
+  // The titles leave out the private part of the series' names, and the dataset still knows its series.
+  expect(JSON.stringify((await plant.cli('dataset', 'show', overlapping)).columns)).toMatch(/^(?!.*kiln).*"Heat"/);
+  await expectRefusal('kiln', ['dataset', 'publish', overlapping]);
   await plant.cli('dataset', 'publish', await stretch(0, 2), '--no-proofs');
   expect(await warningsOf(...heat('--from', timeOf(1)))).toContain('uploaded without a seal too: "kiln (');
 

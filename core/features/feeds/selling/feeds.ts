@@ -91,7 +91,8 @@ export class OpenFeeds implements Feature<Operation> {
     },
     'source.import': async (request, { signal }) => {
       const { member, sources } = this.#ports;
-      return addStretch(member, request, await tableOfStretch(await sources.journalOf(request.name), request), signal);
+      const { kind } = await requireSource(member.openHome.documents, request.name);
+      return addStretch(member, request, await tableOfStretch(await sources.journalOf(request.name), kind, request), signal);
     },
   };
 

@@ -14,6 +14,8 @@ import { lineageOfTable } from '../../../trade/datasets/lineage.ts';
 import { addDataset, newDataset } from '../../../trade/datasets/tables.ts';
 import { describeDatasetById } from '../../../trade/datasets/views.ts';
 import { readingOfStretch } from '../../listings/rules/seals/exposure.ts';
+import type { ColumnChoice } from '../operations/feeds.ts';
+import { withDefaultTitles } from '../rules/readable-titles.ts';
 import { columnsOf } from './choice.ts';
 import { rolesByName, withRules } from './column-rules.ts';
 import { type FeedColumn, seriesOf } from './records.ts';
@@ -21,22 +23,30 @@ import { type FeedColumn, seriesOf } from './records.ts';
 /** The size limit of a table, which passes between the app's processes as one message. */
 const MESSAGE_MIB_MAX = 64;
 
+interface Stretch {
+  readonly table: MadeTable;
+  /** The choice behind each column after the time. */
+  readonly chosen: readonly ColumnChoice[];
+}
+
 /**
- * Builds a table from the readings between `fromMs` and `toMs`.
+ * Builds a table from the readings between `fromMs` and `toMs`. Its columns get the default titles of a feed, because a listing publishes them.
  * @throws AppError `SOURCE_NO_READINGS`, `FEED_INVALID`, `READINGS_*`, `JOURNAL_*`
  */
 export async function tableOfStretch(
   journal: JournalReader,
-  { name, fromMs, toMs, columns: chosen, every }: RequestOf<'source.import'>,
-): Promise<MadeTable> {
+  sourceKind: string,
+  { name, fromMs, toMs, columns: asked, every }: RequestOf<'source.import'>,
+): Promise<Stretch> {
   const known = await journal.series();
   const within = known.filter(({ firstMs, lastMs }) => firstMs < toMs && lastMs >= fromMs);
-  const columnsWithoutRules = columnsOf(chosen ?? within.map((series) => ({ series: series.name })), known);
+  const chosen = withDefaultTitles(asked ?? within.map((series) => ({ series: series.name })), sourceKind);
+  const columnsWithoutRules = columnsOf(chosen, known);
   const { columns } = withRules(columnsWithoutRules, every ?? null, rolesByName(columnsWithoutRules));
   const names = seriesOf(columns);
   const readings = fromMs < toMs && within.length > 0 ? await journal.read(names, fromMs, toMs) : [];
   const table = tableOfReadings(columns, readings, { fromMs, every: every ?? null, zone: null });
-  if (table !== null) return table;
+  if (table !== null) return { table, chosen };
   throw new AppError('SOURCE_NO_READINGS', {
     what: say`The source "${name}" has no readings of these series in this time.`,
     consequence: 'Nothing was imported.',
@@ -58,8 +68,8 @@ export function requireFitInMessage(table: MadeTable): MadeTable {
 
 export async function addStretch(
   member: MemberContext,
-  { name, fromMs, toMs, datasetName, pseudonymIndex, columns: chosen, every }: RequestOf<'source.import'>,
-  table: MadeTable,
+  { name, fromMs, toMs, datasetName, pseudonymIndex, every }: RequestOf<'source.import'>,
+  { table, chosen }: Stretch,
   signal: AbortSignal,
 ): Promise<ResponseOf<'source.import'>> {
   const { openHome } = member;
@@ -67,7 +77,7 @@ export async function addStretch(
   const work = newDataset(openHome, pseudonymIndex, datasetName ?? `${name} (${[...days].join(' – ')})`);
   const { datasetId } = work;
   const columns = table.columns.slice(1).map(({ title, unit, kind }, index): FeedColumn => {
-    const { series = title, take } = chosen?.[index] ?? {};
+    const { series, take } = chosen[index] as ColumnChoice;
     return { series, title, unit, take, kind: kind === 'number' ? kind : 'text' };
   });
   const series = columns.map(({ title, series }): [string, string] => [title, series ?? title]);

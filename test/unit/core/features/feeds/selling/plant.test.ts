@@ -62,7 +62,7 @@ test('counters and status codes are not averaged over an interval, in a feed or 
   expect(view.warnings.map(english).join()).toMatch(/"parts" looks like a counter.*"code" looks like a code.*"dbd4".*never sent/);
   expect(view.suggestedTakes).toEqual([{ title: 'dbd4', take: 'last' }]);
   const stretch = { name: 'plant', fromMs: MONDAY_MS, toMs: MONDAY_MS + 60_000, every, pseudonymIndex: 0 };
-  expect(firstRow(await tableOfStretch(journal, stretch))).toEqual([71, 0, 404]);
+  expect(firstRow((await tableOfStretch(journal, 'mqtt', stretch)).table)).toEqual([71, 0, 404]);
 });
 
 test("the owner's aggregation rule for a column overrides the default, and is refused without an interval", async () => {
