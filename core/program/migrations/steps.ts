@@ -25,6 +25,7 @@ export const migrations: readonly Migration[] = [
       () => import('./encrypt-folders.ts'),
       () => import('./first-format/migrate.ts'),
       () => import('./private-originals.ts'),
+      () => import('./unchosen-charts.ts'),
     ],
   },
 ];

@@ -8,6 +8,7 @@ import { z } from 'zod';
 import type { AppError } from '../../../../../core/base/app-error.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { createPhrase, pseudonymKeys, seedOfPhrase } from '../../../../../core/crypto/key-derivation.ts';
+import { feedDocument } from '../../../../../core/features/feeds/selling/records.ts';
 import { listingDocument } from '../../../../../core/features/listings/listing-records.ts';
 import { type Listing, listingIn, signListing } from '../../../../../core/features/listings/rules/listing.ts';
 import { storedSources } from '../../../../../core/features/sources/stored-sources.ts';
@@ -261,4 +262,31 @@ test("lifts a source's age limit of 30 days, and keeps any other", async () => {
     { ...source, keepDays: null, isAgeLimitLifted: true },
     { ...source, keepDays: 7 },
   ]);
+});
+
+test("drops the chart that a delegate's feed waits for, and keeps one that a command has asked for", async () => {
+  const feed = feedDocument(id).schema.parse({
+    version: 1,
+    listingId: id,
+    salt: id,
+    pseudonymIndex: 0,
+    name: 'Press',
+    createdAtMs: 0,
+    state: 'running',
+    source: 'press',
+    columns: [],
+    cadence: { periodSeconds: 3600, zone: null, every: null },
+    firstPeriod: 0,
+    conditions: { version: 2, keywords: [], slots: [{ asks: 'time', kind: 'time', claims: [] }] },
+    graceMs: 0,
+    waitMs: 0,
+    cursor: 0,
+    goneBefore: 0,
+    checkedBlock: 0,
+  });
+  const waiting = { ...feed, chartLater: true };
+  const feedAfter = async (holder: object) =>
+    (await migrated({ identity: holder, [feedDocument(id).name]: waiting })).documents.load(feedDocument(id));
+  expect(await feedAfter({ ...identity, phrase: null, delegate: { seed: `0x${'0b'.repeat(64)}` } })).toEqual(feed);
+  expect(await feedAfter(identity)).toEqual(waiting);
 });
