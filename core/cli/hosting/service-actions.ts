@@ -105,6 +105,7 @@ interface ValidatorOptions extends HomeOptions {
   readonly host: string;
   readonly listenHost?: string;
   readonly rpcPort: string;
+  readonly open?: boolean;
 }
 
 /** Creates the home of a new validator. */
@@ -118,6 +119,7 @@ export async function initValidator(options: ValidatorOptions): Promise<void> {
     host: options.host,
     port: wholeNumber(options.port, '--port'),
     rpcPort: wholeNumber(options.rpcPort, '--rpc-port'),
+    open: options.open,
     ...(options.listenHost === undefined ? {} : { listenHost: options.listenHost }),
   });
   addResult('validator init', { ...made, file: join(options.home, 'validator.json') });

@@ -38,6 +38,7 @@ export function addServiceCommands(program: Command): void {
     .option('--host <name>', 'host name or IP address at which other validators reach this validator', '127.0.0.1')
     .option('--listen-host <address>', 'address on which to listen for other validators (default: all addresses of this machine)')
     .option('--rpc-port <number>', 'the port for clients on this machine; 0 picks a free port at each start', '0')
+    .option('--open', 'accept that strangers can see all trades; needed if this validator is the first that serves other machines')
     .action(actions.initValidator);
   const pkg = new Command('pkg')
     .description('run the key service (PKG), which admits members and issues their decryption keys')

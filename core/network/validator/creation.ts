@@ -61,6 +61,8 @@ interface ValidatorPlan extends Chain {
   readonly rpcPort: number;
   /** The address on which the validator listens for peers. Defaults to all interfaces, or to `host` if `host` is a loopback address. */
   readonly listenHost?: string;
+  /** The user accepts that strangers can see all trades of a network that serves only this computer so far. */
+  readonly open?: boolean | undefined;
 }
 
 /** Creates the home and returns the content of `validator.json`. @throws AppError `VALIDATOR_PLAN_INVALID`, `HOME_*` */
@@ -70,6 +72,13 @@ export async function createValidator(plan: ValidatorPlan): Promise<ListedValida
   const port = plan.port === 0 ? ((await freePorts(1))[0] as number) : plan.port;
   if (!listedValidatorSchema.pick({ host: true, port: true }).safeParse({ host, port }).success)
     throw planInvalid(say`no other validator could reach ${host} port ${port}`, 'Specify a host and a port from 1 to 65535.');
+  const listenHost = plan.listenHost ?? (loopbackHosts.includes(host) ? host : ALL_ADDRESSES);
+  const isNetworkLocal = (plan.seeds ?? genesis).validators.flat().every((validator) => loopbackHosts.includes(validator.host));
+  if (isNetworkLocal && !loopbackHosts.includes(listenHost) && !plan.open)
+    throw planInvalid(
+      say`the network is open and serves only this computer so far, and anybody who reaches the new validator could see all trades`,
+      'Use the address 127.0.0.1. If strangers may see the trades, run `vouchsafe validator init` with `--open` instead.',
+    );
   return closing(await openNewHome(home, lock, unfinishedFiles), async (store) => {
     const names = await makeValidatorKeys(homeDocuments(store), home, systemRandom);
     if (plan.seeds !== undefined) await saveSeeds(homeDocuments(store), plan.seeds);
@@ -82,7 +91,7 @@ export async function createValidator(plan: ValidatorPlan): Promise<ListedValida
       version: 1,
       service: 'validator',
       listen: { host: '127.0.0.1', port: rpcPort },
-      listenForPeers: { host: plan.listenHost ?? (loopbackHosts.includes(host) ? host : ALL_ADDRESSES), port },
+      listenForPeers: { host: listenHost, port },
     });
     return listed;
   });

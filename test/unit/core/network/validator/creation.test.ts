@@ -1,5 +1,5 @@
 /** Tests how the home of a new validator is created, also after an interruption or in a folder that is not empty. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -32,4 +32,15 @@ test('refuses a folder that contains other files, and leaves them unchanged', as
   writeFileSync(join(home, 'genesis.json'), 'of a network');
   await expect(create()).rejects.toMatchObject({ code: 'HOME_FOLDER_OCCUPIED' });
   expect(readFileSync(join(home, 'genesis.json'), 'utf8')).toBe('of a network');
+});
+
+test('serves other computers only with consent, unless the network does so already', async () => {
+  const key = `0x${'01'.repeat(32)}` as const;
+  const seedsAt = (host: string) => ({ number: 1, validators: [[{ key, transportKey: key, host, port: 9 }]] });
+  const plan = { home, lock, genesis, seeds: seedsAt('127.0.0.1'), host: 'birch.example', port: 17_700, rpcPort: 0 };
+  for (const exposing of [plan, { ...plan, host: '127.0.0.1', listenHost: '0.0.0.0' }])
+    await expect(createValidator(exposing)).rejects.toMatchObject({ code: 'VALIDATOR_PLAN_INVALID' });
+  expect(readdirSync(home)).toEqual([]);
+  await createValidator({ ...plan, home: join(home, 'agreed'), open: true });
+  await createValidator({ ...plan, home: join(home, 'public'), seeds: seedsAt('alder.example') });
 });
