@@ -7,7 +7,6 @@
 import { ShieldCheck } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
-import type { PreviewLevel } from '../../../core/dataset/table/preview-shape.ts';
 import { provedTests } from '../../../core/proofs/conditions/requirement.ts';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import type { OfferContentsView } from '../../../core/trade/operations/parts.ts';
@@ -34,6 +33,7 @@ import {
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { PreviewChoice } from '../previews/preview-choice.tsx';
 import styles from './make-offer.module.css';
+import { buildOfferRequest, emptyOfferDraft } from './offer-draft.ts';
 import { OfferDetails, OfferSummary } from './offer-summary.tsx';
 
 interface OfferProps {
@@ -54,17 +54,18 @@ export function MakeOffer({ requirement: { requestId, terms, words }, dataset, c
   const language = useLanguage();
   const openNext = useNextScreen();
   const make = useTask('offer.make');
-  const [original, setOriginal] = useState(false);
-  const [acceptOverlap, setAcceptOverlap] = useState(false);
-  const [preview, setPreview] = useState<PreviewLevel | null>(null);
-  const offered = { requestId, datasetId: dataset.datasetId, columns, part: { ...cut, original } };
-  const result = useCall('offer.contents', offered, { keepPrevious: true });
+  const [original, setOriginal] = useState(emptyOfferDraft.original);
+  const [acceptOverlap, setAcceptOverlap] = useState(emptyOfferDraft.acceptOverlap);
+  const [preview, setPreview] = useState(emptyOfferDraft.preview);
+  const matched = { requestId, datasetId: dataset.datasetId, columns };
+  const request = buildOfferRequest({ ...matched, cut, acceptUnits }, { original, acceptOverlap, preview });
+  const result = useCall('offer.contents', { ...matched, part: request.part }, { keepPrevious: true });
   const isOffline = useCall('network.status', {}).data?.connection.state === 'offline';
   const owner = usePerson()(dataset.owner);
   const lacksName = words?.named === true && owner.confirmed === null;
   const provesTests = words !== null && provedTests(words).length > 0;
   const start = () =>
-    make.run({ ...offered, acceptUnits, acceptOverlap, ...(preview && { preview }) }).then(
+    make.run(request).then(
       (offer) => {
         if (!openNext(`/grants/${offer.offerId}`) || offer.isQueued) return;
         toast({ kind: 'success', text: t(offer.chainState === 'open' ? 'make.done' : 'make.begun') });

@@ -17,6 +17,8 @@ import { type MemberProgram, openProgram } from '../../../core/program/member/pr
 import { datasets } from '../../../core/trade/datasets/datasets.ts';
 import { buildListingRequest, saleDraftOf } from '../../../renderer/features/listings/sale-draft.ts';
 import { initialTests, readTests } from '../../../renderer/features/listings/sale-tests.ts';
+import { buildOfferRequest, emptyOfferDraft } from '../../../renderer/features/open-requests/offer-draft.ts';
+import { emptyPartDraft, readPart, zoneOfDataset } from '../../../renderer/features/parts/part-draft.ts';
 import { parseShareLimits, shareDraftOf } from '../../../renderer/features/shares/share-draft.ts';
 import { lock, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
 import { curiousOperator, recordTraffic } from '../../kit/networks/curious-operator.ts';
@@ -42,7 +44,8 @@ let buyer: Person;
 let app: MemberProgram;
 let correctedId: Hex;
 let watchedId: Hex;
-let offeredId: Hex;
+/** The parts that the command and the app have offered. */
+const offeredIds: Hex[] = [];
 let link: string;
 const mails: Buffer[] = [];
 
@@ -138,16 +141,22 @@ function foundIn(contents: readonly Buffer[] = [], texts = Object.values(secret)
   return texts.filter((text) => contents.some((bytes) => bytes.includes(text) || bytes.includes(Buffer.from(text).toString('hex'))));
 }
 
+async function requestTemperature(): Promise<Hex> {
+  return (await buyer.cli('request', 'publish', '--column', 'Temperature', '--between', '0', '40', '--price', '1')).requestId;
+}
+
+async function buyOffer({ offerId }: { offerId: string }, file: string): Promise<void> {
+  offeredIds.push((await buyer.cli('purchase', 'accept', offerId)).datasetId);
+  await buyer.cli('purchase', 'save', offerId, scene.at(file));
+}
+
 test('the commands publish, offer, list and share a corrected workbook, and a watched folder uploads another', async () => {
   const choices = ['--columns', 'Temperature', 'Shift', '--name', secret.datasetName, '--save-preset', 'Oven'];
   const first = await plant.cli('dataset', 'import', writeWorkbook('first', 1, secret.correctedRow), ...choices);
   correctedId = (await plant.cli('dataset', 'correct', first.datasetId, writeWorkbook('corrected', 1))).datasetId;
   await plant.cli('dataset', 'publish', correctedId);
 
-  const { requestId } = await buyer.cli('request', 'publish', '--column', 'Temperature', '--between', '0', '40', '--price', '1');
-  const { offerId } = await plant.cli('offer', 'make', requestId, correctedId);
-  offeredId = (await buyer.cli('purchase', 'accept', offerId)).datasetId;
-  await buyer.cli('purchase', 'save', offerId, scene.at('offered.csv'));
+  await buyOffer(await plant.cli('offer', 'make', await requestTemperature(), correctedId), 'offered.csv');
 
   await plant.cli('listing', 'add', correctedId);
   ({ link } = await plant.cli('listing', 'add', correctedId, '--price', '1'));
@@ -174,9 +183,14 @@ test('the commands publish, offer, list and share a corrected workbook, and a wa
   await Promise.all([plant.stop(), buyer.stop()]);
 });
 
-test("the app's forms list and share the watched workbook", async () => {
+test("the app's forms offer, list and share the watched workbook", async () => {
+  const requestId = await requestTemperature();
   app = await openOwner();
   const dataset = { datasetId: watchedId };
+
+  const cut = readPart(emptyPartDraft, zoneOfDataset(await app.call('dataset.get', dataset)), []).cut ?? {};
+  const offer = buildOfferRequest({ ...dataset, requestId, columns: null, cut, acceptUnits: false }, emptyOfferDraft);
+  await buyOffer(await app.call('offer.make', offer), 'app-offered.csv');
 
   const draft = { ...saleDraftOf(await app.call('listing.suggest', dataset), null, 'en'), price: '1' };
   const { columns } = await app.call('listing.suggestTests', dataset);
@@ -189,25 +203,26 @@ test("the app's forms list and share the watched workbook", async () => {
   mails.push(Buffer.from(JSON.stringify(mail)));
 });
 
-test('no secret is uploaded, sent to a server or delivered, and the buyer of the request gets only its column', async () => {
+test('no secret is uploaded, sent to a server or delivered, and the buyer of a request gets only its column', async () => {
   const { openHome } = app.member;
   const uploads = await readUploads(openHome);
-  // These are the two datasets, the part for the offer, and the sealed copies of the two shares.
-  expect(uploads.size).toBe(5);
+  // These are the two datasets, the parts for the two offers, and the sealed copies of the two shares.
+  expect(uploads.size).toBe(6);
   const read = (...names: string[]) => names.map((name) => readFileSync(scene.at(name)));
   const places = {
     uploads: [...uploads.values()].flat(),
     traffic: [traffic.bytes()],
     chain: await readChain(openHome),
-    delivered: read('offered.csv', 'listed.csv', 'shared.csv'),
+    delivered: read('offered.csv', 'app-offered.csv', 'listed.csv', 'shared.csv'),
   };
   for (const [place, contents] of Object.entries(places))
     expect.soft(foundIn(contents, [...Object.values(secret), 'Temperature']), place).toEqual(['Temperature']);
   expect(foundIn([...read('command.share', 'app.share'), ...mails], [...Object.values(secret), 'Temperature'])).toEqual([]);
 
-  const ofRequest = [...(uploads.get(offeredId) ?? []), ...read('offered.csv'), ...places.traffic, ...places.chain];
+  const ofRequest = [...read('offered.csv', 'app-offered.csv'), ...places.traffic, ...places.chain];
   expect(foundIn(ofRequest, [UNREQUESTED])).toEqual([]);
-  expect([...uploads.keys()].filter((id) => foundIn(uploads.get(id), [UNREQUESTED]).length === 0)).toEqual([offeredId]);
+  const withoutShift = [...uploads.keys()].filter((id) => foundIn(uploads.get(id), [UNREQUESTED]).length === 0);
+  expect(withoutShift.toSorted()).toEqual(offeredIds.toSorted());
 });
 
 test('the search finds the secrets of the workbook once the owner adds the original', async () => {
