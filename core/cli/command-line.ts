@@ -77,7 +77,7 @@ export function commandLine(): Command {
   addServiceCommands(program);
   addPersonCommands(program);
   addHomeCommands(program);
-  // An option applies only to the command that it follows. This matters because both `pkg` and `pkg compare` define `--passphrase-fd`.
+  // An option applies only to the command that it follows.
   // Both settings come after the commands, which would inherit them.
   program.enablePositionalOptions().showHelpAfterError();
   addSharedRules(program);

@@ -1,17 +1,16 @@
 /**
  * The stages of `vouchsafe demo --authorities`, which shows a network that several companies run together.
  * Each company has an *authority*, a key service that holds one share of the network's secret.
- * The demo keeps trading while one authority fails and another lies, replaces both, and lets the authorities judge a sale that the buyer
+ * The demo keeps trading while one authority fails and another lies, replaces both, and lets the authorities pay for a sale that the buyer
  * does not confirm. At the end of each stage, the demo lists the parties that could have read the data.
  */
 import { join } from 'node:path';
-import { assert } from '../base/assert.ts';
 import type { Hex } from '../base/bytes.ts';
 import { DAY_SECONDS } from '../base/durations.ts';
 import { english } from '../base/sentence.ts';
 import type { OpenHome } from '../platform/member/home/open-home.ts';
 import { networkIn } from '../platform/network-file/renewal.ts';
-import { isInTurn, judgesOf, judgingStartSeconds } from '../platform/rules/authorities/judges.ts';
+import { judgesOf } from '../platform/rules/authorities/judges.ts';
 import { entityRoles } from '../platform/rules/chain/chain-reader.ts';
 import { createMemberHome } from '../program/home/home-opening.ts';
 import type { NetworkPlan } from '../program/operator/founding/creation.ts';
@@ -25,7 +24,7 @@ import { requirePublishedRequest } from '../trade/market/requests/published-requ
 import { tryRequest } from '../trade/owner/offers.ts';
 import { playCeremony } from './ceremony.ts';
 import { type Company, DemoCompanies, isWaiting } from './companies.ts';
-import { codeOf, DataNotFitting, PRICE, requirementFor } from './sale.ts';
+import { DataNotFitting, PRICE, requirementFor } from './sale.ts';
 import { digestOf, digestOfSent, type StoryListener, type StoryPlan } from './story-parts.ts';
 import { whenVisible } from './when-visible.ts';
 
@@ -116,24 +115,25 @@ async function playVerdict(trading: TradeContext): Promise<void> {
   const offerId = await sell(trading, { confirm: false });
   const judge = (home?: string) => companies.withOperator((operator) => operator.judge(offerId, true), home);
   const { network } = await networkIn(trading.home);
-  const { days, needed } = judgesOf(network);
-  listener.check(`a company cannot open the data during the first ${days} days`, (await codeOf(judge())) === 'JUDGE_NOT_IN_TURN');
+  const { days } = judgesOf(network);
+  listener.check(`during the first ${days} days, the judges wait for a complaint`, (await judge()) === 'waiting');
   await companies.skip(days * DAY_SECONDS + 60, buyer.keysOf(0).account);
   listener.done(`the demo moves the validators' clocks forward by ${days} days`);
-  const offer = await buyer.trade.offer(offerId);
-  const now = await buyer.trade.timeSeconds();
-  const { accounts } = await companies.state();
-  assert(offer !== null, 'a sold offer must be on the chain');
-  for (const { name, home, account } of companies.present) {
-    if (!isInTurn(judgingStartSeconds(network, accounts, offer, account), offer, now)) continue;
-    listener.done(`${name} checked the data and ${(await isWaiting(judge(home))) ? 'waits for other judges' : 'sent the verdict'}`);
+  for (const { home } of companies.present) await judge(home);
+  listener.done('each judge asks the others, and none has a complaint');
+  await companies.skip(3600 + 60, buyer.keysOf(0).account);
+  listener.done('an hour later, they ask again');
+  for (const { name, home } of companies.present) {
+    const isSent = !(await isWaiting(judge(home)));
+    listener.done(`${name} agrees to pay the owner, and ${isSent ? 'sent the verdict' : 'waits for other judges'}`);
+    if (isSent) break;
   }
   const ended = await whenVisible(
     () => buyer.trade.offer(offerId),
     ({ state }) => state === 'paid',
   );
   listener.check('the verdict paid the owner', ended?.state === 'paid');
-  listener.check(`exactly ${needed} companies received the key`, companies.readers().length === needed);
+  listener.check('no judge received the keys', !companies.hasComplaint());
   await showReaders(trading);
 }
 
@@ -200,8 +200,7 @@ async function checkAllHoldShares({ home, listener }: DemoContext): Promise<void
 
 async function showReaders({ companies, listener }: DemoContext, members = ['the owner', 'the buyer']): Promise<void> {
   const { threshold, accounts } = await companies.state();
-  const readers = [...members, ...companies.readers().map(({ name }) => `${name} as a judge`)];
   listener.done(
-    `Who could have read the data: ${readers.join(', ')}. Together, ${threshold} of the ${accounts.length} companies can read any stored data.`,
+    `Who could have read the data: ${members.join(', ')}. Together, ${threshold} of the ${accounts.length} companies can remove only the outer encryption.`,
   );
 }

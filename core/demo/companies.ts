@@ -33,7 +33,6 @@ import { changeAuthorities } from '../program/operator/changes/authorities.ts';
 import { createNetwork, type NetworkPlan } from '../program/operator/founding/creation.ts';
 import { type NetworkOperator, openNetworkOperator, openOwnAuthority } from '../program/operator/operator.ts';
 import { ready, spawnService, stopService } from './service-processes.ts';
-import { whenVisible } from './when-visible.ts';
 
 export interface Company extends AuthorityCard {
   readonly home: string;
@@ -115,13 +114,6 @@ export class DemoCompanies {
     const change = { add: await this.#addCompanies(leaving.length), remove: leaving.map(({ name }) => name) };
     await this.agreeTo(changeAuthorities(home, lock, change));
     await changeAuthorities(home, lock, change);
-    // A storage node refuses the judges of the new companies until its next poll has brought the new network file.
-    const { serial } = (await renewedNetwork(home)).network;
-    for (const proxyHome of networkFolders(home, this.#plan).proxies)
-      await whenVisible(
-        () => networkIn(proxyHome),
-        ({ network }) => network.serial === serial,
-      );
   }
 
   state() {
@@ -134,10 +126,9 @@ export class DemoCompanies {
     await this.#onChain((provider) => sendAndWait(provider, new Wallet(toHex(sender.privateKey), provider), { to: sender.address }, 0));
   }
 
-  /** Returns the companies that received a key part for a sold dataset, according to the authorities' logs. */
-  readers(): Company[] {
-    const issued = this.#log.filter((line) => line.includes('sold-key-issued'));
-    return this.present.filter(({ account }) => issued.some((line) => line.includes(account)));
+  /** Whether a judge has received the keys of a sold dataset, according to the authorities' logs. */
+  hasComplaint(): boolean {
+    return this.#log.some((line) => line.includes('complaint-stored'));
   }
 
   async #onChain<Result>(work: (provider: ChainProvider, network: Network) => Promise<Result>): Promise<Result> {

@@ -18,7 +18,7 @@ import { ServiceScheduler } from '../../platform/scheduler/service-scheduler.ts'
 import { type Running, startService } from '../../program/launch/service-home.ts';
 import { isFailedTest, isFalseColumn, TESTS_WITHOUT_COLUMNS } from '../../trade/rules/failed-tests.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../homes/unlock.ts';
-import { addressArgument, argumentInvalid, hexArgument, id32, offerIdArgument, parseCoins, wholeNumber } from '../input/arguments.ts';
+import { addressArgument, argumentInvalid, hexArgument, offerIdArgument, parseCoins, wholeNumber } from '../input/arguments.ts';
 import { roleArgument, roleLabel, rolesText } from '../input/role-names.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { command } from '../output/command-hints.ts';
@@ -314,30 +314,21 @@ function judgedPart(step: keyof typeof judgedSteps, reason: string): string {
   return reason === FALSE_PREVIEW ? 'the preview' : judgedSteps[step];
 }
 
-/** Checks whether an offer's data matches what the owner recorded. With `--decide`, also pays the owner or the buyer accordingly. */
+/** Shows what the judge says about a sale. With `--decide`, also sends its verdict, if it has one. */
 export async function judge(offer: string, options: OperatorOptions & { readonly decide?: boolean }): Promise<void> {
   const offerId = String(offerIdArgument(offer));
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
-    const { step, reason } = await call('ownNetwork.judge', { offerId, decide: options.decide === true });
-    addResult('judge', { offerId, asRecorded: step === null, step, reason, decided: options.decide === true });
-    if (step === null) print('The data matches what the owner recorded.');
+    const { state, step, reason } = await call('ownNetwork.judge', { offerId, decide: options.decide === true });
+    const decided = options.decide === true && state !== 'waiting';
+    addResult('judge', { offerId, state, asRecorded: state === 'checked' ? step === null : null, step, reason, decided });
+    if (state === 'waiting')
+      print(
+        'Waiting: the buyer has not complained, so the judge cannot open the data. Without a complaint, the owner is paid after three days.',
+      );
+    else if (state === 'unseen') print('The buyer did not complain in time, so the data was not checked.');
+    else if (step === null) print('The data matches what the owner recorded.');
     else print(`Step ${step} fails, ${judgedPart(step, reason ?? '')}: ${reason}.`);
-    if (options.decide) print(step === null ? 'The owner is paid.' : "The buyer received the price and the owner's deposit.");
-  });
-}
-
-/** Compares two datasets, so that the operator can check whether exclusively sold data was sold again. */
-export async function compare(first: string, second: string, options: OperatorOptions): Promise<void> {
-  const datasets = [id32(first, 'dataset'), id32(second, 'dataset')] as const;
-  await withOperator({ ...options, home: options.networkHome }, async (call) => {
-    const { isSameFile, rows, common, columns } = await call('ownNetwork.compare', { datasets: [...datasets] });
-    addResult('pkg compare', { isSameFile, rows, common, columns });
-    if (isSameFile) print('Both hold the same original file.');
-    print(`Compared: ${rows[0]} and ${rows[1]} rows, of which ${common} have the same time or row number.`);
-    for (const { titles, compared, equal } of columns)
-      print(`"${titles[0]}" and "${titles[1]}": ${equal} of ${compared} readings are equal`);
-    if (columns.length === 0) print('No pair of columns has equal values in at least half of the readings.');
-    else print('If an owner broke an exclusive sale, `member revoke` stops them from starting new trades.');
+    if (decided) print(step === null ? 'The owner is paid.' : "The buyer received the price and the owner's deposit.");
   });
 }
 

@@ -42,25 +42,13 @@ export function addServiceCommands(program: Command): void {
     .action(actions.initValidator);
   const pkg = new Command('pkg')
     .description('run the key service (PKG), which admits members and issues their decryption keys')
-    .enablePositionalOptions()
     .option('--home <folder>', 'the home folder of the key service (PKG)')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .addOption(metricsOption())
     .action(actions.runPkg);
-  operatorCommand(pkg, 'compare', 'compare the readings of two recorded datasets, to check whether exclusive data was sold again')
-    .argument('<dataset>', 'id of a dataset')
-    .argument('<other>', 'id of the other dataset')
-    .action(actions.compare);
-  operatorCommand(
-    program,
-    'judge',
-    'run the check that decides a sale when the buyer does not confirm it, and show which step fails, if any',
-  )
+  operatorCommand(program, 'judge', 'show whether a sale is waiting, or which step of the check fails after the buyer has complained')
     .argument('<offer>', 'id of the offer')
-    .option(
-      '--decide',
-      "act on the result now: pay the owner or refund the buyer; otherwise the network decides after the buyer's time to confirm has ended",
-    )
+    .option('--decide', 'send the verdict now, if there is one; otherwise the judge sends it by itself')
     .action(actions.judge);
   for (const command of [memberCommand(), validator, pkg, proxyCommand()]) program.addCommand(command);
 }

@@ -19,10 +19,7 @@ const kindOfName: Readonly<Record<string, IdKind>> = {
   key: 'validator',
 };
 
-/**
- * Overrides for commands whose placeholders do not show the kind of id.
- * `pkg compare` completes nothing, because an operator has no list of datasets.
- */
+/** Overrides for commands whose placeholders do not show the kind of id. */
 const exceptions: Readonly<Record<string, Readonly<Record<string, IdKind>>>> = {
   'catalogue show': { dataset: 'entry' },
   'listing show': { dataset: 'entry' },
@@ -30,7 +27,6 @@ const exceptions: Readonly<Record<string, Readonly<Record<string, IdKind>>>> = {
   'listing approve': { listing: 'ownEntry' },
   'terms show': { id: 'dataset' },
   'view dataset': { id: 'dataset' },
-  'pkg compare': {},
 };
 
 const idDigits: Readonly<Partial<Record<IdKind, number>>> = { application: 32, invitation: 16 };

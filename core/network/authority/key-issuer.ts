@@ -1,5 +1,5 @@
 /**
- * Issues decryption keys to members, and to the judges that check unconfirmed sales. Data is encrypted for an identity, a text that serves
+ * Issues decryption keys to members. Data is encrypted for an identity, a text that serves
  * as a public key. Each authority (one company's key service) holds a share of the network's master secret, from which it makes a part of
  * that identity's private key. The requester combines the parts. If the network has only one authority, its part is the whole key.
  * Invariant: the authority encrypts each part for the requester. Before it sends a part, it records on disk that the part was issued.
@@ -14,7 +14,6 @@ import { decodePublicParameters } from '../../crypto/scheme-encodings.ts';
 import { checkTwins } from '../../crypto/sealed-shares.ts';
 import type { EntityTerms } from '../../platform/hosting/request-authentication.ts';
 import { bodyBytes, readJsonBody } from '../../platform/http/server/http-service.ts';
-import { withJudges } from '../../platform/rules/authorities/judges.ts';
 import {
   type KeyPartResponse,
   keyPartLabel,
@@ -23,7 +22,6 @@ import {
 } from '../../platform/rules/authorities/key-part-messages.ts';
 import type { AuthoritiesState } from '../../platform/rules/authorities/reader.ts';
 import { type PkgInfo, pkgMessagesVersion } from '../../platform/rules/messages/pkg-messages.ts';
-import type { Approvals } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';
 import { KeyRights } from './key-rights.ts';
 import { recordIssuance } from './pkg/state.ts';
@@ -36,15 +34,15 @@ export class KeyIssuer {
   readonly #rights: KeyRights;
   #isConfirmed = false;
 
-  private constructor(context: AuthorityContext, approvals: Approvals) {
+  private constructor(context: AuthorityContext) {
     this.#context = context;
-    this.#rights = new KeyRights(context, approvals);
+    this.#rights = new KeyRights(context);
     this.parameters = decodePublicParameters(context.engine, fromHex(context.followed.network.pkg.parameters));
   }
 
   /** Creates the issuer, deletes outdated shares and checks the current share. @throws AppError `PKG_PARAMETERS_MISMATCH` */
-  static async open(context: AuthorityContext, approvals: Approvals): Promise<KeyIssuer> {
-    const issuer = new KeyIssuer(context, approvals);
+  static async open(context: AuthorityContext): Promise<KeyIssuer> {
+    const issuer = new KeyIssuer(context);
     try {
       if (!(await issuer.#confirm(await issuer.state()))) context.log({ event: 'share-missing', data: { service: 'PKG' } });
     } catch (error) {
@@ -66,7 +64,7 @@ export class KeyIssuer {
   }
 
   /** Returns an encoded key part, and logs that the part was issued. The caller must check the requester's right in a recent block. */
-  async part(identity: string, state: AuthoritiesState | null): Promise<Uint8Array> {
+  async #part(identity: string, state: AuthoritiesState | null): Promise<Uint8Array> {
     const { keeper, database, clock, log } = this.#context;
     if (!this.#isConfirmed) await this.#confirm(state);
     const part = await keeper.keyPart(state, identity);
@@ -90,14 +88,14 @@ export class KeyIssuer {
   }
 
   async #issuePart(request: FastifyRequest): Promise<KeyPartResponse> {
-    const { authentication, chain, freshness, followed, log, random } = this.#context;
-    const entity = await authentication.entity(request, withJudges(chain, followed), { ...anyPseudonym, freshness });
-    const { identity, ...purpose } = readJsonBody(bodyBytes(request), keyPartRequestSchema);
+    const { authentication, chain, freshness, log, random } = this.#context;
+    const entity = await authentication.entity(request, chain, { ...anyPseudonym, freshness });
+    const { identity, offerId } = readJsonBody(bodyBytes(request), keyPartRequestSchema);
     const state = await this.state();
-    await this.#rights.require(entity, identity, purpose, state);
-    const part = await this.part(identity, state);
+    await this.#rights.require(entity, identity, offerId);
+    const part = await this.#part(identity, state);
     const box = toHex(await sealBox(random, fromHex(entity.messageKey), keyPartLabel(identity), part));
-    if (purpose.offerId !== null) log({ event: 'sold-key-issued', data: { offerId: purpose.offerId, to: entity.pseudonym } });
+    if (offerId !== null) log({ event: 'sold-key-issued', data: { offerId, to: entity.pseudonym } });
     return { version: 3, changes: state?.changes ?? 0, box };
   }
 

@@ -3,55 +3,30 @@
  * The rules use only data from final blocks.
  * A buyer has a separate identity for each offer, and only that buyer gets its key.
  * Each dataset also has an identity, whose key goes to the dataset's owner and buyers.
- * A judge, who checks a sale that the buyer has not confirmed, can get that key only during its turn to judge the sale.
  */
 
-import { id } from 'ethers/hash';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';
-import { say } from '../../base/sentence.ts';
 import { type Identity, parseIdentity } from '../../crypto/identity.ts';
 import { enrolmentRevoked } from '../../platform/hosting/request-authentication.ts';
-import { approvalsMissing } from '../../platform/rules/authorities/approvals.ts';
-import { isInTurn, judgingStartSeconds, notInTurn } from '../../platform/rules/authorities/judges.ts';
-import type { KeyPurpose } from '../../platform/rules/authorities/key-part-messages.ts';
-import { panelOf } from '../../platform/rules/authorities/panel.ts';
-import type { AuthoritiesState } from '../../platform/rules/authorities/reader.ts';
 import type { ChainEntity } from '../../platform/rules/chain/chain-reader.ts';
 import { isServed } from '../../platform/rules/market/market.ts';
 import { identityOfDataset } from '../../trade/rules/header-check.ts';
 import { requireStatedPrice } from '../../trade/rules/stated-price.ts';
-import type { Approvals } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';
-
-/** A request to compare datasets expires after a week. The operator's approval expires together with the request. */
-const COMPARISON_MS = 7 * 24 * 3600 * 1000;
 
 export class KeyRights {
   readonly #context: AuthorityContext;
-  readonly #approvals: Approvals;
 
-  constructor(context: AuthorityContext, approvals: Approvals) {
+  constructor(context: AuthorityContext) {
     this.#context = context;
-    this.#approvals = approvals;
   }
 
   /** Checks that the requester, `entity`, is allowed to get the key of `identityText`. Throws otherwise. */
-  async require(
-    entity: ChainEntity,
-    identityText: string,
-    { offerId, comparison }: KeyPurpose,
-    state: AuthoritiesState | null,
-  ): Promise<void> {
+  async require(entity: ChainEntity, identityText: string, offerId: string | null): Promise<void> {
     const identity = this.#identityOfNetwork(identityText);
-    if (identity.kind === 'dataset' && offerId !== null) return this.#requireSale(entity.pseudonym, identityText, BigInt(offerId), state);
-    if (
-      identity.kind === 'dataset' &&
-      comparison?.includes(identity.datasetId) &&
-      (await this.#isRecorded(identity.datasetId, identityText))
-    )
-      return this.#requireApproval(entity.pseudonym, comparison, state);
+    if (identity.kind === 'dataset' && offerId !== null) return this.#requireSale(entity.pseudonym, identityText, BigInt(offerId));
     return this.#requireOwn(entity, identity, identityText);
   }
 
@@ -85,47 +60,18 @@ export class KeyRights {
       });
   }
 
-  async #requireSale(requester: Hex, identityText: string, offerId: bigint, state: AuthoritiesState | null): Promise<void> {
-    const { trade, followed } = this.#context;
+  async #requireSale(requester: Hex, identityText: string, offerId: bigint): Promise<void> {
+    const { trade } = this.#context;
     const offer = await trade.offer(offerId);
     if (offer !== null && (await this.#isRecorded(offer.datasetId, identityText))) {
       await requireStatedPrice(trade, offer);
       if (offer.buyer === requester && isServed(offer, await trade.blockSeconds())) return;
-      const turnStartSeconds = judgingStartSeconds(followed.network, state?.accounts ?? [], offer, requester);
-      if (isInTurn(turnStartSeconds, offer, await trade.timeSeconds())) return;
-      if (turnStartSeconds !== null) throw notInTurn(turnStartSeconds, offer);
     }
     throw new AppError('PKG_OFFER_NOT_YOURS', {
       what: 'This offer is not recorded as sold to the account (pseudonym) that asks for the key.',
       consequence: 'No key was issued.',
       remedy:
         'Buy the offer first, and wait until the sale is recorded. Then sign the request with the account (pseudonym) that bought the offer.',
-    });
-  }
-
-  /** The company that compares two datasets can read both. This authority's operator must therefore approve the comparison. */
-  async #requireApproval(requester: Hex, [first, second]: readonly [Hex, Hex], state: AuthoritiesState | null): Promise<void> {
-    const { followed, keys, clock } = this.#context;
-    const { members, threshold } = panelOf(followed.network, state);
-    const nameOf = (account: Hex) => members.find((member) => member.account === account)?.name;
-    const proposer = nameOf(requester);
-    const outcome =
-      proposer === undefined
-        ? 'refused'
-        : await this.#approvals.ask({
-            id: comparisonId(requester, [first, second]),
-            words: say`${proposer} wants to compare the datasets ${first} and ${second}. That company gets the keys of both.`,
-            proposer,
-            signed: [proposer],
-            needed: threshold,
-            untilMs: clock.nowMs() + COMPARISON_MS,
-          });
-    if (outcome === 'approved') return;
-    if (outcome === 'waiting') throw approvalsMissing([nameOf(keys.account.address) ?? keys.account.address]);
-    throw new AppError('PKG_COMPARISON_REFUSED', {
-      what: 'The operator does not allow you to compare these datasets.',
-      consequence: 'No key was issued.',
-      remedy: "Ask the network's operator for the reason.",
     });
   }
 
@@ -173,9 +119,4 @@ export class KeyRights {
     await requireStatedPrice(trade, offer);
     return offer.buyer;
   }
-}
-
-/** Returns the id of the proposal to compare two datasets. */
-export function comparisonId(requester: Hex, [first, second]: readonly [Hex, Hex]): Hex {
-  return id(`comparison ${requester} ${first} ${second}`) as Hex;
 }

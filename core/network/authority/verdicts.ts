@@ -1,5 +1,5 @@
 /**
- * If a buyer does not confirm a sale, the judge in each company's authority service checks the data and reaches a verdict: whether the
+ * If a buyer does not confirm a sale, the judge in each company's authority service reaches a verdict: whether the
  * owner is at fault. This module stores our judge's verdicts, signs one when another judge asks, and sends it to the chain once a majority
  * has signed. Verdicts are stored by offer id, which identifies the sale because an offer is sold only once.
  * Invariant: the judge saves a verdict to disk before signing it, and never changes a saved verdict.
@@ -17,7 +17,7 @@ import { PanelClient } from '../../platform/clients/panel.ts';
 import { keySigner } from '../../platform/http/request-signature.ts';
 import { signatureResponseSchema } from '../../platform/rules/authorities/approvals.ts';
 import { type AuthoritiesCall, signerOf } from '../../platform/rules/authorities/calls.ts';
-import { notInTurn, soleJudgeOf } from '../../platform/rules/authorities/judges.ts';
+import { notJudged, soleJudgeOf } from '../../platform/rules/authorities/judges.ts';
 import { panelOf } from '../../platform/rules/authorities/panel.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import type { TradeOffer } from '../../platform/rules/market/market.ts';
@@ -79,8 +79,8 @@ export class Verdicts implements CallPolicy {
     const offer = await trade.offer(offerId);
     assert(offer !== null, 'a judged offer must be on the chain');
     if (offer.state === (found.ok ? 'paid' : 'at-fault')) return found;
-    if (offer.state !== 'sold') throw notInTurn(null, offer);
-    const verdict = await this.#store(offerId, found);
+    if (offer.state !== 'sold') throw notJudged();
+    const verdict = await this.store(offerId, found);
     const account = keys.account.address;
     if ((await withChainErrors(() => provider.getBalance(account))()) < LOW_WEI) log({ event: 'judge-needs-coins', data: { account } });
     if (soleJudgeOf(followed.network, offer.market) === null) await this.#sendByMajority(offer, verdict);
@@ -93,7 +93,8 @@ export class Verdicts implements CallPolicy {
     return verdict;
   }
 
-  #store(offerId: bigint, found: Judgement): Promise<Judgement> {
+  /** Stores the given verdict, unless one is already stored. Returns the stored verdict. */
+  store(offerId: bigint, found: Judgement): Promise<Judgement> {
     return this.#mutex(async () => {
       const stored = await this.stored(offerId);
       if (stored !== undefined) return stored;

@@ -290,15 +290,13 @@ export const changedAuthoritiesView = z.strictObject({
   backups: z.array(z.strictObject({ path: z.string(), savedAtMs: z.int() })).optional(),
 });
 /**
- * The result of checking a sale's data, which the authorities do if the buyer does not confirm it.
- * `step` is the part that failed (1 = header, 2 = file, 3 = table, 4 = root), or null if all passed.
+ * What the judge says about a sale. It is `checked` after a complaint. Without one, it is `waiting`, and then paid `unseen`.
+ * `step` is the part that failed (1 = header, 2 = file, 3 = table, 4 = root), or null if none did.
  */
-export const judgementView = z.strictObject({ step: z.literal([1, 2, 3, 4]).nullable(), reason: z.string().nullable() });
-export const comparisonView = z.strictObject({
-  isSameFile: z.boolean(),
-  rows: z.array(z.int()),
-  common: z.int(),
-  columns: z.array(z.strictObject({ titles: z.array(z.string()), compared: z.int(), equal: z.int() })),
+export const judgementView = z.strictObject({
+  state: z.enum(['waiting', 'unseen', 'checked']),
+  step: z.literal([1, 2, 3, 4]).nullable(),
+  reason: z.string().nullable(),
 });
 /**
  * A proposed change that the authorities must approve, and this operator's decision on it (core/platform/rules/authorities/approvals.ts).

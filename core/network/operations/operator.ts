@@ -116,9 +116,8 @@ export const operatorOperations = {
     cancellable: false,
   }),
   'ownNetwork.memberCoins': operator.query(applicationRef, views.memberCoinsView, ['operator']),
-  /** Checks an offer's data. With `decide`, the judge also sends its verdict to the chain. */
+  /** Asks the judge about a sale. With `decide`, the judge also sends its verdict to the chain. */
   'ownNetwork.judge': noWindow.task(offerRef.extend({ decide: z.boolean() }), views.judgementView),
-  'ownNetwork.compare': noWindow.task(z.strictObject({ datasets: z.tuple([id32, id32]) }), views.comparisonView),
 
   'ownNetwork.settlement': operator.query(z.strictObject({ month: monthText.exactOptional() }), z.array(settledMonthView), ['operator']),
   /** Returns a month with every trade, for all members or for one. */

@@ -17,7 +17,7 @@ import type { GtElement, PairingEngine } from '../../crypto/pairing-engine.ts';
 import type { IdentityKey, PublicParameters } from '../../crypto/scheme-algebra.ts';
 import { checkDeal } from '../../crypto/sealed-shares.ts';
 import { pseudonymSigner } from '../http/request-signature.ts';
-import { type KeyPurpose, keyPartLabel, shareMissing } from '../rules/authorities/key-part-messages.ts';
+import { type KeyPartRequest, keyPartLabel, shareMissing } from '../rules/authorities/key-part-messages.ts';
 import { noMajority, type Panel, type PanelMember, type PanelResponses } from '../rules/authorities/panel.ts';
 import type { PanelClient } from './panel.ts';
 import { decodedKey, keyInvalid, type PkgClient } from './pkg.ts';
@@ -25,11 +25,8 @@ import { decodedKey, keyInvalid, type PkgClient } from './pkg.ts';
 /** Called when a company's key part was false or missing. The arguments are the company's name and a warning for the user. */
 export type OnFaultyAuthority = (name: string, warning: Sentence) => void;
 
-interface WantedKey extends KeyPurpose {
+interface WantedKey extends Omit<KeyPartRequest, 'version'> {
   readonly keys: Pick<PseudonymKeys, 'account' | 'requestKey' | 'messageKey'>;
-  readonly identity: string;
-  /** Set only if the requester is itself an authority. This function computes the requester's own key part without a request. */
-  readonly ownPart?: () => Promise<IdentityKey>;
 }
 
 type PartCheck = (member: PanelMember, part: IdentityKey) => boolean;
@@ -74,11 +71,7 @@ export class KeyCollector {
     return key;
   }
 
-  #ask(
-    authorities: PanelClient,
-    { keys, ownPart, ...wanted }: WantedKey,
-    isGood: PartCheck = () => true,
-  ): Promise<PanelResponses<IdentityKey>> {
+  #ask(authorities: PanelClient, { keys, ...wanted }: WantedKey, isGood: PartCheck = () => true): Promise<PanelResponses<IdentityKey>> {
     const fetchPart = async (client: PkgClient, signal: AbortSignal) => {
       const { changes, box } = await client.keyPart(pseudonymSigner(keys), { version: 3, ...wanted }, signal);
       // `changes` is the number of times that the list of authorities has changed.
@@ -88,7 +81,7 @@ export class KeyCollector {
       return plaintext === null ? null : decodedKey(this.#engine, plaintext);
     };
     return authorities.ask(async (client, member, signal) => {
-      const part = await (ownPart !== undefined && member.account === keys.account.address ? ownPart() : fetchPart(client, signal));
+      const part = await fetchPart(client, signal);
       if (part === null || !isGood(member, part)) throw keyInvalid();
       return part;
     });
@@ -129,6 +122,6 @@ export class KeyCollector {
 function warningAbout(member: PanelMember, { threshold }: Panel, { values, failures }: PanelResponses<unknown>): Sentence | undefined {
   const code = failures.get(member)?.code;
   if (code === 'PKG_KEY_INVALID') return say`${member.name} sent a false part of a key. The part was not used. Tell the other operators.`;
-  if (values.has(member) || values.size < threshold || code === 'AUTHORITIES_WAITING') return undefined;
+  if (values.has(member) || values.size < threshold) return undefined;
   return say`${member.name} did not send its part of a key in time. The other authorities supplied the key.`;
 }

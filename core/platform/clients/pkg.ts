@@ -24,14 +24,7 @@ import { signerOf } from '../rules/authorities/calls.ts';
 import { type KeyPartRequest, type KeyPartResponse, keyPartResponseSchema } from '../rules/authorities/key-part-messages.ts';
 import { entityRolesAll } from '../rules/chain/chain-reader.ts';
 import { AccountKey } from '../rules/chain/signatures.ts';
-import {
-  type ComparisonResponse,
-  comparisonResponseSchema,
-  complaintReceiptSchema,
-  type JudgementResponse,
-  judgementResponseSchema,
-  tradeMessagesVersion,
-} from '../rules/market/messages.ts';
+import { complaintReceiptSchema, type JudgementResponse, judgementResponseSchema, tradeMessagesVersion } from '../rules/market/messages.ts';
 import { type AdmissionOutcome, admissionCheckResultSchema, admissionOutcomeSchema } from '../rules/membership/admission-messages.ts';
 import type { AdmissionProof } from '../rules/membership/admission-proof.ts';
 import {
@@ -161,12 +154,6 @@ export class PkgClient {
   async revocations(operator: RequestSigner): Promise<RevocationList['revocations']> {
     const request = { method: 'GET', path: '/v1/revocations', signer: operator, responseBytesMax: 32 << 20 };
     return (await this.#connection.requestJson(request, revocationListSchema)).revocations;
-  }
-
-  /** Returns how much two datasets have in common. Returns null while the comparison is still running. Only the operator may call this. */
-  async comparison(operator: RequestSigner, datasets: readonly [Hex, Hex]): Promise<ComparisonResponse['comparison']> {
-    const value = { version: tradeMessagesVersion, datasets };
-    return (await this.#post(operator, '/v2/comparisons', value, comparisonResponseSchema)).comparison;
   }
 
   /** Gives the judge a buyer's complaint about a sale. It succeeds once the judge has stored it. Safe to repeat. */

@@ -124,12 +124,10 @@ function createNetworkOperator(store: HomeStore, keys: OperatorKeys, network: Ne
     isRevoked: async (pseudonym: Hex) => (await index.events({ about: [pseudonym], names: ['Revoked'] }, { limit: 1 })).items.length > 0,
     revokePseudonym: (pseudonym: Hex) => powers.revokePseudonym(pseudonym),
     /**
-     * Asks the judge, the part of the authority that checks unconfirmed sales, to check an offer.
-     * If `decide` is true, the judge also sends its verdict to the chain at once.
+     * Asks the judge, the part of the authority that decides unconfirmed sales, about an offer.
+     * If `decide` is true, the judge also sends its verdict to the chain, if it has one.
      */
     judge: (offerId: bigint, decide: boolean) => pollForResult(() => pkg.judgement(signer, offerId, decide)),
-    /** Asks the judge to compare two datasets. @throws AppError `DATASETS_NOT_COMPARABLE` */
-    compare: (datasets: readonly [Hex, Hex]) => pollForResult(() => pkg.comparison(signer, datasets)),
     /**
      * Sends coins from the treasury and waits until they have arrived.
      * If the result has `isResumed`, the call has finished an identical, interrupted payment instead of sending a second payment.

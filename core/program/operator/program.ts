@@ -240,9 +240,10 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     'ownNetwork.memberCoins': ({ applicationId }) => operator.use((open) => open.memberCoins(applicationId as Hex)),
     'ownNetwork.judge': async ({ offerId, decide }) => {
       const judgement = await operator.use((open) => open.judge(BigInt(offerId), decide));
-      return judgement.ok ? { step: null, reason: null } : { step: judgement.step, reason: judgement.reason };
+      if (judgement === 'waiting') return { state: 'waiting', step: null, reason: null };
+      if (judgement.ok) return { state: judgement.isUnseen ? 'unseen' : 'checked', step: null, reason: null };
+      return { state: 'checked', step: judgement.step, reason: judgement.reason };
     },
-    'ownNetwork.compare': ({ datasets }) => operator.use((open) => open.compare(datasets as [Hex, Hex])),
 
     'ownNetwork.settlement': ({ month }) => operator.use(({ settlement }) => settlement.months(month)),
     'ownNetwork.statement': ({ month, applicationId }) =>

@@ -3,11 +3,7 @@
  * There is no default policy, because all judges of a network must reach the same verdict.
  */
 
-import type { TradeOffer, TradeReader } from '../../platform/rules/market/market.ts';
-
 export interface JudgePolicy {
-  /** Whether the owner is paid without a check, because both sides have agreed that no judge can read the data. */
-  passesUnchecked(trade: Pick<TradeReader, 'request' | 'requestDescription' | 'publishedOffer'>, offer: TradeOffer): Promise<boolean>;
   /** Returns the further claims in an offer's description, as JSON data. The judge passes them to the thread. */
   claimsIn(offerDescription: string): unknown;
   /** The script of the worker thread. It gets a `JudgedSale`, runs `checkSale` (sale-check.ts), and posts the result. */

@@ -1,6 +1,6 @@
 /**
- * If a buyer does not confirm a purchase, an authority's judge (judge.ts) decrypts the sold file and checks it against the offer.
- * The file is untrusted, so this check runs in a worker thread with a memory limit. The file's key is the only secret that the thread gets.
+ * If a buyer complains about a purchase, an authority's judge (judge.ts) decrypts the sold file and checks it against the offer.
+ * The file is untrusted, so this check runs in a worker thread with a memory limit. The file's keys are the only secrets that it gets.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -20,15 +20,12 @@ import { findFalseColumns } from '../../proofs/conditions/further-columns.ts';
 import { evaluateTests, firstFailed } from '../../proofs/quality/table-tests.ts';
 import { failedTestReason, falseColumnReason } from '../rules/failed-tests.ts';
 
-export interface JudgedFile {
+export interface JudgedSale<Claims = unknown> {
   readonly ciphertext: string;
   /** Temporary folder for the unpacked file. */
   readonly folder: string;
   readonly key: TableKey;
   readonly expected: ExpectedTable;
-}
-
-export interface JudgedSale<Claims = unknown> extends JudgedFile {
   /** The offered columns, if the offer promises the quality tests and further columns of the request in `expected.asked`. */
   readonly promised: ColumnMapping | null;
   readonly preview: PreviewClaim | null;

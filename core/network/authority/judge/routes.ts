@@ -1,28 +1,32 @@
 /**
- * Adds the HTTP routes through which the operator calls the judge, the part of an authority that checks sales which the buyer has not
- * confirmed. The operator can have an offer checked or two datasets compared. Either may take minutes, so the client polls for the result.
+ * Adds the HTTP routes of the judge, the part of an authority that decides sales which the buyer has not confirmed. Buyers send complaints,
+ * the other judges ask for them, and the operator asks for the result on an offer. A check may take minutes, so the operator's client polls.
  */
 
 import { join } from 'node:path';
 import type { FastifyInstance } from 'fastify';
+import { DAY_MS } from '../../../base/durations.ts';
+import type { PublicParameters } from '../../../crypto/scheme-algebra.ts';
+import { requireSignedBody } from '../../../platform/hosting/request-authentication.ts';
+import { pseudonymSigner } from '../../../platform/http/request-signature.ts';
 import { bodyBytes, readJsonBody } from '../../../platform/http/server/http-service.ts';
 import {
-  type ComparisonResponse,
-  comparisonRequestSchema,
-  type Judgement,
+  complaintQuestionSchema,
+  complaintRequestSchema,
   type JudgementResponse,
+  type JudgeOutcome,
   judgementRequestSchema,
   tradeMessagesVersion,
 } from '../../../platform/rules/market/messages.ts';
+import { Complaints } from '../../../trade/judge/complaints.ts';
 import { Judge } from '../../../trade/judge/judge.ts';
 import type { JudgePolicy } from '../../../trade/judge/policy.ts';
 import type { AuthorityContext } from '../context.ts';
 import { JudgeAccess } from '../judge-access.ts';
-import type { KeyIssuer } from '../key-issuer.ts';
 import type { Signatures } from '../signatures.ts';
 import { Verdicts } from '../verdicts.ts';
 
-/** How long a finished result stays in the cache. */
+/** How long a finished result waits for its client. */
 const CACHE_MS = 10 * 60 * 1000;
 
 /**
@@ -32,55 +36,63 @@ const CACHE_MS = 10 * 60 * 1000;
 export function addJudge(
   app: FastifyInstance,
   context: AuthorityContext,
-  issuer: KeyIssuer,
+  parameters: PublicParameters,
   signatures: Signatures,
   policy: JudgePolicy,
 ): Judge {
-  const { chain, contracts } = context.followed.network;
   const verdicts = new Verdicts(context, signatures);
   signatures.addPolicy(verdicts);
+  const access = new JudgeAccess(context);
+  if (context.authorities === null) context.scheduler.repeat('judge-not-enrolled', DAY_MS, () => access.enrol());
+  const complaints = new Complaints({ ...context, parameters, access, verdicts });
   const judge = new Judge({
     ...context,
     policy,
-    parameters: issuer.parameters,
-    access: new JudgeAccess(context, issuer),
+    parameters,
+    complaints,
+    access,
+    signer: pseudonymSigner(context.keys),
     verdicts,
     certificateAuthority: () => context.followed.network.authority,
-    network: { chainId: BigInt(chain.chainId), ...contracts },
     folder: join(context.home, 'judge'),
   });
-  addRoutes(app, judge, context);
+
+  app.post('/v3/complaints', async (request) => {
+    const { offerId, box } = readJsonBody(bodyBytes(request), complaintRequestSchema);
+    await judge.hear(BigInt(offerId), box);
+    return { version: 3 };
+  });
+  app.post('/v3/complaint-questions', async (request) => {
+    const { messageKey } = await signatures.senderOf(request);
+    requireSignedBody(request);
+    const { offerIds } = readJsonBody(bodyBytes(request), complaintQuestionSchema);
+    return { version: 3, complaints: await complaints.passOn(offerIds.map(BigInt), messageKey) };
+  });
+  const judgements = new SlowResponses<JudgeOutcome>();
+  app.post('/v2/judgements', async (request): Promise<JudgementResponse> => {
+    await context.requireOperator(request);
+    const { offerId, decide } = readJsonBody(bodyBytes(request), judgementRequestSchema);
+    return {
+      version: tradeMessagesVersion,
+      judgement: judgements.ask(`${offerId} ${decide}`, () => judge.review(BigInt(offerId), decide)),
+    };
+  });
   return judge;
 }
 
-function addRoutes(app: FastifyInstance, judge: Judge, { requireOperator }: AuthorityContext): void {
-  const judgements = new SlowResponses<Judgement>();
-  const comparisons = new SlowResponses<NonNullable<ComparisonResponse['comparison']>>();
-  app.post('/v2/judgements', async (request): Promise<JudgementResponse> => {
-    await requireOperator(request);
-    const { offerId, decide } = readJsonBody(bodyBytes(request), judgementRequestSchema);
-    const work = () => (decide ? judge.decide(BigInt(offerId)) : judge.judge(BigInt(offerId)));
-    return { version: tradeMessagesVersion, judgement: judgements.ask(`${offerId} ${decide}`, work) };
-  });
-  app.post('/v2/comparisons', async (request): Promise<ComparisonResponse> => {
-    await requireOperator(request);
-    const { datasets } = readJsonBody(bodyBytes(request), comparisonRequestSchema);
-    return { version: tradeMessagesVersion, comparison: comparisons.ask(datasets.join(' '), () => judge.compare(datasets)) };
-  });
-}
-
-/** Caches running and recently finished jobs, so that a client can poll by repeating its request. */
+/** Keeps each job until its result is fetched, so that a client can poll by repeating its request. */
 class SlowResponses<Result> {
   readonly #asked = new Map<string, { result?: Result; error?: unknown }>();
 
   /**
-   * Starts `work` unless a job with this name is cached. Returns the result, or null while the job is still running.
+   * Starts `work` unless a job with this name is known. Returns the result, or null while the job is still running.
    * @throws the error that `work` threw
    */
   ask(name: string, work: () => Promise<Result>): Result | null {
     const known = this.#asked.get(name) ?? this.#begin(name, work);
-    if (known.error === undefined) return known.result ?? null;
+    if (known.result === undefined && known.error === undefined) return null;
     this.#asked.delete(name);
+    if (known.result !== undefined) return known.result;
     throw known.error;
   }
 
@@ -96,7 +108,7 @@ class SlowResponses<Result> {
           begun.error = error;
         },
       )
-      .finally(() => setTimeout(() => this.#asked.delete(name), CACHE_MS).unref());
+      .finally(() => setTimeout(() => this.#asked.get(name) === begun && this.#asked.delete(name), CACHE_MS).unref());
     return begun;
   }
 }

@@ -105,9 +105,9 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   addGrantedCoinsRoutes(app, context);
   if (config.index !== undefined) addChainTokens(app, context, { index: config.index, plans, readers });
   addHealth(app, context, config);
-  const issuer = await KeyIssuer.open(context, approvals);
+  const issuer = await KeyIssuer.open(context);
   issuer.addRoutes(app);
-  if (context.followed.network.markets.length > 0) tasks.push(addJudge(app, context, issuer, signatures, config.judgePolicy));
+  if (context.followed.network.markets.length > 0) tasks.push(addJudge(app, context, issuer.parameters, signatures, config.judgePolicy));
   if (context.followed.network.markets.length > 0 && config.index !== undefined) addAllowances(context, config.index);
 
   return tasks;

@@ -1,15 +1,11 @@
 /**
- * Decides who may read the data of a sale that the buyer has not confirmed, and from when (docs/spec/authorities.md, "Judges").
- * The authorities, the key services of the companies that run the network, then act as judges and check the data.
- * To show it to as few companies as possible, they get access in turns, in an order that is derived from the offer's id.
+ * Says who judges a sale that the buyer has not confirmed, and how long the buyer has to complain (docs/spec/authorities.md, "Judges").
+ * The judges are the authorities, the key services of the companies that run the network.
  */
 
-import { keccak_256 } from '@noble/hashes/sha3.js';
 import { AppError } from '../../../base/app-error.ts';
-import { concatBytes, type Hex, toBigEndian, toHex } from '../../../base/bytes.ts';
+import type { Hex } from '../../../base/bytes.ts';
 import { DAY_SECONDS } from '../../../base/durations.ts';
-import { majorityOf } from '../../../base/quorums.ts';
-import { say } from '../../../base/sentence.ts';
 import { type ChainReader, entityRoles } from '../chain/chain-reader.ts';
 import type { TradeOffer } from '../market/market.ts';
 import type { Network } from '../network/network-file.ts';
@@ -18,25 +14,16 @@ import { isEarlierMarket } from './split.ts';
 
 /** The time from a purchase until the sale times out. */
 const WINDOW_SECONDS = 7 * DAY_SECONDS;
-/**
- * At first, only a majority of the judges gets access to the data of an unconfirmed sale.
- * As long as the sale has no verdict, one more judge gets access after each interval of this length.
- */
-const TURN_SECONDS = 6 * 3600;
+/** The days that a buyer has to complain. The judges have the rest of the window. */
+const COMPLAINT_DAYS = 3;
 
 /**
- * Returns the number of days that a buyer has to confirm a purchase. The buyer gets more days if the network has several judges.
- * With a limit of one day, several companies would see the data just because the buyer was away for a weekend.
- */
-const daysToConfirm = (judges: number) => (judges === 1 ? 1 : 3);
-
-/**
- * Describes who judges new sales. `names` lists the companies that can judge, and `needed` says how many of them must check the data.
- * They check the data if the buyer has not confirmed the purchase after `days` days.
+ * Describes who judges new sales. `names` lists the companies that can judge, and `needed` says how many of them must agree.
+ * They pay the owner if the buyer has neither confirmed nor complained after `days` days.
  */
 export function judgesOf(network: Network): { readonly names: string[]; readonly needed: number; readonly days: number } {
-  const { members, threshold, size } = panelOf(network, null);
-  return { names: members.map(({ name }) => name), needed: threshold, days: daysToConfirm(size) };
+  const { members, threshold } = panelOf(network, null);
+  return { names: members.map(({ name }) => name), needed: threshold, days: COMPLAINT_DAYS };
 }
 
 /**
@@ -49,35 +36,16 @@ export function soleJudgeOf(network: Network, market: Hex): Hex | null {
   return earlier !== undefined && isEarlierMarket(network, market) ? earlier.enrolmentAddress : null;
 }
 
-/**
- * Returns the start of the judge's turn: the Unix time after which `judge` may read the data.
- * Returns null if the offer is not in the state `sold`, or if `judge` is not one of the offer's judges.
- */
-export function judgingStartSeconds(network: Network, authorities: readonly Hex[], offer: TradeOffer, judge: Hex): bigint | null {
-  const sole = soleJudgeOf(network, offer.market);
-  const judges = sole === null ? authorities : [sole];
-  if (offer.state !== 'sold' || !judges.includes(judge)) return null;
-  const rankOf = (account: Hex) => toHex(keccak_256(concatBytes(toBigEndian(offer.offerId, 32), toBigEndian(BigInt(account), 32))));
-  const position = judges.filter((other) => rankOf(other) <= rankOf(judge)).length;
-  const wait = daysToConfirm(judges.length) * DAY_SECONDS + Math.max(0, position - majorityOf(judges.length)) * TURN_SECONDS;
-  return offer.dueAt + BigInt(wait - WINDOW_SECONDS);
+/** Returns the Unix time after which the judges may pay the owner of a sold offer without a check. */
+export function complaintDeadline({ dueAt }: Pick<TradeOffer, 'dueAt'>): bigint {
+  return dueAt + BigInt(COMPLAINT_DAYS * DAY_SECONDS - WINDOW_SECONDS);
 }
 
-/** Returns whether the judge's turn has begun and the sale has not timed out yet. */
-export function isInTurn(turn: bigint | null, { dueAt }: TradeOffer, now: bigint): boolean {
-  return turn !== null && now > turn && now <= dueAt;
-}
-
-export function notInTurn(turn: bigint | null, { dueAt }: TradeOffer): AppError {
-  const dateOf = (seconds: bigint) => new Date(Number(seconds) * 1000);
+export function notJudged(): AppError {
   return new AppError('JUDGE_NOT_IN_TURN', {
-    what:
-      turn === null
-        ? say`Your authority service cannot decide this offer. Either the offer is not a sale that awaits the buyer's confirmation, or other companies are responsible for checking it.`
-        : say`Your authority service may check this sale only from ${dateOf(turn)} to ${dateOf(dueAt)}.`,
+    what: "Your authority service cannot decide this offer. Either the offer is not a sale that awaits the buyer's confirmation, or other companies are responsible for checking it.",
     consequence: 'Nothing was judged.',
-    remedy:
-      "Keep your company's authority service running. If a buyer does not confirm a sale, the service checks that sale automatically when it is your company's turn.",
+    remedy: "Keep your company's authority service running. It decides the sales for which it is responsible automatically.",
   });
 }
 

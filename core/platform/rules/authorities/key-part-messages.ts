@@ -9,22 +9,15 @@ import { utf8 } from '../../../base/bytes.ts';
 import { identityLengthMax } from '../../../crypto/identity.ts';
 import type { BoxLabel } from '../../../crypto/message-box.ts';
 import { saleFragmentSchema } from '../market/messages.ts';
-import { hexOfLength, hexUpTo } from '../membership/enrolment.ts';
+import { hexUpTo } from '../membership/enrolment.ts';
 
 export const keyPartRequestSchema = z.strictObject({
   version: z.literal(3),
   identity: z.string().max(identityLengthMax),
-  /** The id of the sold offer that entitles a buyer or a judge to the dataset's key. */
+  /** The id of the sold offer that entitles a buyer to the dataset's key. */
   offerId: saleFragmentSchema.shape.offerId.nullable(),
-  /** The two datasets that an authority wants to compare. */
-  comparison: z
-    .tuple([hexOfLength(32), hexOfLength(32)])
-    .readonly()
-    .optional(),
 });
 export type KeyPartRequest = z.infer<typeof keyPartRequestSchema>;
-/** The reason why the requester may receive the key of a dataset that belongs to another pseudonym. */
-export type KeyPurpose = Pick<KeyPartRequest, 'offerId' | 'comparison'>;
 
 export const keyPartResponseSchema = z.object({
   version: z.literal(3),

@@ -290,6 +290,8 @@ export const serviceKinds = {
   'signed-starting-coins-': 'authority',
   /** The first coins that an empty account has got. */
   'allowance-': 'authority',
+  /** A buyer's complaint with the keys of the sold data, until the sale ends. */
+  'judge-complaint-': 'authority',
   /** The verdict on a sale. */
   'verdict-': 'authority',
   /** The proposals that wait for the operator's approval. */

@@ -1,6 +1,6 @@
 /**
  * The HTTP bodies that a trade of protocol version 2 exchanges with the storage nodes (proxies) and the key service (PKG). The key service
- * also acts as the judge, which checks a sale's data if the buyer does not confirm it. This file also signs and checks receipts. A receipt
+ * also acts as the judge, which checks a sale's data if the buyer complains. This file also signs and checks receipts. A receipt
  * is a proxy's promise to deliver an offer's data, and the market contract accepts an offer only with enough of them (docs/spec/trade.md).
  */
 import { keccak_256 } from '@noble/hashes/sha3.js';
@@ -68,35 +68,20 @@ export const judgementRequestSchema = z.strictObject({
 });
 export const REASON_LENGTH_MAX = 1000;
 export const judgementSchema = z.union([
-  z.object({ ok: z.literal(true) }),
+  /** `isUnseen` is set if nobody complained, so the judge never had the keys. */
+  z.object({ ok: z.literal(true), isUnseen: z.literal(true).exactOptional() }),
   z.object({ ok: z.literal(false), step: z.literal([1, 2, 3, 4]), reason: z.string().max(REASON_LENGTH_MAX) }),
 ]);
 /** On failure, `step` identifies the faulty part: 1 = header, 2 = file, 3 = table, 4 = dataset root, preview or quality test. */
 export type Judgement = z.infer<typeof judgementSchema>;
+/** A sale is `waiting` while it has neither a complaint nor a verdict. */
+export type JudgeOutcome = Judgement | 'waiting';
 export const judgementResponseSchema = z.object({
   version,
   /** Null while the judge is still checking. */
-  judgement: judgementSchema.nullable(),
+  judgement: judgementSchema.or(z.literal('waiting')).nullable(),
 });
 export type JudgementResponse = z.infer<typeof judgementResponseSchema>;
-
-/**
- * The body of `POST /v2/comparisons`, with which the operator asks the PKG to compare the readings of two datasets. The operator signs it.
- */
-export const comparisonRequestSchema = z.strictObject({ version, datasets: z.tuple([hexOfLength(32), hexOfLength(32)]) });
-export const comparisonResponseSchema = z.object({
-  version,
-  /** The result of core/dataset/table/compare.ts. Null while the comparison is running. */
-  comparison: z
-    .object({
-      isSameFile: z.boolean(),
-      rows: z.tuple([z.int(), z.int()]),
-      common: z.int(),
-      columns: z.array(z.object({ titles: z.tuple([z.string(), z.string()]), compared: z.int(), equal: z.int() })).max(100),
-    })
-    .nullable(),
-});
-export type ComparisonResponse = z.infer<typeof comparisonResponseSchema>;
 
 const receiptTypes = {
   Receipt: [
@@ -146,6 +131,21 @@ export const nodeLimitsSchema = z.object({
   freeListingVersions: z.int().min(0),
 });
 export type NodeLimits = z.infer<typeof nodeLimitsSchema>;
+
+const COMPLAINT_BYTES_MAX = 4096;
+const boxedComplaintSchema = z.strictObject({ offerId, box: hexUpTo(COMPLAINT_BYTES_MAX) });
+export type BoxedComplaint = z.infer<typeof boxedComplaintSchema>;
+/** The body of `POST /v3/complaints`. The request has no signature, because the buyer's signature is inside the box. */
+export const complaintRequestSchema = boxedComplaintSchema.extend({ version: z.literal(3) });
+
+export const QUESTION_OFFERS_MAX = 500;
+export const ANSWER_BYTES_MAX = QUESTION_OFFERS_MAX * (2 * COMPLAINT_BYTES_MAX + 128);
+/** The body of `POST /v3/complaint-questions`, with which a judge asks another one for its complaints. The asking authority signs it. */
+export const complaintQuestionSchema = z.strictObject({ version: z.literal(3), offerIds: z.array(offerId).max(QUESTION_OFFERS_MAX) });
+export const complaintAnswerSchema = z.object({
+  version: z.literal(3),
+  complaints: z.array(boxedComplaintSchema).max(QUESTION_OFFERS_MAX),
+});
 
 /** A judge's answer once it has stored a complaint. */
 export const complaintReceiptSchema = z.object({ version: z.literal(3) });
