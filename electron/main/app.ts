@@ -16,7 +16,6 @@ import { CallRouting, type RoutingPorts, unhandled } from './calls/call-routing.
 import { askDelegate } from './calls/delegate-calls.ts';
 import { ChosenFiles } from './calls/file-tokens.ts';
 import { mainHandlers } from './calls/main-handlers.ts';
-import { concernsOutlets, withOutlets } from './calls/outlet-calls.ts';
 import { QueueSender } from './calls/queue-sender.ts';
 import type { WindowCalls } from './calls/router.ts';
 import { askBothHomes, concernsBothHomes } from './calls/sale-calls.ts';
@@ -290,8 +289,6 @@ function createWindowCalls(parts: AppComponents, languageChanged: () => void): W
       askDelegate({ ...ports, ...homes, askSecret: parts.askSecret }, profiles.activeId(), { name, request }, context),
     askBothHomes: (name, request, context) =>
       concernsBothHomes(name) ? askBothHomes({ ...ports, ...homes }, profiles.activeId(), name, request, context) : undefined,
-    withOutlets: (name, request, handle) =>
-      concernsOutlets(name, request) ? withOutlets(parts.copies, profiles.activeId(), name, handle) : handle(),
     async afterNewVersion() {
       if (parts.delegates.has(profiles.activeId())) await parts.copies.reconcile(profiles.activeId());
     },

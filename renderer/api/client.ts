@@ -28,7 +28,7 @@ import {
   type RequestOf,
   type ResponseOf,
 } from '../../electron/ipc-contract.ts';
-import { english, type LocalizedText, say } from '../../electron/language.ts';
+import { english, say } from '../../electron/language.ts';
 import { type FileView, fileView } from '../../electron/views.ts';
 import { channelsToReload } from './topics.ts';
 
@@ -124,32 +124,8 @@ function responseValue(channel: string, response: unknown): unknown {
   throw responseNotUnderstood(channel, 'neither a value nor an error');
 }
 
-type Question = (warning: LocalizedText) => Promise<boolean>;
-let unsealedQuestion: Question | undefined;
-
-/** Sets the dialog for {@link agreesToUnsealed}. */
-export function setUnsealedQuestion(question: Question | undefined): void {
-  unsealedQuestion = question;
-}
-
-/** Asks the owner whether to send readings unsealed, although they are also in a sealed share, which only the partner should read. */
-export async function agreesToUnsealed(warning: LocalizedText): Promise<boolean> {
-  return (await unsealedQuestion?.(warning)) ?? false;
-}
-
-/** Calls `channel` and returns the validated response. A call that would expose sealed readings is repeated if the owner agrees. */
+/** Calls `channel` and returns the validated response. */
 export async function call<Name extends ChannelName>(channel: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
-  try {
-    return await callOnce(channel, request);
-  } catch (error) {
-    const view = errorViewOf(error);
-    if (view.code !== 'READINGS_SEALED') throw error;
-    if (!(await agreesToUnsealed(view.what))) throw new CallError({ ...view, code: 'CANCELLED' });
-    return callOnce(channel, { ...request, acceptUnsealed: true });
-  }
-}
-
-async function callOnce<Name extends ChannelName>(channel: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
   const value = responseValue(channel, await bridge().call(channel, request));
   const parsed = contract[channel].response.safeParse(value);
   if (!parsed.success) throw responseNotUnderstood(channel, parsed.error.message);

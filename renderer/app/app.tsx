@@ -20,7 +20,6 @@ import { AppStateProvider } from './state.tsx';
 import { changeLanguage, useLanguage } from './texts.ts';
 import { useTheme } from './theme.ts';
 import { TrialMark } from './trial-mark.tsx';
-import { UnsealedQuestion } from './unsealed-question.tsx';
 
 const FirstStart = lazy(() => import('../features/first-start/index.tsx'));
 
@@ -81,7 +80,6 @@ function Content({ app }: { readonly app: AppView }) {
   ) : (
     <IsStandalone value={isStandalone(app.profiles.find(({ id }) => id === app.activeProfile))}>
       <Shell />
-      <UnsealedQuestion key={app.activeProfile} />
     </IsStandalone>
   );
   return (

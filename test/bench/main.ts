@@ -50,7 +50,6 @@ const benches: Readonly<Record<string, Bench>> = {
   trade: { title: 'Trades at the size of a plant, compared with DuckDB', arguments: [] },
   'wide-import': { title: 'Imports of very many files and columns', arguments: [] },
   quality: { title: 'Quality tests on large tables, compared with Pecos', arguments: [] },
-  sealing: { title: 'Sealed shares, compared with unsealed ones', arguments: [] },
   feeds: { title: 'Sources, feeds and subscriptions, compared with InfluxDB', arguments: [] },
   channels: {
     title: 'Hours sent through a channel, compared with sales and with Mosquitto',

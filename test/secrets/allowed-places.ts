@@ -51,12 +51,12 @@ const shares: readonly AllowedPlace[] = [
   ...['unit', 'column hash'].map(
     (what): AllowedPlace => ({
       file: /^traffic\/group-\d-\d-\d+-request$/,
-      secret: new RegExp(`^the ${what} of the unsealed feed$`),
-      reason: `the control: an unsealed offer takes its ${what} to the chain`,
+      secret: new RegExp(`^the ${what} of the priced feed$`),
+      reason: `the control: an offer with a price takes its ${what} to the chain`,
       mustHold: true,
     }),
   ),
-  { file: /^/, secret: /^the (unit|column hash) of the unsealed feed$/, reason: 'everybody who reads the chain gets an unsealed offer' },
+  { file: /^/, secret: /^the (unit|column hash) of the priced feed$/, reason: 'everybody who reads the chain gets an offer with a price' },
 ];
 
 export const allowedPlaces: readonly AllowedPlace[] = [

@@ -1,5 +1,5 @@
 /**
- * A plant shares a dataset and two feeds with a newcomer, who joins with an admission. One feed is unsealed, and serves as a control.
+ * A plant shares a dataset and two feeds with a newcomer, who joins with an admission. One feed has a price, so its offers name their columns, and it serves as a control.
  * The plant then sends a machine's hour through a channel.
  * The programs' logs and errors go to `logs/shares`. Their events and responses, which the app passes to its window, go to `views`.
  */
@@ -31,6 +31,7 @@ import { sendLines } from '../kit/sources/line-protocol.ts';
 import type { Secret } from './encodings.ts';
 import { key, text } from './known-secrets.ts';
 
+const PRICE = 10n ** 17n;
 const HOUR_MS = 3_600_000;
 /** Long enough for a busy machine. */
 const PATIENCE_MS = 900_000;
@@ -38,7 +39,7 @@ const PATIENCE_MS = 900_000;
 const columns = {
   'the sealed dataset': { title: 'Planted torque 5d21', unit: 'plantedunit5d21' },
   'the sealed feed': { title: 'Planted speed 8e47', unit: 'plantedunit8e47' },
-  'the unsealed feed': { title: 'Planted level 93b6', unit: 'plantedunit93b6' },
+  'the priced feed': { title: 'Planted level 93b6', unit: 'plantedunit93b6' },
 };
 
 const template: Template = {
@@ -76,7 +77,7 @@ export async function playShares(place: Place): Promise<Secret[]> {
     for (const [number, choice] of choices.entries()) {
       const path = join(place.folder, 'invitations', `${number}.vouchsafe-share`);
       const listingId = await share(plant.call, maker.call, { ...choice, path, admission: maker.admission });
-      if (!choice.unsealed) sealedListings.push(listingId);
+      if (choice.price === undefined) sealedListings.push(listingId);
     }
     const machineListing = await supplyMachine(place, plant.call, maker.call);
     return [
@@ -138,12 +139,12 @@ async function importDataset({ folder }: Place, call: Call): Promise<ShareChoice
 /** Gives each feed a source. */
 async function addSources(call: Call): Promise<ShareChoice[]> {
   const choices: ShareChoice[] = [];
-  for (const [source, column, unsealed] of [
-    ['press', columns['the sealed feed'], false],
-    ['tank', columns['the unsealed feed'], true],
+  for (const [source, column, price] of [
+    ['press', columns['the sealed feed'], undefined],
+    ['tank', columns['the priced feed'], String(PRICE)],
   ] as const) {
     await addSource(call, source);
-    choices.push({ source, series: [{ series: `${source}.value`, ...column }], fromMs: 0, unsealed });
+    choices.push({ source, series: [{ series: `${source}.value`, ...column }], fromMs: 0, price });
   }
   return choices;
 }
@@ -178,7 +179,8 @@ async function supplyMachine({ folder }: Place, customer: Call, maker: Call): Pr
 async function share(owner: Call, partner: Call, request: ShareChoice & { path: string; admission: Admission }): Promise<Hex> {
   const { shareId, listingId, feed } = await owner('share.add', { ...request, with: 'Maker' });
   if (feed !== null) await owner('feed.change', { name: feed, graceSeconds: 0 });
-  await partner('invitation.accept', { invitation: readFileSync(request.path, 'utf8') });
+  const consent = request.price === undefined ? {} : { price: request.price, budget: request.price };
+  await partner('invitation.accept', { invitation: readFileSync(request.path, 'utf8'), ...consent });
   const view = async () => (await partner('invitation.list', { shareId }))[0];
   const code = await waitFor('the partner asks', async () => (await view())?.code);
   await assert.rejects(owner('share.confirm', { shareId, code: '1234' }), { code: 'SHARE_PARTNER_UNKNOWN' });

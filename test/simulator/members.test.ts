@@ -6,7 +6,7 @@ import { simulateMembers } from './members/command.ts';
 test('buys through subscriptions, an order, shares and an invited fleet while things go wrong for members and companies', () => {
   // The events that last for weeks are left to longer runs.
   const events =
-    'name,order,shared-dataset,shared-feed,unsealed-share,priced-share,share-for-gateway,storage-outage,chain-outage,firewall,lying-node,null-receipts,clock-jump,backup,phrase,new-column,damaged-table,compaction';
+    'name,order,shared-dataset,shared-feed,priced-share,share-for-gateway,storage-outage,chain-outage,firewall,lying-node,null-receipts,clock-jump,backup,phrase,new-column,damaged-table,compaction';
   // Joining, leaving and the restore of all companies each open a new market.
   const ofCompanies = 'full-disk,read-only-disk,closed-port,wrong-clock,move,join-and-leave,restore-one,restore-all,authority-outage';
   const ofInvitedFleet = 'overheated-machine,paused-machine,fleet-column,lost-messages,corrected-machine,killed-maker,restored-customer';

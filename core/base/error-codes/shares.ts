@@ -29,7 +29,6 @@ export const shareCodes = {
   MAILBOX_NOT_ADMITTED: 'The invitation to the fleet is reserved for other pseudonyms.',
   MAILBOX_UNKNOWN: 'The storage nodes do not know this invitation to a fleet.',
   MAILBOX_UNREACHABLE: "Too few storage nodes answered to pass messages between a fleet's maker and a customer.",
-  READINGS_SEALED: 'This step would send readings of a sealed share without the seal, so it needs your agreement.',
   SHARE_CONFIRMED: 'The share already has another confirmed partner.',
   SHARE_ENDED: 'The share has ended, or its partner must be confirmed again.',
   SHARE_INVALID: 'A setting of the share is missing or cannot be used.',

@@ -17,7 +17,6 @@ import { printProgress } from '../output/progress.ts';
 import { warnIfStale } from '../output/stale-index.ts';
 import { loadHolders } from './holders-text.ts';
 import { warnOfMisreadUnits } from './misread-units.ts';
-import type { UnsealedOptions } from './unsealed-option.ts';
 
 /** Shows what a dataset holds, how far it is published, and who has its data. */
 export async function show(text: string, options: HomeOptions): Promise<void> {
@@ -124,11 +123,11 @@ const proverLabels = {
 } as const;
 
 /** Encrypts and uploads a dataset's table, and records it on the chain. With `--proofs`, it also proves the readings. */
-export async function publish(text: string, options: HomeOptions & UnsealedOptions & { readonly proofs?: boolean }): Promise<void> {
+export async function publish(text: string, options: HomeOptions & { readonly proofs?: boolean }): Promise<void> {
   const dataset = await withMember(options, async (call) => {
     const datasetId = await currentId(call, text, options.home);
-    const { proofs: prove, acceptUnsealed } = options;
-    return call('dataset.publish', { datasetId, ...(prove !== undefined && { prove }), acceptUnsealed }, { onProgress: printPublishing });
+    const { proofs: prove } = options;
+    return call('dataset.publish', { datasetId, ...(prove !== undefined && { prove }) }, { onProgress: printPublishing });
   });
   addResult('dataset publish', dataset);
   if (dataset.engine === undefined)

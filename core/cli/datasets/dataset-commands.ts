@@ -7,7 +7,6 @@ import { Command, Option } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
 import { homeVariableOnlyIf } from '../input/shared-options.ts';
 import { lazyActions } from '../lazy-actions.ts';
-import { acceptUnsealedOption } from './unsealed-option.ts';
 
 const datasetActions = lazyActions(() => import('./dataset-actions.ts'));
 const deletionActions = lazyActions(() => import('./deletion-actions.ts'));
@@ -168,7 +167,6 @@ export function datasetCommand(): Command {
   onDataset(dataset, 'publish', 'prepare a dataset for sale: encrypt and upload its table, and record its fingerprint on the blockchain')
     .option('--proofs', 'also prove the readings of all columns now, so that later offers are faster')
     .option('--no-proofs', 'prove readings only when an offer needs them, which is the default')
-    .addOption(acceptUnsealedOption())
     .action(datasetActions.publish);
   onDataset(dataset, 'pause', 'pause a dataset that is being published; run `dataset publish` to continue').action(datasetActions.pause);
   onDataset(dataset, 'copy', "copy a dataset, and fill in its missing units from a buyer's request")

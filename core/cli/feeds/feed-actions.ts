@@ -69,7 +69,7 @@ export async function add(name: string, options: AddOptions): Promise<void> {
       ? await templateColumns(call, template, options)
       : withColumnOptions(await parseTitledColumns(call, source, options.columns ?? []), options);
     const between = titledRanges(chosen.between, columns);
-    const choice = { ...chosen, columns, between, tests: parseTests(options, columns), acceptUnsealed: options.acceptUnsealed };
+    const choice = { ...chosen, columns, between, tests: parseTests(options, columns) };
     const plan = await call('feed.plan', choice);
 
     const mustAgree = template !== undefined && !options.yes;
@@ -147,14 +147,14 @@ export async function change(name: string, options: ChangeOptions): Promise<void
     const addColumns = added.map((column) => ({ ...column, isDifference: differences.get(column) }));
     const hours = changesHours ? hoursOf(options, cadence.hours) : undefined;
     if (hours === null && options.zone !== undefined) throw argumentInvalid('--zone needs --hours. The zone of the periods cannot change');
-    const { publicConditions, acceptUnsealed } = options;
+    const { publicConditions } = options;
     const columns = [...before.columns, ...added];
     const promises = {
       between: changes.between && titledRanges(changes.between, columns),
       dropRanges: changes.dropRanges?.map((title) => titleNamed(columns, title)),
       tests: parseTests(options, columns, before.tests),
     };
-    const feed = await call('feed.change', { name, ...changes, ...promises, addColumns, hours, publicConditions, acceptUnsealed });
+    const feed = await call('feed.change', { name, ...changes, ...promises, addColumns, hours, publicConditions });
 
     await report(call, feed, options);
     warn(...feed.warnings.map(english));

@@ -7,7 +7,6 @@
 import { Command, Option } from 'commander';
 import { feedSettingList, gapWaitSetting, settingText } from '../../base/feed-settings.ts';
 import { licenceNames } from '../../base/licences.ts';
-import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { lazyActions } from '../lazy-actions.ts';
 import { withTestOptions } from '../requests/test-options.ts';
@@ -141,7 +140,6 @@ export function feedCommand(): Command {
     .option('--zone <zone>', 'the time zone for --hours; with --period 1d, it also sets when each day begins (default: at midnight UTC)')
     .optionsGroup('')
     .option('--pseudonym <index>', 'which of your accounts (pseudonyms) sells the feed, by number', '0')
-    .addOption(acceptUnsealedOption())
     .option('--dry-run', 'only show what the feed would do')
     .action(actions.add);
   addSettings(add, true);
@@ -152,7 +150,6 @@ export function feedCommand(): Command {
     .optionsGroup('')
     .option('--price <coins>', 'the new price of one period')
     .option('--name <name>', 'the new name of the feed')
-    .addOption(acceptUnsealedOption())
     .option(
       '--public-conditions',
       'if the feed is sealed (encrypted for your partners): agree that every member can see its new conditions, with their column names and limits',

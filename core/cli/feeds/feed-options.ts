@@ -17,7 +17,6 @@ import { readTemplate } from '../../features/feeds/rules/template.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
 import { textFile } from '../../platform/system/text-file.ts';
 import { parseInterval } from '../datasets/cut-action.ts';
-import type { UnsealedOptions } from '../datasets/unsealed-option.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
 import { argumentInvalid, numberArgument, parseCoins, timeArgument, wholeNumber, zoneArgument } from '../input/arguments.ts';
 import { findColumn } from './column-names.ts';
@@ -39,14 +38,14 @@ interface PromiseOptions extends HomeOptions, HoursOptions, TestOptions {
   readonly maxGap?: string | false;
 }
 
-export interface ChangeOptions extends PromiseOptions, UnsealedOptions, Partial<Record<'price' | 'name' | 'template' | 'gapWait', string>> {
+export interface ChangeOptions extends PromiseOptions, Partial<Record<'price' | 'name' | 'template' | 'gapWait', string>> {
   readonly addColumns?: readonly string[];
   readonly dropRange?: string[];
   readonly publicConditions?: boolean;
   readonly terms: boolean;
 }
 
-export interface AddOptions extends PromiseOptions, UnsealedOptions, Partial<Record<TextOption, string>> {
+export interface AddOptions extends PromiseOptions, Partial<Record<TextOption, string>> {
   readonly source: string;
   readonly columns?: readonly string[];
   readonly without?: readonly string[];

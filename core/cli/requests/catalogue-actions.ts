@@ -22,7 +22,6 @@ import { licenceOf } from '../../platform/rules/market/terms-of-use.ts';
 import { textFile } from '../../platform/system/text-file.ts';
 import { type Requirement, testsAsked } from '../../proofs/conditions/requirement.ts';
 import { type CatalogueEntryView, entryTexts, type TermsOfUseView } from '../../trade/operations/catalogue.ts';
-import type { UnsealedOptions } from '../datasets/unsealed-option.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { addressArgument, argumentInvalid, hexArgument, id32, parseCoins } from '../input/arguments.ts';
 import { announce } from '../input/questions.ts';
@@ -146,7 +145,7 @@ export async function sales(typed: string, options: HomeOptions): Promise<void> 
   print(`Paid sales: ${paid}`, `Different buyers: ${buyers}`, `Sales in which the data did not match its record: ${atFault}`);
 }
 
-interface AddOptions extends HomeOptions, UnsealedOptions {
+interface AddOptions extends HomeOptions {
   readonly title?: string;
   readonly keyword?: string[];
   readonly price?: string;
@@ -203,7 +202,6 @@ async function addPriced(datasetId: Hex, options: AddOptions): Promise<void> {
       preview: preview === 'none' ? null : preview,
       admits: unlisted ? 'link' : askMe ? 'approved' : options.public ? 'all' : undefined,
       needsApproval: askMe,
-      acceptUnsealed: options.acceptUnsealed,
     } as const;
     if (options.original) await announceOriginal(call, datasetId);
     const added = await call('listing.add', asked, { onProgress: printProgress });

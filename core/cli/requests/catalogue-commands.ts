@@ -5,7 +5,6 @@
 
 import { Command, Option } from 'commander';
 import { licenceNames } from '../../base/licences.ts';
-import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { lazyActions } from '../lazy-actions.ts';
 import { addOrderCommands } from '../subscriptions/subscription-commands.ts';
@@ -57,7 +56,6 @@ export function catalogueCommands(): Command[] {
       "prove only the dataset's statistics in advance; the individual readings are checked after delivery (default if the proofs would take more than ten minutes)",
     )
     .addOption(new Option('--prove-all', 'prove every reading in advance, however long that takes').conflicts('checkOnDelivery'))
-    .addOption(acceptUnsealedOption())
     .optionsGroup('Who may buy, with a price:')
     .addOption(new Option('--ask-me', 'sell only to buyers whom you approve').conflicts('public'))
     .addOption(new Option('--unlisted', 'show and sell it only to those who have the link').conflicts('public'))

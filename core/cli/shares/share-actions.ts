@@ -38,10 +38,8 @@ interface AddOptions
   readonly past?: boolean;
   readonly original?: boolean;
   readonly ranges?: boolean;
-  readonly unsealed?: boolean;
   readonly publicConditions?: boolean;
   readonly dryRun?: boolean;
-  readonly acceptUnsealed?: boolean;
 }
 
 /** Resolves `--out`. It refuses to overwrite a file that is not an invitation. */
@@ -68,11 +66,7 @@ export async function add(data: string, options: AddOptions): Promise<void> {
     }
     await warnOfAddress(options.home);
     const saved = await withExtras(call, partner, (extras) =>
-      call(
-        'share.add',
-        { ...choice, with: partner, path, acceptUnsealed: options.acceptUnsealed, ...extras },
-        { onProgress: printProgress },
-      ),
+      call('share.add', { ...choice, with: partner, path, ...extras }, { onProgress: printProgress }),
     );
     reportSaved(saved, options.home);
     await warnOfEarlier(call, saved, options.home);
@@ -89,7 +83,7 @@ async function warnOfEarlier(call: Call, added: ResponseOf<'share.save'>, home: 
 }
 
 async function parseShareChoice(call: Call, data: string, options: AddOptions): Promise<ShareChoice> {
-  const { from, until, price, period, original, ranges, unsealed, publicConditions } = options;
+  const { from, until, price, period, original, ranges, publicConditions } = options;
   const { zone: zoneName, ...subject } = await findSharedData(call, data, options);
   const zone =
     options.zone === undefined ? ((zoneName === null ? null : Zone.named(zoneName)) ?? undefined) : zoneArgument(options.zone, '--zone');
@@ -105,7 +99,6 @@ async function parseShareChoice(call: Call, data: string, options: AddOptions): 
     every: parseInterval(options),
     original,
     ranges,
-    unsealed,
     publicConditions,
   };
 }

@@ -1,11 +1,10 @@
 /**
  * Defines `vouchsafe share ...`. A *share* gives data to one chosen partner.
  * The owner writes an invitation file with `add`, the partner uses `accept`, and the owner then checks the partner's identity with
- * `confirm`. A free share is *sealed* by default, which means that even the network's operator cannot read it.
+ * `confirm`. A share is *sealed*, which means that even the network's operator cannot read it.
  */
 
 import { Command, Option } from 'commander';
-import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { lazyActions } from '../lazy-actions.ts';
 import { destinationOptions } from '../subscriptions/destination-options.ts';
@@ -38,13 +37,11 @@ export function shareCommand(): Command {
       '--title <text>',
       "for a dataset: the title in the invitation and its mail (default: the shared days, because the dataset's name is private)",
     )
-    .option('--unsealed', "send a free share without the extra encryption (sealing), so the network's operator can read the data")
     .option(
       '--public-conditions',
       'agree that every member can see what you promise about the data (the conditions), with column names and limits; the readings stay private',
     )
-    .option('--ranges', 'for a dataset: promise that the values lie within rough ranges; every member can see these ranges')
-    .addOption(acceptUnsealedOption());
+    .option('--ranges', 'for a dataset: promise that the values lie within rough ranges; every member can see these ranges');
   invitationOptions(add).action(owner.add);
   const accept = homeCommand(
     share,

@@ -15,7 +15,6 @@ import type { Claim, RequirementSlot } from '../../proofs/conditions/requirement
 import { isMet, type TriedSlot } from '../../proofs/conditions/trial.ts';
 import type { OfferView } from '../../trade/operations/offers.ts';
 import { currentId } from '../datasets/dataset-actions.ts';
-import type { UnsealedOptions } from '../datasets/unsealed-option.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, id32, offerIdArgument, wholeNumber } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
@@ -29,7 +28,7 @@ import { showRecords } from './trade-records.ts';
 import { describeNextStep, describeUnknownStep, printTrial, stateLabel } from './trade-text.ts';
 import { printBeforeFirstTrade } from './trust-text.ts';
 
-interface OfferOptions extends HomeOptions, UnsealedOptions {
+interface OfferOptions extends HomeOptions {
   readonly columns?: string;
   readonly whole?: boolean;
   readonly original?: boolean;
@@ -99,7 +98,7 @@ export function check(requestId: string, datasetId: string, options: OfferOption
 
 /** Proves that a dataset meets a request, and offers the dataset. */
 export function make(requestId: string, datasetId: string, options: OfferOptions): Promise<void> {
-  const { home, acceptUnits = false, acceptOverlap = false, acceptUnsealed, preview } = options;
+  const { home, acceptUnits = false, acceptOverlap = false, preview } = options;
   return withMember({ ...options, willSign: true }, async (call) => {
     const { asked, dryRun, slots } = await tryOffer(call, requestId, datasetId, options);
     const holds = isMet(slots, acceptUnits);
@@ -128,11 +127,7 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
       print(`Your deposit is ${deposit} coins. You lose it only if the data differs from what you recorded.`);
     };
 
-    const offer = await call(
-      'offer.make',
-      { ...asked, acceptUnits, acceptOverlap, acceptUnsealed, ...(preview && { preview }) },
-      { onProgress },
-    );
+    const offer = await call('offer.make', { ...asked, acceptUnits, acceptOverlap, ...(preview && { preview }) }, { onProgress });
     if (offer.datasetId !== asked.datasetId) print(`The offer holds the part ${offer.datasetId}.`);
     await printOffer(call, offer, home);
     if (preview !== undefined) print(previewLine(offer.offerId, preview, home));
@@ -140,10 +135,10 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
 }
 
 /** Resumes the work on an offer after an interruption. */
-export function resume(offer: string, options: HomeOptions & UnsealedOptions): Promise<void> {
+export function resume(offer: string, options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     const offerId = String(offerIdArgument(offer));
-    const resumed = await call('offer.continue', { offerId, acceptUnsealed: options.acceptUnsealed }, { onProgress: printProgress });
+    const resumed = await call('offer.continue', { offerId }, { onProgress: printProgress });
     await printOffer(call, resumed, options.home);
   });
 }

@@ -4,7 +4,6 @@
  */
 
 import { Command, Option } from 'commander';
-import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { lazyActions } from '../lazy-actions.ts';
 import { addProtectionCommand, onOffer } from './trade-commands.ts';
@@ -31,15 +30,12 @@ export function offerCommand(): Command {
       'make the offer even if some of its readings may also be part of an exclusive trade, which allows only one buyer',
     )
     .option('--accept-units', 'make the offer even if Vouchsafe is unsure that your units match those of the request')
-    .addOption(acceptUnsealedOption())
     .addOption(previewOption('let the buyer see a chart, or also up to 20 rows, before paying'))
     .action(offerActions.make);
   onOffer(offer, 'preview', 'show the preview of an offer that you got or made').action(async (offerId, options) =>
     (await import('./preview-actions.ts')).showPreview(offerId, options),
   );
-  onOffer(offer, 'continue', 'resume an interrupted offer, or see how it ended')
-    .addOption(acceptUnsealedOption())
-    .action(offerActions.resume);
+  onOffer(offer, 'continue', 'resume an interrupted offer, or see how it ended').action(offerActions.resume);
   homeCommand(offer, 'list', 'list your offers and their next steps').action(offerActions.list);
   addProtectionCommand(offer, 'owner');
   homeCommand(offer, 'earnings', 'show what you earned in each month, or list the paid sales of one period')

@@ -115,11 +115,6 @@ export const done = z.strictObject({});
 export const shortName = line(80).trim().min(1);
 /** The response of a call that sends a transaction: the block in which that transaction became final. */
 export const final = z.strictObject({ blockNumber: z.int() });
-/**
- * Readings that an owner shares with end-to-end encryption are called sealed. Sending the same readings elsewhere without that encryption
- * would expose them, so such an operation fails with `READINGS_SEALED` unless the owner consents with this field.
- */
-export const acceptUnsealed = z.boolean().optional();
 export const datasetRef = z.strictObject({ datasetId: id32 });
 export const requirementRef = z.strictObject({ requestId: id32 });
 /** The file beside an export that describes its columns, or null if none was written. */

@@ -8,6 +8,7 @@ import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
 import { createKeyedQueue } from '../../base/task-queue.ts';
 import { newestListing, storedListings } from '../../features/listings/listing-records.ts';
+import { answersEveryMember } from '../../features/listings/rules/listing.ts';
 import { suspendListings } from '../../features/listings/selling/suspension.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
@@ -92,6 +93,7 @@ export async function reportCopies(openHome: LocalHome): Promise<CopyReport[]> {
       lineages: await Promise.all(held.map(({ datasetId }) => lineageOf(openHome, datasetId))),
       previews: listings.flatMap(({ versions }) => versions.flatMap(({ listing }) => listing.preview ?? [])),
       isOnSale: hasOffer || listings.some((stored) => !newestListing(stored).ended),
+      isPublic: listings.map(newestListing).some(answersEveryMember),
       isDeleted: held.every(({ isDeleted }) => isDeleted),
     });
   }

@@ -8,7 +8,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Hex } from '../../base/bytes.ts';
 import type { LocalHome, TradingHome } from '../../platform/member/home/ports.ts';
-import { copiedDatasets, copyRecordOf, saveCopied } from '../../trade/datasets/copy-records.ts';
+import { type Copied, copiedDatasets, copyRecordOf, saveCopied } from '../../trade/datasets/copy-records.ts';
 import { requireDataset } from '../../trade/datasets/datasets.ts';
 import { loadDeletion } from '../../trade/datasets/deletion-records.ts';
 import { lineageOf, lineages, saveLineage } from '../../trade/datasets/lineage.ts';
@@ -54,13 +54,15 @@ export async function noteCopies(openHome: LocalHome, reports: readonly CopyRepo
   const orphans: Hex[] = [];
 
   for (const datasetId of new Set([...markedIds, ...bySource.keys()])) {
-    const { lineages: made = [], previews = [], isOnSale = false, isDeleted = true } = bySource.get(datasetId) ?? {};
+    const { lineages: made = [], previews = [], isOnSale = false, isPublic = false, isDeleted = true } = bySource.get(datasetId) ?? {};
     for (const lineage of made) if (!known.has(lineage.datasetId)) await saveLineage(openHome, { ...lineage, file: null, part: null });
     for (const preview of previews) await savePreviewSent(openHome, datasetId, JSON.stringify({ preview }));
 
     const before = await copyRecordOf(openHome, datasetId);
     const copyIds = [...new Set([...before.copyIds, ...made.map((lineage) => lineage.datasetId)])];
-    const copied = { ...before, copyIds, isOnSale: isOnSale || (before.isOnSale && starting.includes(datasetId)) };
+    const copied: Copied = { ...before, copyIds, isOnSale: isOnSale || (before.isOnSale && starting.includes(datasetId)) };
+    if (isPublic) copied.isPublic = true;
+    else delete copied.isPublic;
     if (!isDeepStrictEqual(copied, before)) await saveCopied(openHome, copied);
     if (!isDeleted && (await loadDeletion(openHome.documents, datasetId)) !== undefined) orphans.push(datasetId);
   }

@@ -29,6 +29,7 @@ export const copyReport = z.strictObject({
   previews: z.array(listingSchema.shape.preview),
   /** Whether a copy has an active listing, or an offer that has not ended. */
   isOnSale: z.boolean(),
+  isPublic: z.boolean(),
   isDeleted: z.boolean(),
 });
 export type CopyReport = z.infer<typeof copyReport>;

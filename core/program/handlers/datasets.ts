@@ -110,8 +110,7 @@ export function datasetHandlers(
     },
     'dataset.copyWithUnits': ({ datasetId, requestId, columns }, { signal }) =>
       copyForRequest(member, datasetId as Hex, requestId as Hex, columns, signal),
-    'dataset.publish': ({ datasetId, prove = false, acceptUnsealed }, caller) =>
-      publishDataset(member, datasetId as Hex, prove, { ...caller, acceptUnsealed }),
+    'dataset.publish': ({ datasetId, prove = false }, caller) => publishDataset(member, datasetId as Hex, prove, caller),
     'dataset.pause': async ({ datasetId }) => {
       await member.agenda.pause(jobOf(datasetId as Hex));
       return describeDatasetById(member, datasetId as Hex);
@@ -235,7 +234,6 @@ async function publishDataset(
   const { openHome, agenda } = member;
   requireUpgraded(openHome);
   const work = await tableOfDataset(openHome, datasetId, { signal: caller.signal });
-  await member.ownerPolicy.upload.requireAgreed(member, caller.acceptUnsealed, work);
   await agenda.attend(jobOf(work.datasetId), caller, prove ? { prove } : {});
   return { ...(await describeDatasetById(member, work.datasetId)), ...(prove ? { engine: await openHome.prover.engine() } : {}) };
 }

@@ -19,7 +19,7 @@ import type { OfferView } from '../../trade/operations/offers.ts';
 import { blockingErrors } from '../../trade/owner/blocking-errors.ts';
 import { offerContents } from '../../trade/owner/contents.ts';
 import { tableOfDataset } from '../../trade/owner/converted-dataset.ts';
-import { offeredData, partForOffer } from '../../trade/owner/offered-data.ts';
+import { partForOffer } from '../../trade/owner/offered-data.ts';
 import { loadActiveSale, passingPart, requireDraftPossible, requireSale, tryRequest } from '../../trade/owner/offers.ts';
 import { openRequests, requestMatches, wantedCounts } from '../../trade/owner/open-requests.ts';
 import { trialView } from '../../trade/owner/trial-view.ts';
@@ -66,18 +66,18 @@ export function offerHandlers(member: MemberContext) {
       requireUpgraded(openHome);
       return (await blockingErrors(openHome, query, { signal })).map(viewOfError);
     },
-    'offer.make': (query, caller) => makeOffer(member, query, { ...caller, acceptUnsealed: query.acceptUnsealed }),
-    'offer.continue': async ({ offerId, acceptUnsealed }, caller) => {
+    'offer.make': (query, caller) => makeOffer(member, query, caller),
+    'offer.continue': async ({ offerId }, caller) => {
       await requireSale(openHome, offerId);
-      return continueOffer(member, offerId, { ...caller, acceptUnsealed });
+      return continueOffer(member, offerId, caller);
     },
   } satisfies Partial<Handlers>;
 }
 
-/** Drafts an offer of a dataset, or of a part of it, and runs its job. The owner's policy may first demand consent to the upload. */
+/** Drafts an offer of a dataset, or of a part of it, and runs its job. */
 async function makeOffer(member: MemberContext, query: RequestOf<'offer.make'>, caller: Caller): Promise<OfferView> {
   const { openHome } = member;
-  const { requestId, datasetId, columns, part, acceptUnsealed, ...accepted } = query;
+  const { requestId, datasetId, columns, part, ...accepted } = query;
   requireUpgraded(openHome);
   // Start the prover's process now, so it loads on another core while the offer is checked.
   if (caller.isCommand) openHome.prover.engine().catch(() => undefined); // the proof reports a prover that does not start
@@ -85,8 +85,6 @@ async function makeOffer(member: MemberContext, query: RequestOf<'offer.make'>, 
   const source = await tableOfDataset(openHome, datasetId as Hex, { signal: caller.signal });
   requirePlainDataset(source);
   const choices = { ...accepted, columns: columns ?? undefined, part };
-  const plan = () => offeredData(openHome, requestId as Hex, source, choices, { signal: caller.signal });
-  await member.ownerPolicy.upload.requirePartAgreed(member, acceptUnsealed, plan, query.preview !== undefined);
   const { work, positions } = await partForOffer(openHome, requestId as Hex, source, choices, watchFor(caller, 'cut'));
   if (work !== source) member.changed('datasets');
 

@@ -140,16 +140,10 @@ async function withKeyMeanwhile({ openHome }: MemberContext, { signal }: Caller,
   }
 }
 
-async function publishDataset(
-  member: MemberContext,
-  job: Job,
-  watch: CallerWatch,
-  { isCommand, acceptUnsealed }: Caller,
-): Promise<Outcome> {
+async function publishDataset(member: MemberContext, job: Job, watch: CallerWatch, { isCommand }: Caller): Promise<Outcome> {
   const { openHome } = member;
   requireUpgraded(openHome);
   const table = await tableOfDataset(openHome, job.id as Hex, watch);
-  await member.ownerPolicy.upload.requireAgreed(member, acceptUnsealed, table);
   const { datasetId, state } = table;
   watch.begin(state);
   const work = await advanceTable(openHome, datasetId, watch);

@@ -1,10 +1,9 @@
-/** Opens the owner's feeds, and connects them to channels, fleets, recovery and the check of consent. */
+/** Opens the owner's feeds, and connects them to channels, fleets and recovery. */
 import { lastAcknowledgement } from '../../features/channels/selling/acknowledged.ts';
 import { examineChannel } from '../../features/channels/selling/backlog.ts';
 import { loadFeeds, type OpenFeeds } from '../../features/feeds/selling/feeds.ts';
 import { suppliedMachines } from '../../features/fleets/supplies/record.ts';
 import type { Selling } from '../../features/listings/selling/listings.ts';
-import { exposureWarning, requireAgreement } from '../../features/shares/consent/exposure.ts';
 import type { Sources } from '../../features/sources/sources.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
 
@@ -14,7 +13,6 @@ export function openFeeds(member: MemberContext, sources: Sources, selling: Sell
     member,
     sources,
     selling,
-    consent: { exposureWarning, requireAgreement },
     suppliedMachines,
     takesRevisions: async ({ listingId, shareId }) => (await lastAcknowledgement(openHome, listingId, shareId))?.takesRevisions === true,
     examineChannel: (feed, nowMs) => examineChannel({ member, selling }, feed, nowMs),

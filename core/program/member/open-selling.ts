@@ -1,4 +1,4 @@
-/** Opens the owner's side of listings, and connects it to channels and to the check of consent. */
+/** Opens the owner's side of listings, and connects it to channels. */
 import { receiptsOf } from '../../features/channels/rules/sender-state.ts';
 import { loadSenderState } from '../../features/channels/selling/acknowledged.ts';
 import { deliveredWithoutSale } from '../../features/channels/selling/delivered-periods.ts';
@@ -7,7 +7,6 @@ import { recallEnded } from '../../features/channels/selling/recall.ts';
 import { suppliedMachines } from '../../features/fleets/supplies/record.ts';
 import { Selling } from '../../features/listings/selling/listings.ts';
 import type { ListingChannels } from '../../features/listings/selling/ports.ts';
-import { requireAgreementFor } from '../../features/shares/consent/exposure.ts';
 import type { OnFault } from '../../platform/member/work/feature.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
 
@@ -18,5 +17,5 @@ export async function openSelling(member: MemberContext, onFault: OnFault): Prom
     deliveredWithoutSale: (stored, book) => deliveredWithoutSale(member.openHome, stored, book),
     recallEnded: (stored) => recallEnded(member, stored),
   };
-  return new Selling(member, { channels, requireAgreementFor }, onFault);
+  return new Selling(member, { channels }, onFault);
 }

@@ -28,6 +28,7 @@ export const migrations: readonly Migration[] = [
       () => import('./first-format/migrate.ts'),
       () => import('./private-originals.ts'),
       () => import('./unchosen-charts.ts'),
+      () => import('./unsealed-uploads.ts'),
     ],
   },
 ];

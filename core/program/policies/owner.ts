@@ -10,7 +10,6 @@ const sealedOffers = once(() => import('../../features/listings/selling/sealed-o
 const ownListings = once(() => import('../../features/listings/selling/own-listings.ts'));
 const orders = once(() => import('../../features/listings/rules/order.ts'));
 const periods = once(() => import('../../features/feeds/selling/delete-period.ts'));
-const exposure = once(() => import('../../features/shares/consent/exposure.ts'));
 
 export const ownerPolicy: OwnerPolicy = {
   async ofSale(sale) {
@@ -18,10 +17,6 @@ export const ownerPolicy: OwnerPolicy = {
     if (listed === undefined) return (await listedOffers()).unlistedSale(sale);
     if (listed.seal === undefined) return (await listedOffers()).listedSale(listed);
     return (await sealedOffers()).sealedSale({ ...listed, seal: listed.seal });
-  },
-  upload: {
-    requireAgreed: async (...args) => (await exposure()).requireAgreementFor(...args),
-    requirePartAgreed: async (...args) => (await exposure()).requireAgreementForPart(...args),
   },
   deletion: {
     async dropCaches(openHome, { ofFeed }) {

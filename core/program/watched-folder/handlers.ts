@@ -6,12 +6,9 @@
  */
 import { hash } from 'node:crypto';
 import { isCancelled } from '../../base/app-error.ts';
-import { say } from '../../base/sentence.ts';
-import { exposureWarning } from '../../features/shares/consent/exposure.ts';
 import { viewOfError } from '../../platform/hosting/link.ts';
 import type { Handlers, MemberContext, MemberEvents } from '../../platform/member/work/member-context.ts';
 import { tradesByVersion2 } from '../../platform/network-file/upgraded.ts';
-import { lineageOf } from '../../trade/datasets/lineage.ts';
 import type { WatchedFolderView } from '../../trade/operations/datasets.ts';
 import { POLL_MS, type WatchedFile, WatchedFolder } from './watched-folder.ts';
 
@@ -35,14 +32,6 @@ export async function openWatched(member: MemberContext, onFault: (error: unknow
     publish: async (id) => {
       if (openHome.isStandalone || !tradesByVersion2(openHome)) return;
       await agenda.add({ kind: 'dataset', id });
-      // If publishing would expose the data in a way that needs the owner's consent, the job stops and waits. Notify the owner of that.
-      const body = await exposureWarning(member, false, [await lineageOf(openHome, id)]);
-      if (body !== null)
-        host.notify('notice', {
-          about: { kind: 'dataset', id, side: 'owner' },
-          title: say`A file of the watched folder waits for you`,
-          body,
-        });
     },
     onChange: (file) => {
       if (file.state !== 'changing') host.notify('work', taskView(home, file));

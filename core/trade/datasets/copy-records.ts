@@ -14,6 +14,8 @@ const copiedSchema = z.strictObject({
   datasetId: hexOfLength(32),
   /** Whether the delegate may make an offer at any moment. The member then makes no exclusive offer of these readings. */
   isOnSale: z.boolean(),
+  /** Set if the delegate offers a copy to every member. */
+  isPublic: z.literal(true).exactOptional(),
   /** The dataset ids of the delegate's copies, and of the parts that were cut from them. */
   copyIds: z.array(hexOfLength(32)),
   /** Set from a correction of the readings until the delegate has stopped selling them. */

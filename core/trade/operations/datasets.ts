@@ -13,7 +13,6 @@ import { changesShape } from '../../dataset/table/changes.ts';
 import { noWindow, vault } from '../../platform/operations/operation.ts';
 import { pageView, searchRequest } from '../../platform/operations/page.ts';
 import {
-  acceptUnsealed,
   address,
   datasetRef,
   done,
@@ -400,7 +399,7 @@ export const datasetOperations = {
    * Otherwise each later offer proves the columns that it needs.
    */
   'dataset.publish': vault.task(
-    datasetRef.extend({ prove: z.boolean().exactOptional(), acceptUnsealed }),
+    datasetRef.extend({ prove: z.boolean().exactOptional() }),
     datasetView.extend({ engine: proofEngine.exactOptional() }),
   ),
   'dataset.pause': vault.action(datasetRef, datasetView),

@@ -16,7 +16,6 @@ import { contributorView } from '../../platform/operations/network.ts';
 import { noWindow, vault } from '../../platform/operations/operation.ts';
 import { pageRequest, pageView, searchRequest } from '../../platform/operations/page.ts';
 import {
-  acceptUnsealed,
   address,
   errorView,
   final,
@@ -206,13 +205,12 @@ export const offerOperations = {
     offeredData.extend({
       acceptOverlap: z.boolean().exactOptional(),
       acceptUnits: z.boolean().exactOptional(),
-      acceptUnsealed,
       preview: previewLevel.exactOptional(),
     }),
     offerView,
     { renewsMembership: true },
   ),
-  'offer.continue': vault.task(offerRef.extend({ acceptUnsealed }), offerView, { renewsMembership: true }),
+  'offer.continue': vault.task(offerRef, offerView, { renewsMembership: true }),
   /** Lists the trades of both sides. `wei` is the sum of the prices of all trades that pass the filters (offer-states.ts). */
   'offer.list': vault.query(
     searchRequest.extend({

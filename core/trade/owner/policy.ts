@@ -25,14 +25,12 @@ import { termsOfDataset } from '../datasets/terms-of-use.ts';
 import { claimOf } from '../market/previews/previews.ts';
 import { type DatasetWork, requirePlainDataset } from '../rules/datasets/dataset-record.ts';
 import { describedOffer } from '../rules/offer-description.ts';
-import type { Footprint } from '../rules/overlap.ts';
 import type { SaleKind, SaleWork } from '../rules/sale-record.ts';
 import { statedPrice } from '../rules/stated-price.ts';
 import { roundingOf } from '../rules/stated-rounding.ts';
 
 export interface OwnerPolicy {
   ofSale(sale: SaleKind): Promise<SalePolicy>;
-  readonly upload: UploadPolicy;
   readonly deletion: DeletionPolicy;
   /** Omits the requests that only one chosen owner can answer, because other owners would lock a deposit in vain. */
   openToAll<Request extends { readonly words: string }>(requests: readonly Request[]): Promise<Request[]>;
@@ -69,20 +67,6 @@ export interface DraftedOffer {
   /** All columns of the dataset. */
   readonly columns: readonly Column[];
 }
-
-/** Refuses an upload that would weaken what a feature protects, unless the owner has agreed to it. */
-export interface UploadPolicy {
-  /** It is called before a dataset, or a new preview of it, is uploaded. */
-  requireAgreed(member: MemberContext, hasAgreed: boolean | undefined, dataset: DatasetWork, hasNewPreview?: boolean): Promise<void>;
-  /** It is called before a part is cut for an offer. `plan` reads the table, so call it only if there is something to protect. */
-  requirePartAgreed(member: MemberContext, hasAgreed: boolean | undefined, plan: PartPlanner, hasNewPreview: boolean): Promise<void>;
-}
-
-/** Returns the readings that a part would hold, and the dataset that already holds them, if there is one. */
-export type PartPlanner = () => Promise<{
-  readonly planned: { readonly footprint: Footprint };
-  readonly existing: DatasetWork | undefined;
-}>;
 
 /** Ends what features have built on a dataset that the user deletes, such as a sale at a fixed price. Every method is safe to repeat. */
 export interface DeletionPolicy {

@@ -65,11 +65,6 @@ export interface RoutingPorts {
    * Returns undefined for any other call.
    */
   askBothHomes?(name: ChannelName, request: Record<string, unknown>, context: CallContext): Promise<unknown> | undefined;
-  /**
-   * Runs `handle`. If the call can send readings to another member, the vault and the delegate also exchange their outlets, the records of
-   * which readings each has already sent (outlet-calls.ts).
-   */
-  withOutlets?(name: ChannelName, request: Record<string, unknown>, handle: () => Promise<unknown>): Promise<unknown>;
   /** Lets the delegate suspend its listings of the readings that a new version of a dataset has corrected. */
   afterNewVersion?(): Promise<void>;
   /** @throws AppError `FILE_TOKEN_UNKNOWN` */
@@ -139,8 +134,7 @@ export class CallRouting {
     const { whileLocked, atFirstStart, cancellable } = contract[name];
     if (!whileLocked && !(atFirstStart && this.#ports.isFirstStart?.())) this.#ports.requireUnlocked();
     const work = async (context: CallContext) => {
-      const handle = () => this.#handle(name, request, context);
-      const response = contract[name].response.safeParse(await (this.#ports.withOutlets?.(name, request, handle) ?? handle()));
+      const response = contract[name].response.safeParse(await this.#handle(name, request, context));
       if (name === 'dataset.import' && request.update !== undefined) await this.#ports.afterNewVersion?.();
       if (response.success) return response.data;
       this.#ports.log(`the answer to ${name} does not match the contract: ${response.error.issues.map(describeIssue).join('; ')}`);

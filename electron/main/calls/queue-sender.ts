@@ -13,7 +13,6 @@ import type { ResponseOf } from '../../../core/platform/operations/table.ts';
 import { transientErrors } from '../../../core/platform/rules/messages/service-ports.ts';
 import type { Tasks } from '../services/tasks.ts';
 import type { CallContext } from './call-routing.ts';
-import { withOutlets } from './outlet-calls.ts';
 import { addListing, type HomePorts, homesOf, inHomeOfShare, ownListings, type SellingHomes } from './sale-calls.ts';
 
 type QueueEntry = NonNullable<ResponseOf<'queue.take'>>;
@@ -64,7 +63,7 @@ export class QueueSender {
       const send = () =>
         decision.kind === 'share' ? sendShare(homes, decision.request) : sendListing(homes, decision.request, isRepeated);
       try {
-        return { outcome: await withOutlets(homes.copies, profile, kind, send) };
+        return { outcome: await send() };
       } catch (failure) {
         const error = viewOfError(failure);
         const isInterrupted = interruptions.includes(error.code);

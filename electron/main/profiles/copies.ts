@@ -51,7 +51,6 @@ export class Copies {
       await this.#mutexOf(profile, async () =>
         this.#askDelegate(profile, 'takeCopy', await this.#askVault(profile, 'grantCopy', sale.datasetId)),
       );
-      await this.exchangeOutlets(profile);
       signal.throwIfAborted();
       const { limit } = await this.#askVault<{ limit: string }>(profile, 'listing.deposits', {});
       await this.#askDelegate(profile, 'listing.limitDeposits', { limit });
@@ -94,31 +93,7 @@ export class Copies {
 
   /** Brings the vault and the delegate of every profile up to date with each other. Call this after each unlock. */
   async reconcileAll(): Promise<void> {
-    for (const { id } of this.#ports.installation.state.profiles) {
-      if (!this.#ports.delegates.has(id)) continue;
-      await this.reconcile(id);
-      await this.exchangeOutlets(id);
-    }
-  }
-
-  /**
-   * Lets the vault and the delegate exchange their outlets, the records of which readings each has sent, and how.
-   * Readings are sent either sealed (only the partner can read them) or unsealed (the operator can too), and the user is warned before the
-   * same readings are sent both ways. If nothing is sealed yet, only the planning of a new share (`isForPlan`) needs this exchange.
-   * A failure is only logged, and each side keeps its earlier information, so the vault's datasets stay usable without the delegate's
-   * process.
-   */
-  async exchangeOutlets(profile: string, { isForPlan = false } = {}): Promise<void> {
-    if (!this.#ports.delegates.has(profile)) return;
-    const vault = (method: string, value: unknown = {}) => this.#askVault(profile, method, value);
-    const delegate = (method: string, value: unknown = {}) => this.#askDelegate(profile, method, value);
-    try {
-      if (!isForPlan && !(await vault('hasSeals')) && !(await delegate('hasSeals'))) return;
-      await vault('noteOutlets', await delegate('reportOutlets'));
-      await delegate('noteOutlets', await vault('reportOutlets'));
-    } catch (error) {
-      this.#ports.log(`the sealed and unsealed readings were not compared: ${viewOfError(error).code}`);
-    }
+    for (const { id } of this.#ports.installation.state.profiles) if (this.#ports.delegates.has(id)) await this.reconcile(id);
   }
 
   /**

@@ -105,9 +105,8 @@ export class Tasks {
       return result;
     } catch (error) {
       const view = viewOfError(error);
-      // Two error codes are not failures. With `READINGS_SEALED`, the window asks the user for confirmation, and then starts a new task.
       // With `AUTHORITIES_WAITING`, the action is a proposal that the network's other operators must still approve.
-      if (view.code === 'CANCELLED' || view.code === 'READINGS_SEALED') end('cancelled', null);
+      if (view.code === 'CANCELLED') end('cancelled', null);
       else if (view.code === 'AUTHORITIES_WAITING') end('proposed', null);
       else end('failed', view);
       throw error;

@@ -20,7 +20,6 @@ import {
 } from '../../../core/program/copies/delegate-copies.ts';
 import { copyGrant, datasetIds } from '../../../core/program/copies/messages.ts';
 import type { ReopeningProgram } from '../../../core/program/member/reopening-program.ts';
-import { outletHandlers } from '../outlet-handlers.ts';
 
 /**
  * The operations on listings, which are datasets with a price. They normally run in the vault, the process with the profile's keys, but the
@@ -79,7 +78,6 @@ export async function aboutInProfile(program: ReopeningProgram, about: AboutView
 
 export function copyHandlers(program: ReopeningProgram, call: Call): Handlers {
   return {
-    ...outletHandlers((work) => program.use(({ member }) => work(member))),
     takeCopy: (grant: unknown) => inHome(program, (home) => takeCopy(home, copyGrant.parse(grant))),
     reportCopies: () => inHome(program, reportCopies),
     salePrices: () => inHome(program, salePrices),

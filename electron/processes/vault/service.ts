@@ -34,7 +34,6 @@ import { readingsBeingProved } from '../../../core/trade/owner/unproved-readings
 import { serviceLabel } from '../../service-text.ts';
 import { collectingReporter } from '../collecting-report.ts';
 import { homeConfig, operationHandlers, prepareHosting } from '../member-service.ts';
-import { outletHandlers } from '../outlet-handlers.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
 import { remoteWorkers } from './workers.ts';
 
@@ -121,7 +120,6 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
         return noteCopies(openHome, reports, starting);
       },
       noteSuspended: (ids: unknown) => noteSuspended(openHome, datasetIds.parse(ids)),
-      ...outletHandlers(async (work) => work(member)),
       coinsForDelegate: async () => String(await totalBalance(openHome, openHome.keysOf(0).account.address)),
       grantDelegate: async (value: unknown) => {
         const { name, coins } = z.strictObject({ name: shortName, coins: wei }).parse(value);

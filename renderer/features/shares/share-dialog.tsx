@@ -13,7 +13,7 @@ import { addressWarning } from '../../../core/platform/rules/network/address-war
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { english } from '../../../electron/language.ts';
 import { sampleNetworkName } from '../../../electron/views.ts';
-import { agreesToUnsealed, useAction, useCall, useTask } from '../../api/client.ts';
+import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useApp, useProfile } from '../../app/state.tsx';
@@ -172,23 +172,17 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
   const usesCoins = useUsesCoins();
   const [draft, setDraft] = useField('share.draft', () => shareDraftOf(range, zone, language));
   const limits = parseShareLimits(draft, zone, language);
-  const [unsealed, setUnsealed] = useState(false);
   const [withPast, setWithPast] = useState(false);
   const beginsNow = subject.datasetId === undefined && draft.from.trim() === '';
-  const { plan, error, planned } = usePlan(
-    limits && { ...subject, ...limits, ...(beginsNow && withPast && { fromMs: 0 }), ...(unsealed && { unsealed }) },
-  );
+  const { plan, error, planned } = usePlan(limits && { ...subject, ...limits, ...(beginsNow && withPast && { fromMs: 0 }) });
   const conditions = useConditionsConsent(error === null ? plan : undefined);
   const save = async (choice: ShareChoice, shown: SharePlanView) => {
-    const { exposure } = shown;
-    if (exposure !== null && !(await agreesToUnsealed(exposure))) return;
     const request = {
       ...choice,
       ...conditions.consent,
       ...keep.consent,
       with: partner.trim(),
       admits: admission.isWanted,
-      acceptUnsealed: exposure !== null,
     };
     const making = isOffline ? queuing.run({ ...request, plan: shown }) : adding.run({ ...request, from: sender.from });
     const made = await making.catch(() => null); // the dialog shows the error
@@ -241,11 +235,6 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
               />
             </Fields>
             {children}
-            {(limits?.price ?? '0') === '0' && (
-              <Checkbox isSelected={unsealed} onChange={setUnsealed} help={t('unsealed.help')}>
-                {t('unsealed')}
-              </Checkbox>
-            )}
           </Stack>
         </Disclosure>
         <ErrorPanel error={error} compact />

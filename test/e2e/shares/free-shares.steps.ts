@@ -49,14 +49,6 @@ test('the owner reads what others can see, and gets an invitation with its mail'
   await says(owner, /^Choose “End share” under Shares/);
   await expectFoldedLimits(owner);
   await expectGoodLayout(owner, 'share-dialog');
-  const dialog = owner.window.getByRole('dialog');
-  await dialog.getByText('Time, price and more').click();
-  await dialog.getByText('Share without a seal').click();
-  await says(owner, 'This share is not sealed, so the operator of the network can read it.');
-  expect(await dialog.getByText(aLimit).count()).toBe(0);
-  await bilingualPicture(owner, 'share-unsealed');
-  await dialog.getByText('Share without a seal').click();
-  await expectFoldedLimits(owner);
   // Without an admission, the newcomer waits for the operator, as in a network that runs elsewhere.
   ownersClicks += await clicksDuring(owner, async () => {
     await invite('pump');

@@ -29,13 +29,12 @@ export const application = async () =>
 export const chart = () => scene.partner.window.locator('canvas').first().waitFor(patience);
 export const code = () => scene.partner.window.getByText(/^[0-9A-F]{4}(-[0-9A-F]{4}){5}$/).innerText(patience);
 
-/** Finishes the open dialog, whose field for the partner has the focus. `unseals` is set if a sealed share has the same readings. */
-export async function invite(file: string, { unseals = false } = {}): Promise<void> {
+/** Finishes the open dialog, whose field for the partner has the focus. */
+export async function invite(file: string): Promise<void> {
   const { type, press } = handsAt(scene.owner.window);
   await type({ Partner: 'Maker' });
   await willSaveTo(scene.owner.app, fileOf(file));
   await press('Save the invitation');
-  if (unseals) await press('Send without a seal');
   await says(scene.owner, 'Send the invitation');
 }
 

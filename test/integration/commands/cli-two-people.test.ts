@@ -111,8 +111,6 @@ describe('two people with two homes', () => {
     const imported = await ada.does(`dataset import ${at('data.csv')} --for ${requirement} --pseudonym 0`);
     const dataset = /^dataset (0x[0-9a-f]{64})$/m.exec(imported)?.[1] as string;
     expect(await ada.does(`dataset publish ${dataset} --proofs`)).toContain('Every reading is proved');
-    await ada.does(`listing add ${dataset} --accept-unsealed`, /^--accept-unsealed has no effect: the command did not need it.*\n$/);
-    await ada.does(`listing remove ${dataset}`);
     const checked = await ada.does(`offer check ${requirement.slice(0, 8)} ${dataset.slice(2, 8)}`);
     expect(checked).toContain('The data meets the request.');
     const made = await ada.does(`offer make ${requirement} ${dataset} --whole`);

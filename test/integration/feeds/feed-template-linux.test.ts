@@ -74,11 +74,7 @@ test('warns if a change means that the feed does not fit its template', async ()
 });
 
 test('at a terminal, the owner answers questions and sees what will be sent before agreeing', async () => {
-  const { screen, code } = await atTerminal(
-    plant,
-    [...add('asked'), '--accept-unsealed'],
-    ['', '', 'press.state', 'press.count', '', 'yes', 'yes'],
-  );
+  const { screen, code } = await atTerminal(plant, add('asked'), ['', '', 'press.state', 'press.count', '', 'yes', 'yes']);
   expect(screen).toMatch(/press.recipe \(last value: 7\).*has texts, but.*°C\. Is that right/s);
   expect(screen).toMatch(/press.count as "Strokes".*Price: free.*when the machine ran.*Start this feed\?.*Send the link/s);
   expect(code).toBe(0);

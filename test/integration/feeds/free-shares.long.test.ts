@@ -250,7 +250,7 @@ describe('a sealed share', () => {
     const { error } = await owner.tries('listing', 'add', restoredId, '--price', '1');
     expect(error).toMatchObject({ code: 'DATASET_SEALED', remedy: expect.stringContaining('cut a part') });
     const part = await owner.cli('dataset', 'cut', restoredId);
-    const { link } = await owner.cli('listing', 'add', part.datasetId, '--price', '1', '--check-on-delivery', '--accept-unsealed');
+    const { link } = await owner.cli('listing', 'add', part.datasetId, '--price', '1', '--check-on-delivery');
     expect(await maker.cli('catalogue', 'buy', link, '--price', '1', '--wait', '180')).toMatchObject({ order: 'paid' });
   });
 });

@@ -1,4 +1,4 @@
-/** An operator with every secret of its network, and all traffic, reads an unsealed share and fails on sealed ones. */
+/** An operator with every secret of its network, and all traffic, fails to read shares. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Hex, toHex } from '../../../core/base/bytes.ts';
@@ -67,7 +67,8 @@ async function share(data: string, partner: Person, name: string, ...options: st
     ...options,
   );
   const table = scene.at(`${name}.csv`);
-  const { code } = await partner.cli('share', 'accept', file, '--into', table);
+  const price = options[0] === '--price' ? options : [];
+  const { code } = await partner.cli('share', 'accept', file, '--into', table, ...price);
   return { shareId, listingId, table, code };
 }
 
@@ -104,11 +105,20 @@ function isInTraffic(secret: Uint8Array | string): boolean {
 
 const send = (hour: number) => sendLines(source, `press spindleheat=${hour} ${3600 * (firstHour + hour)}`);
 
-test('the operator reads an unsealed share, and both sides are told so', async () => {
-  const { offer, shareId } = await shareDataset('coolant', 'Old', '--unsealed');
-  expect(await readWith(offer.datasetId, [offer])).toEqual(['time', 'coolant (kPa)']);
+test('the operator cannot read a share with a price, and both sides are told who can', async () => {
+  const { offer, shareId } = await shareDataset('coolant', 'Priced', '--price', '1');
+  expect(await readWith(offer.datasetId, [offer])).toBeNull();
+  expect(await operator.read(offer.datasetId, [innerKeyOf(owner.account, offer.datasetId)])).toEqual(['time', 'coolant (kPa)']);
   expect(JSON.parse(offer.words)).toMatchObject({ extent: { rows: 2 }, rounding: { count: 1 } });
-  for (const side of [plant, maker]) expect(await side.share(shareId)).toMatchObject({ sealed: false, readers: { level: 'operator' } });
+  for (const side of [plant, maker])
+    await expect.poll(() => side.share(shareId), patiently).toMatchObject({ sealed: true, readers: { level: 'partners' } });
+
+  const plan = () => plant.run('share', 'add', offer.datasetId, '--with', 'Lab', '--dry-run');
+  expect((await plan()).errors).toBe('');
+  const listed = await plant.run('listing', 'add', offer.datasetId, '--price', '2', '--check-on-delivery');
+  expect(listed.output).toContain('also the operator posing as a buyer');
+  expect((await plan()).errors).toContain('any member, including the operator, can get them');
+  expect((await plant.share(shareId)).readers.text).toContain('You also sell some or all of these readings');
 });
 
 test('the operator cannot read a sealed dataset, whose offer and size say nothing about its table', async () => {

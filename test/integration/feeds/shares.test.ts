@@ -109,7 +109,7 @@ test('only the confirmed partner gets the chosen rows, without any coins', async
   const [{ requestId }] = await eve.cli('catalogue', 'orders');
   const sold = (await eve.cli('catalogue', 'show', link)).datasetId;
   expect(await plant.tries('offer', 'make', requestId, sold)).toMatchObject(failure('DATASET_SEALED'));
-  await plant.cli('dataset', 'publish', datasetId, '--accept-unsealed');
+  await plant.cli('dataset', 'publish', datasetId);
   expect(await plant.tries('offer', 'make', requestId, datasetId, '--whole')).toMatchObject(failure('OFFER_FOR_SHARE'));
   expect(await eve.cli('request', 'offers', requestId)).toEqual([]);
 });
@@ -211,7 +211,7 @@ test('a named partner signs for its delegate, and nobody else can use or replace
 });
 
 test("a share with a price needs the partner's consent, even if the invitation was edited to say it is free", async () => {
-  priced = await share(datasetId, 'Priced', '--price', '2', '--original', '--accept-unsealed');
+  priced = await share(datasetId, 'Priced', '--price', '2', '--original');
   expect(await lab.tries('share', 'accept', edited(priced.file, { price: '0' }))).toMatchObject({
     state: 'needs-consent',
     price: '2',
@@ -269,12 +269,12 @@ test('after the owner refuses a buyer, an unlisted listing keeps its other buyer
 
 test('sharing a feed that is on sale creates a separate feed for partners', async () => {
   const columns = ['--source', 'press', '--columns', 'press.heat=heat', '--period', '1h', '--price', '1'];
-  expect(await plant.cli('feed', 'add', 'Heat', ...columns, '--unlisted', '--ask-me', '--accept-unsealed')).toMatchObject({
+  expect(await plant.cli('feed', 'add', 'Heat', ...columns, '--unlisted', '--ask-me')).toMatchObject({
     admits: 'link',
     needsApproval: true,
   });
-  expect(await share('Heat', 'Twin', '--price', '3', '--accept-unsealed')).toMatchObject({ title: 'Heat (2)', columns: ['heat'] });
-  const second = await share('Heat', 'Second', '--accept-unsealed');
+  expect(await share('Heat', 'Twin', '--price', '3')).toMatchObject({ title: 'Heat (2)', columns: ['heat'] });
+  const second = await share('Heat', 'Second');
   expect(second).toMatchObject({ title: 'Heat (2)', price: '3' });
   expect(await lab.tries('share', 'accept', second.file, '--price', '3')).toMatchObject({ state: 'needs-consent' });
 });
@@ -283,7 +283,7 @@ test('a share of mean values does not reuse a feed of maximum values', async () 
   const means = ['--columns', 'press.heat=heat', '--period', '1h', '--every', '1min', '--take', 'mean'];
   await plant.start();
   await send(3);
-  await plant.cli('feed', 'add', 'Peaks', '--source', 'press', ...means, '--column-take', 'heat=max', '--price', '1', '--accept-unsealed');
+  await plant.cli('feed', 'add', 'Peaks', '--source', 'press', ...means, '--column-take', 'heat=max', '--price', '1');
   const { listingId } = await share('Peaks', 'Maxima');
   expect((await share('source:press', 'Means', ...means)).listingId).not.toBe(listingId);
   await plant.stop();
@@ -292,7 +292,7 @@ test('a share of mean values does not reuse a feed of maximum values', async () 
 test('a restore from the recovery phrase finds the shares of datasets, without their partners', async () => {
   const restored = await scene.withPhraseOf(plant, 'restored');
   expect(await restored.cli('identity', 'restore')).toMatchObject({ missing: [] });
-  expect(await restored.share(priced.shareId)).toMatchObject({ state: 'ended', sealed: false });
+  expect(await restored.share(priced.shareId)).toMatchObject({ state: 'ended', sealed: true });
   expect(await restored.share(part.shareId)).toMatchObject({ state: 'asking', partner: null, delivered: 1, sealed: true });
   const { code } = await maker.share(part.shareId);
   expect(await restored.cli('share', 'confirm', part.shareId, '--code', code)).toMatchObject({ state: 'active' });
@@ -326,7 +326,7 @@ test('both sides see that the owner has transferred its coin allowance away, and
   await openHome.outbox.perform('pass-on', account, { method: 'transfer', to, value: await openHome.coins(account.address) });
   await openHome.close();
 
-  const { shareId, confirming } = await shareFromWorkshop('Spent', '--unsealed', '--accept-unsealed');
+  const { shareId, confirming } = await shareFromWorkshop('Spent');
   const why = `The owner's account ${account.address} has no coins, and even a free share needs a tiny amount.`;
   expect(confirming.output).toContain(`WARNING  ${why}`);
   await workshop.start();
@@ -338,7 +338,7 @@ test('both sides see that the owner has transferred its coin allowance away, and
   expect(output).not.toContain('phone');
 
   await scene.withOperator((operator) => operator.fund(account.address, 10n ** 16n));
-  await expect.poll(() => maker.share(shareId), patiently).toMatchObject({ state: 'delivered', readers: { level: 'operator' } });
+  await expect.poll(() => maker.share(shareId), patiently).toMatchObject({ state: 'delivered', readers: { level: 'partners' } });
   await workshop.stop();
 });
 

@@ -125,11 +125,11 @@ test('a skipped hour is not sent after a restart, and an incomplete hour is sent
   expect(periods[current]).toMatchObject({ state: 'no-data', reason: expect.stringContaining('you chose not to send it') });
 });
 
-test('an unsealed feed sells the hours from before a column was added, too', async () => {
-  const columns = ['--source', 'hall', '--columns', 'press.heat=heat', '--check-on-delivery', '--accept-unsealed'];
+test('a public feed sells the hours from before a column was added, too', async () => {
+  const columns = ['--source', 'hall', '--columns', 'press.heat=heat', '--check-on-delivery'];
   const { link } = await plant.cli('feed', 'add', 'sold', ...columns, '--period', '1h', '--grace', '1s', '--price', '0.1');
   await expect.poll(() => periodsOf('sold'), patiently).toMatchObject([{ state: 'waiting' }, {}, {}]);
-  await plant.cli('feed', 'change', 'sold', '--add-columns', 'press.oil=oil', '--accept-unsealed');
+  await plant.cli('feed', 'change', 'sold', '--add-columns', 'press.oil=oil');
   await maker.cli('subscription', 'add', link, '--budget', '0.1', '--from', at(0), '--until', at(100), '--into', scene.at('sold.csv'));
   await expect.poll(() => rowsIn('sold.csv'), patiently).toEqual({ 68: 60 });
 });

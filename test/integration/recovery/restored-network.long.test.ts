@@ -436,7 +436,7 @@ test('ended shares keep their delivered data, and only shares with a price leave
   };
   const sealed = await share('sealed', { source: 'press', fromMs: 0 });
   const { price } = terms;
-  const priced = await share('priced', { source: 'press', fromMs: 0, price, acceptUnsealed: true }, { price, budget: String(9n * PRICE) });
+  const priced = await share('priced', { source: 'press', fromMs: 0, price }, { price, budget: String(9n * PRICE) });
   const dataset = await share('dataset', { datasetId });
   const shares = [sealed, priced, dataset];
   await maker.call('fleet.create', { name: 'presses', like: sealed.listingId, path: at('fleet') });

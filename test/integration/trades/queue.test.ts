@@ -80,7 +80,7 @@ test('a command cancels an offer with its upload, and a failed command queues no
 
 test('cancelling during signing fails if the transaction is sent, and succeeds only if it is not sent', async () => {
   const datasetId = await importReadings('Kiln');
-  await owner.call('dataset.publish', { datasetId, acceptUnsealed: true });
+  await owner.call('dataset.publish', { datasetId });
   const offerHeld = holdBeforeSigning(owner);
   const offering = Promise.allSettled([owner.call('offer.make', { requestId, datasetId, columns: null, part: { whole: true } })]);
   expect(await Promise.race([offerHeld, offering])).toBeUndefined();
@@ -102,7 +102,7 @@ test('cancelling during signing fails if the transaction is sent, and succeeds o
 
 test('a command whose listing is signed but unsent says so, and its retry makes no second listing', async () => {
   const datasetId = await importReadings('Pump');
-  await owner.call('dataset.publish', { datasetId, acceptUnsealed: true });
+  await owner.call('dataset.publish', { datasetId });
   const { replaces: _, ...request } = { ...listing, datasetId };
   const add = () => owner.call('listing.add', request, { isCommand: true });
   for (const proxy of net.services.proxies) await net.stop(proxy);
@@ -116,7 +116,7 @@ test('a command whose listing is signed but unsent says so, and its retry makes 
 });
 
 test('a queued listing is either cancelled or sent, never both, and one restored from a backup is not sent', async () => {
-  const request = { ...listing, datasetId: await importReadings('Press'), acceptUnsealed: true };
+  const request = { ...listing, datasetId: await importReadings('Press') };
   const entry = await owner.call('queue.listing', request);
   await owner.call('queue.cancel', entry);
   expect(await owner.call('queue.take', entry)).toBeNull();
@@ -132,14 +132,4 @@ test('a queued listing is either cancelled or sent, never both, and one restored
   rmSync(join(net.owner.home, 'share-epoch'));
   expect(await owner.call('queue.take', entry)).toBeNull();
   expect(await cancel(owner, 'listing')).toMatchObject({ state: 'failed', error: { code: 'QUEUE_OUTDATED' } });
-});
-
-test('a queued sealed share protects its readings, also from an earlier consent', async () => {
-  const datasetId = await importReadings('Dryer');
-  const earlier = await owner.call('queue.listing', { ...listing, datasetId, acceptUnsealed: true });
-  await owner.call('queue.share', { datasetId, with: 'Lab', admits: false, plan: await owner.call('share.plan', { datasetId }) });
-  const refusal = { code: 'READINGS_SEALED', message: expect.stringContaining('Dryer') };
-  await expect(owner.call('dataset.publish', { datasetId })).rejects.toMatchObject(refusal);
-  await expect(owner.call('queue.listing', { ...listing, datasetId })).rejects.toMatchObject(refusal);
-  expect(await owner.call('queue.take', earlier)).toMatchObject({ decision: { request: { acceptUnsealed: false } } });
 });

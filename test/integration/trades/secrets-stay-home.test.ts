@@ -235,7 +235,7 @@ test('the search finds the secrets of the workbook once the owner adds the origi
 });
 
 test('a queued listing is not sent once its readings are corrected', async () => {
-  const listing = { datasetId: watchedId, price: '1', keywords: [], replaces: null, acceptUnsealed: true };
+  const listing = { datasetId: watchedId, price: '1', keywords: [], replaces: null };
   const update = (path: string, mode: 'add' | 'correct') =>
     app.call('dataset.import', { path, columns: ['Temperature', 'Shift'], pseudonymIndex: 0, update: { datasetId: watchedId, mode } });
   const { id } = await app.call('queue.listing', listing);

@@ -26,7 +26,6 @@ const nothing = async () => undefined;
 const ownerPolicy: OwnerPolicy = {
   ofSale: async (sale) => plainSale(sale),
   deletion: { dropCaches: nothing, endLocally: nothing, wasOnSale: async () => false, endAtNodes: nothing },
-  upload: { requireAgreed: nothing, requirePartAgreed: nothing },
   openToAll: async (requests) => [...requests],
 };
 

@@ -44,7 +44,7 @@ export const checks: readonly Check[] = [
     when: 'daily',
     violations: ({ invitedFleet }) => wrongPeriods(invitedFleet, 'reached'),
   },
-  { name: 'no sealed dataset is uploaded without its seal', when: 'daily', violations: unsealedFiles },
+  { name: 'no dataset is uploaded without its seal', when: 'daily', violations: unsealedFiles },
   { name: 'a box opens only for the partner', when: 'daily', violations: wrongBoxes },
   { name: 'the chain shows nothing unproved of a sealed share', when: 'daily', violations: publishedColumns },
   { name: 'coins add up', coversFleetAlone: true, when: 'daily', violations: wrongBalances },

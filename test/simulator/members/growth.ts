@@ -49,7 +49,7 @@ export function sampleOfDay({ owners, lastingShare }: World, before: Cost, after
   const files = owners.flatMap(({ home }) => readdirSync(home, { recursive: true, encoding: 'utf8' }));
   // The part of a sealed share stays too, until its owner deletes it.
   const shares = owners.flatMap((owner) => owner.shares);
-  const parts = shares.flatMap(({ isSealed, datasetId }) => (isSealed && datasetId !== null ? datasetId.slice(2) : []));
+  const parts = shares.flatMap(({ isFree, datasetId }) => (isFree && datasetId !== null ? datasetId.slice(2) : []));
   const counted = files.filter((path) => !path.startsWith('journals') && !parts.some((id) => path.includes(id)));
   const fileKinds = counted.map((path) => path.replaceAll(/(0x)?[0-9a-f]*\d[0-9a-f]*/g, '*'));
   const callKinds = [...after.calls].flatMap(([kind, count]) => Array<string>(count - (before.calls.get(kind) ?? 0)).fill(kind));

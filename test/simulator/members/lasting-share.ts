@@ -26,7 +26,7 @@ export class LastingShare {
     const { owner, partner } = this;
     const choice = { feed: owner.feed.name, fromMs: startOfDay(0), with: partner.name, path: this.#path };
     const { shareId, listingId } = await owner.call('share.add', choice);
-    this.given = { shareId, listingId: listingId as Hex, datasetId: null, firstDay: 0, isSealed: true, partner: partner.address };
+    this.given = { shareId, listingId: listingId as Hex, datasetId: null, firstDay: 0, isFree: true, partner: partner.address };
     owner.shares.push(this.given);
     const { code } = await this.#accept();
     await owner.call('share.confirm', { shareId, code: code as string });

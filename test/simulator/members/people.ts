@@ -25,7 +25,7 @@ export interface GivenShare {
   readonly datasetId: Hex | null;
   readonly firstDay: number;
   /** What the owner has chosen. */
-  readonly isSealed: boolean;
+  readonly isFree: boolean;
   /** The confirmed partner, or the delegate that has its mandate. */
   partner?: Hex;
   /** The newest block at the time when the program called the share ended. */
@@ -94,7 +94,7 @@ export class Owner extends Computer {
     const { columns } = await this.call('feed.get', { name: NAME });
     // An attempt that has failed may have added the column.
     const addColumns = SERIES.slice(columns.length, this.feed.columns + 1).map(columnOf);
-    this.feed.columns = (await this.call('feed.change', { name: NAME, addColumns, acceptUnsealed: true })).columns.length;
+    this.feed.columns = (await this.call('feed.change', { name: NAME, addColumns })).columns.length;
     this.owedDays = [];
   }
 

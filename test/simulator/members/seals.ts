@@ -1,4 +1,4 @@
-/** Looks at the shares as the operator could: at the storage nodes' files and at the chain. What it finds of unsealed ones tests the search. */
+/** Looks at the shares as the operator could: at the storage nodes' files and at the chain. What it finds of priced ones tests the search. */
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { fromHex, type Hex, toHex } from '../../../core/base/bytes.ts';
@@ -6,36 +6,29 @@ import { decodeSourceContext } from '../../../core/crypto/context.ts';
 import { fileLabelOf } from '../../../core/crypto/file-stream.ts';
 import { decapsulate } from '../../../core/crypto/identity-encryption.ts';
 import { decodeHeader, decodeIdentityKey } from '../../../core/crypto/scheme-encodings.ts';
-import { periodOfSalt } from '../../../core/features/feeds/rules/period-salt.ts';
 import { columnsHash } from '../../../core/features/listings/rules/delivery.ts';
 import { partnerKeyOf } from '../../../core/features/listings/rules/seals/partner-key.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { PayloadIsSealed, readPayload } from '../../../core/platform/tables/payload-file.ts';
 import { datasetDocument, type ReadyDataset } from '../../../core/trade/rules/datasets/dataset-record.ts';
 import { openInnerKey } from '../../../core/trade/rules/seals/inner-key.ts';
-import { type GivenShare, SERIES, UNIT } from './people.ts';
+import { SERIES, UNIT } from './people.ts';
 import type { Snapshot, Trade } from './snapshot.ts';
 import type { World } from './world.ts';
 
 /** The hashes of the files and grants that have been checked. */
 const checked = new Set<string>();
 
-const belongsTo = ({ listingId, datasetId }: GivenShare, dataset: ReadyDataset) =>
-  datasetId === dataset.datasetId || periodOfSalt(listingId, dataset.salt) !== null;
-
-/** The share decides what must be sealed, because the fault could be in the dataset's own mark. */
 export async function* unsealedFiles({ owners, folder }: World) {
   for (const owner of owners.filter(({ isRunning }) => isRunning)) {
     const { openHome } = await owner.member();
     for (const dataset of await openHome.records(datasetDocument)) {
       if (dataset.state !== 'ready') continue;
-      const share = owner.shares.find((each) => belongsTo(each, dataset));
-      if (share === undefined || checked.has(dataset.ciphertextHash)) continue;
+      if (checked.has(dataset.ciphertextHash)) continue;
       const [file] = globSync(`company-*/proxy-*/ciphertexts/${dataset.ciphertextHash.slice(2)}`, { cwd: folder });
       if (file === undefined) continue;
       checked.add(dataset.ciphertextHash);
-      const isRead = await canBeRead(join(folder, file), dataset, openHome);
-      if (isRead === share.isSealed) yield `the operator ${isRead ? 'reads' : 'cannot read'} "${dataset.name}" of ${owner.name}`;
+      if (await canBeRead(join(folder, file), dataset, openHome)) yield `the operator reads "${dataset.name}" of ${owner.name}`;
     }
   }
 }
@@ -67,7 +60,7 @@ const datasetsByKey = new Map<Hex, Hex>();
 /** Tries each box with every member's key for that listing, and with the key of its enrolment. */
 export async function* wrongBoxes(observed: World & Snapshot) {
   for (const { trade, share } of offersOfShares(observed)) {
-    if (!share.isSealed || checked.has(trade.grantHash)) continue;
+    if (!share.isFree || checked.has(trade.grantHash)) continue;
     checked.add(trade.grantHash);
     const { offerId, words, datasetId } = trade;
     for (const { name, address, keys } of [...observed.members, ...observed.gateways]) {
@@ -103,7 +96,7 @@ export function* publishedColumns(observed: World & Snapshot) {
   for (const { trade, share } of offersOfShares(observed)) {
     const shown = shownBy(trade);
     const expected = ['the extent', ...(trade.day === null ? [] : ['a unit', 'the hash of the columns'])];
-    if (share.isSealed) for (const what of shown) yield `the chain shows ${what} of a sealed share`;
-    else for (const what of expected) if (!shown.includes(what)) yield `the search overlooks ${what} of an unsealed share`;
+    if (share.isFree) for (const what of shown) yield `the chain shows ${what} of a free share`;
+    else for (const what of expected) if (!shown.includes(what)) yield `the search overlooks ${what} of a share with a price`;
   }
 }

@@ -22,8 +22,6 @@ export const shareEvents: Readonly<Record<string, Event>> = {
 
   'shared-feed': event(owners, (owner, context) => playShare(owner, feedOf(owner), context)),
 
-  'unsealed-share': event(owners, (owner, context) => playShare(owner, { ...feedOf(owner), unsealed: true }, context)),
-
   'priced-share': event(owners, (owner, context) => playShare(owner, { ...datasetOf(owner), price: String(COIN / 10n) }, context)),
 
   'share-for-gateway': { ...event(owners, playGateway), occupies: (world) => [partnerOf(world)] },
@@ -90,16 +88,16 @@ async function* playSilentPartner(owner: Owner, context: Context): Steps {
 async function* invite(owner: Owner, choice: ShareChoice, context: Context, firstDay = today() - 1): AsyncGenerator<number, Invited> {
   const { name } = partnerOf(context.world);
   const path = `${owner.home}.vouchsafe-share`;
-  const isSealed = choice.price === undefined && !choice.unsealed;
+  const isFree = choice.price === undefined;
   const fromMs = choice.feed === undefined ? undefined : startOfDay(firstDay);
   const { shareId, listingId, kind, feed } = yield* command(context, () =>
-    owner.call('share.add', { ...choice, fromMs, with: name, path, acceptUnsealed: !isSealed }),
+    owner.call('share.add', { ...choice, fromMs, with: name, path }),
   );
 
   const { datasetId } = newestListing(await requireListing((await owner.member()).openHome, listingId as Hex));
-  const given: GivenShare = { shareId, listingId: listingId as Hex, datasetId, firstDay, isSealed };
+  const given: GivenShare = { shareId, listingId: listingId as Hex, datasetId, firstDay, isFree };
   owner.shares.push(given);
-  context.note(`shares its ${kind} with ${name}, ${isSealed ? 'sealed' : 'unsealed'}`);
+  context.note(`shares its ${kind} with ${name}, ${isFree ? 'free' : 'with a price'}`);
   return { owner, given, feed, acceptance: { invitation: readFileSync(path, 'utf8'), price: choice.price } };
 }
 

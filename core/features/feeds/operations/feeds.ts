@@ -16,18 +16,7 @@ import { healthView } from '../../../platform/operations/health.ts';
 import { machineStateView } from '../../../platform/operations/machine-state.ts';
 import { delegate } from '../../../platform/operations/operation.ts';
 import { pageRequest, pageView } from '../../../platform/operations/page.ts';
-import {
-  acceptUnsealed,
-  address,
-  errorView,
-  id32,
-  line,
-  localizedText,
-  nothing,
-  seriesName,
-  shortName,
-  wei,
-} from '../../../platform/operations/shapes.ts';
+import { address, errorView, id32, line, localizedText, nothing, seriesName, shortName, wei } from '../../../platform/operations/shapes.ts';
 import { depositOf } from '../../../platform/rules/market/market.ts';
 import { REQUEST_TESTS_MAX } from '../../../proofs/conditions/requirement.ts';
 import { qualityTestShape } from '../../../proofs/quality/tests.ts';
@@ -139,7 +128,6 @@ export const feedChoice = feedRef.extend({
   pseudonymIndex: z.int().min(0),
   /** A template that the feed must fit. `columns` must then begin with the template's titles. */
   template: templateSchema.optional(),
-  acceptUnsealed,
 });
 export type FeedChoice = z.infer<typeof feedChoice>;
 
@@ -191,7 +179,6 @@ const feedChange = feedRef.extend({
   /** A newer template, which the feed must fit. Its new columns stay empty unless `addColumns` gives them a series. */
   template: templateSchema.optional(),
   gapWaitSeconds,
-  acceptUnsealed,
   newName: shortName.optional(),
   /** The owner agrees that conditions on further columns become public, although the feed is sealed (end-to-end encrypted). */
   publicConditions: z.boolean().optional(),

@@ -35,7 +35,7 @@ import { addChart, isChartable } from './later-chart.ts';
 import { lostColumnError } from './listing.ts';
 import { OpenPeriods } from './open-periods.ts';
 import type { PeriodRevision, SentRevision } from './period-versions.ts';
-import type { Consent, FetchDataset, SuppliedMachines, TakesRevisions } from './ports.ts';
+import type { FetchDataset, SuppliedMachines, TakesRevisions } from './ports.ts';
 import { feedDocument, type StoredFeed, soldColumns } from './records.ts';
 import type { RevisingContext } from './revise-period.ts';
 import { RevisionQueue } from './revision-queue.ts';
@@ -44,7 +44,6 @@ export interface FeedPorts {
   readonly member: MemberContext;
   readonly sources: Sources;
   readonly selling: Selling;
-  readonly consent: Consent;
   readonly suppliedMachines: SuppliedMachines;
   readonly takesRevisions: TakesRevisions;
   readonly fetchDataset: FetchDataset;

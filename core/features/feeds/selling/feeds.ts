@@ -17,16 +17,13 @@ import { removeRecord } from '../../../platform/rules/documents/documents.ts';
 import { listingIdOf } from '../../../platform/rules/seals/derived.ts';
 import { withTestRecords } from '../../../trade/buyer/requests/request-check.ts';
 import { saveTerms } from '../../../trade/datasets/terms-of-use.ts';
-import type { Footprint } from '../../../trade/rules/overlap.ts';
 import { newestListing } from '../../listings/listing-records.ts';
 import { checkedOrder } from '../../listings/orders/prepare-order.ts';
 import { requireNoNewPublicColumns } from '../../listings/partners/public-conditions.ts';
 import { orderedConditions, testedConditions } from '../../listings/rules/listed-tests.ts';
 import { type Listing, skippedField } from '../../listings/rules/listing.ts';
-import { footprintOfSeries } from '../../listings/rules/seals/exposure.ts';
 import { requireNoTests } from '../../listings/rules/without-tests.ts';
-import { currentListing, loadListing, requireListing } from '../../listings/selling/own-listings.ts';
-import { periodRange } from '../../periods/rules/periods.ts';
+import { currentListing, loadListing } from '../../listings/selling/own-listings.ts';
 import { requireSource } from '../../sources/stored-sources.ts';
 import { type FeedChoice, type FeedView, type feedOperations, feedSettings } from '../operations/feeds.ts';
 import { withDefaultTitles } from '../rules/readable-titles.ts';
@@ -35,10 +32,9 @@ import { Feed, type FeedPorts } from './feed.ts';
 import { demandOf, feedSubject } from './health.ts';
 import { type ListingContent, lostColumnError, publishFeed, removeExample } from './listing.ts';
 import { fitsProvingBudget, type Plan, type PlannedChoice, planFeed, proofCost, requireFitInOffers } from './plan.ts';
-import { type FeedColumn, feedDocument, isAdapted, type StoredFeed, seriesOf, settingsOf, soldColumns, storedSettings } from './records.ts';
+import { type FeedColumn, feedDocument, isAdapted, type StoredFeed, settingsOf, soldColumns, storedSettings } from './records.ts';
 import { pausedPeriods, revisedColumns, revisedConditions, revisedHours } from './revision.ts';
 import { addStretch, tableOfStretch } from './source-import.ts';
-import { spansOf } from './spans.ts';
 import { checkRoom, type FeedSize, fetchLimits, type Sized, sizeOf } from './storage-limits.ts';
 import { requireFit } from './template-plan.ts';
 import { feedView, periodViews } from './views.ts';
@@ -72,7 +68,7 @@ export class OpenFeeds implements Feature<Operation> {
   }
 
   readonly handlers: Handlers<Operation> = {
-    'feed.plan': async ({ isChange, ...choice }) => (isChange ? this.#planChange(choice) : this.#planForSale(choice)),
+    'feed.plan': async ({ isChange, ...choice }) => (isChange ? this.#planChange(choice) : (await this.plan(choice)).view),
     'feed.add': async (choice) => feedView(this.#ports, await this.#mutex(() => this.#add(choice))),
     'feed.change': (request) => this.#mutex(() => this.#change(request.name, (stored) => this.#publishRevision(stored, request))),
     'feed.list': () => mapConcurrently(this.#all, 1, (feed) => feedView(this.#ports, feed)),
@@ -118,8 +114,10 @@ export class OpenFeeds implements Feature<Operation> {
   }
 
   /** Adds a feed that only invited partners can receive. Returns the id of its listing. */
-  async addForPartners(choice: PlannedChoice, shared: Pick<ListingContent, 'terms' | 'skipped'>, isSealed: boolean): Promise<Hex> {
-    return (await this.#mutex(() => this.#add(choice, { ...shared, partnersOnly: true }, isSealed))).stored.listingId;
+  async addForPartners(choice: PlannedChoice, shared: Pick<ListingContent, 'terms' | 'skipped'>, hidesColumns: boolean): Promise<Hex> {
+    return (
+      await this.#mutex(() => this.#add(choice, { ...shared, partnersOnly: true, ...(!hidesColumns && { vouched: [] }) }, hidesColumns))
+    ).stored.listingId;
   }
 
   /** Stores the feed that `correct` returns, and publishes its listing. `correct` gets the newest version that the storage nodes have. */
@@ -223,7 +221,7 @@ export class OpenFeeds implements Feature<Operation> {
     return (await this.#planUnchecked(choice, adapted?.columns)).view;
   }
 
-  async plan(choice: PlannedChoice, isSealed = false): Promise<Plan> {
+  async plan(choice: PlannedChoice, hidesColumns = false): Promise<Plan> {
     this.#requireFreeName(choice.name);
     const plan = await this.#planUnchecked(choice);
     const size = {
@@ -232,16 +230,10 @@ export class OpenFeeds implements Feature<Operation> {
       ...feedSettings.parse(choice),
       // An invited machine sends its history through a channel, a few periods at a time.
       historyPeriods: choice.unpromised ? 0 : plan.historyPeriods,
-      ...(isSealed && { sealedData: true as const }),
+      ...(hidesColumns && { sealedData: true as const }),
     };
     const warnings = await this.#checkRoom(size, plan.typicalRows);
     return { ...plan, view: { ...plan.view, warnings: [...plan.view.warnings, ...warnings] } };
-  }
-
-  async #planForSale(choice: FeedChoice): Promise<Plan['view']> {
-    const plan = await this.plan(choice);
-    const exposure = await this.#ports.consent.exposureWarning(this.#ports.member, false, [footprintOfPlan(choice.source, plan)]);
-    return exposure === null ? plan.view : { ...plan.view, warnings: [exposure, ...plan.view.warnings] };
   }
 
   #requireFreeName(name: string): void {
@@ -260,8 +252,12 @@ export class OpenFeeds implements Feature<Operation> {
     return checkRoom(await fetchLimits(openHome, feed.pseudonymIndex), sizeOf(feed, rows), others);
   }
 
-  async #add(choice: PlannedChoice, shared?: Pick<ListingContent, 'partnersOnly' | 'terms' | 'skipped'>, isSealed = false): Promise<Feed> {
-    const { member, sources, selling, consent } = this.#ports;
+  async #add(
+    choice: PlannedChoice,
+    shared?: Pick<ListingContent, 'partnersOnly' | 'vouched' | 'terms' | 'skipped'>,
+    hidesColumns = false,
+  ): Promise<Feed> {
+    const { member, sources, selling } = this.#ports;
     const { openHome } = member;
     const { name, source, pseudonymIndex, price, admits, needsApproval, description = '', keywords = [], recordWithinSeconds } = choice;
     requireUpgraded(openHome);
@@ -272,10 +268,7 @@ export class OpenFeeds implements Feature<Operation> {
         say`Finish joining the network, or choose another account (pseudonym).`,
       );
 
-    const plan = await this.plan(choice, isSealed);
-    // Sending readings without end-to-end encryption may need the owner's consent. A feed for partners skips that check, because it sends
-    // data only under a share (an invitation of one partner), and each share asks for consent itself.
-    if (shared === undefined) await consent.requireAgreement(member, choice.acceptUnsealed, [footprintOfPlan(source, plan)]);
+    const plan = await this.plan(choice, hidesColumns);
     const { columns, cadence, promised, firstPeriod, typicalRows: rows, example, chartLater } = plan;
     await checkedOrder(openHome, promised);
     const terms = await saveTerms(openHome, choice.terms ?? null);
@@ -285,7 +278,7 @@ export class OpenFeeds implements Feature<Operation> {
       listingId: listingIdOf(owner, salt),
       salt,
       pseudonymIndex,
-      ...(isSealed && { sealedData: true }),
+      ...(hidesColumns && { sealedData: true }),
       name,
       createdAtMs: openHome.clock.nowMs(),
       state: 'running',
@@ -304,7 +297,6 @@ export class OpenFeeds implements Feature<Operation> {
       checkedBlock: openHome.index.status().block ?? 0,
     };
 
-    if (isSealed) await openHome.membership.noteSeals();
     await openHome.documents.save(feedDocument(stored.listingId), stored);
     try {
       await sources.use(source, stored.listingId, 0, soldColumns(columns), name);
@@ -345,7 +337,7 @@ export class OpenFeeds implements Feature<Operation> {
    * The caller stores the feed afterwards, so an interrupted change can be repeated.
    */
   async #publishRevision(stored: StoredFeed, request: RequestOf<'feed.change'>, skipped: Listing['skipped'] = []): Promise<StoredFeed> {
-    const { member, sources, selling, consent } = this.#ports;
+    const { member, sources, selling } = this.#ports;
     const before = await currentListing(member.openHome, requireUnended(stored).listingId);
     const { price = before.price, description = before.description, keywords = before.keywords, addColumns = [] } = request;
     const { newName: name = before.title } = request;
@@ -369,15 +361,6 @@ export class OpenFeeds implements Feature<Operation> {
     const revised = { ...followed, ...storedSettings(settings), name, columns: requireFitInOffers(columns) };
     const lost = lostColumnError(revised, before);
     if (lost !== null) throw lost;
-    if (addColumns.length > 0 && !stored.sealedData) {
-      const added = seriesOf(addColumns);
-      const spans = spansOf(stored, await requireListing(member.openHome, stored.listingId));
-      await consent.requireAgreement(
-        member,
-        request.acceptUnsealed,
-        spans.map((span) => footprintOfSeries(stored.source, added, span)),
-      );
-    }
 
     const promised = await revisedConditions(journal, revised, before, request);
     if (revised.template || before.partnersOnly) requireNoTests(testedConditions(promised));
@@ -406,10 +389,6 @@ export class OpenFeeds implements Feature<Operation> {
     await publishFeed(member.openHome, selling, revised, content);
     return revised;
   }
-}
-
-function footprintOfPlan(source: string, { columns, cadence, firstPeriod }: Plan): Footprint {
-  return footprintOfSeries(source, seriesOf(columns), { fromMs: periodRange(cadence, firstPeriod).fromMs, untilMs: null });
 }
 
 export function requireUnended(stored: StoredFeed): StoredFeed {

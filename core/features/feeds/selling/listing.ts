@@ -34,6 +34,7 @@ export type ListingContent = Pick<
   | 'moreSlots'
   | 'tests'
   | 'partnersOnly'
+  | 'vouched'
   | 'skipped'
 > & { readonly hours: ListedFeed['hours']; readonly needsApproval?: boolean | undefined };
 
@@ -93,6 +94,7 @@ export async function publishFeed(
       admits,
       needsApproval: content.needsApproval,
       ...(content.partnersOnly && { partnersOnly: true }),
+      ...(content.vouched && { vouched: content.vouched }),
       ...(feed.sealedData && { sealedData: true }),
       everyReading,
       rows,

@@ -1,27 +1,30 @@
-/** Works out which times a feed covers. The check of consent compares these times with those of the owner's sealed shares. */
-import type { Hex } from '../../../base/bytes.ts';
+/** Works out which readings a feed covers, so that they can be compared with those of a share or a dataset. */
+import type { Footprint } from '../../../trade/rules/overlap.ts';
 import { newestListing, type StoredListing } from '../../listings/listing-records.ts';
 import type { Listing } from '../../listings/rules/listing.ts';
-import type { Span } from '../../listings/rules/seals/exposure.ts';
+import { footprintOfSeries } from '../../listings/rules/same-readings.ts';
 import { hasShareEnded } from '../../listings/rules/share-rules.ts';
 import { sharesOf } from '../../listings/selling/partners.ts';
 import { periodRange } from '../../periods/rules/periods.ts';
-import type { StoredFeed } from './records.ts';
+import { formerSeries } from './corrected-columns.ts';
+import { type StoredFeed, seriesOf } from './records.ts';
 
-/** Returns the times whose readings a feed has sent, or may send. A feed for partners sends only what its shares cover. */
-export function spansOf(feed: StoredFeed, stored: StoredListing): (Span & { readonly id: Hex })[] {
+/** Returns the readings that a feed has sent, or may send. A feed for partners sends only what its shares cover. */
+export function footprintsOfFeed(feed: StoredFeed, stored: StoredListing, onlyShareId?: string): Footprint[] {
   const startMs = periodRange(feed.cadence, feed.firstPeriod).fromMs;
   const endMs = (hasEnded: (listing: Listing) => boolean) =>
     1000 * (stored.versions.find(({ listing }) => hasEnded(listing))?.listing.sinceSeconds ?? Infinity);
-  const spanOf = (id: Hex, fromMs: number, untilMs: number) => ({ id, fromMs, untilMs: untilMs === Infinity ? null : untilMs });
+  const series = [...seriesOf(feed.columns), ...formerSeries(feed)];
+  const between = (fromMs: number, untilMs: number) =>
+    footprintOfSeries(feed.source, series, { fromMs, untilMs: untilMs === Infinity ? null : untilMs });
 
   // A feed with a deadline records its periods even without a subscriber.
-  const sendsAll = !newestListing(stored).partnersOnly || (feed.recordWithinSeconds !== undefined && !feed.sealedData);
+  const sendsAll = !newestListing(stored).partnersOnly || feed.recordWithinSeconds !== undefined;
   const feedEndMs = endMs(({ ended }) => ended);
-  if (sendsAll) return [spanOf(feed.listingId, startMs, feedEndMs)];
-  return sharesOf(stored).map(({ shareId, fromMs, untilMs, confirmed }) => {
+  if (sendsAll && onlyShareId === undefined) return [between(startMs, feedEndMs)];
+  return sharesOf(stored).flatMap(({ shareId, fromMs, untilMs, confirmed }) => {
+    if (onlyShareId === undefined ? confirmed === null : shareId !== onlyShareId) return [];
     const shareEndMs = endMs((listing) => hasShareEnded(listing, shareId));
-    const hasSentNothing = shareEndMs < Infinity && confirmed === null && !feed.sealedData;
-    return spanOf(shareId, fromMs ?? startMs, hasSentNothing ? 0 : Math.min(untilMs ?? Infinity, shareEndMs));
+    return between(fromMs ?? startMs, Math.min(untilMs ?? Infinity, shareEndMs));
   });
 }

@@ -234,7 +234,6 @@ export class Customers implements Feature<'customer.'> {
       sent: null,
     };
     const customer = new Customer(this.#context, record);
-    await openHome.membership.noteSeals();
     await openHome.documents.save(customerDocument(customer.invitationId), record);
     this.#all.push(customer);
     return customer;

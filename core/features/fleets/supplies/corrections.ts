@@ -17,12 +17,12 @@ import { type Reach, readReach } from '../../feeds/selling/revise-period.ts';
 import { uncorrectedTexts } from '../../feeds/selling/revision-queue.ts';
 import { templatedColumns, withAbsentColumns } from '../../feeds/selling/template-plan.ts';
 import type { Listing } from '../../listings/rules/listing.ts';
-import { footprintOfSeries } from '../../listings/rules/seals/exposure.ts';
+import { footprintOfSeries } from '../../listings/rules/same-readings.ts';
 import { hasShareEnded, sharedPeriods } from '../../listings/rules/share-rules.ts';
 import { currentListing, requireListing } from '../../listings/selling/own-listings.ts';
 import { sharesOf } from '../../listings/selling/partners.ts';
 import { periodAt, periodRange } from '../../periods/rules/periods.ts';
-import { exposureWarning } from '../../shares/consent/exposure.ts';
+import { otherReadersFinder } from '../../shares/selling/other-readers.ts';
 import type { CorrectionChoice, CorrectionPlanView, MatchedColumn } from '../operations/invited-fleets.ts';
 import { withFollowingExtremes } from '../rules/matching.ts';
 import { invalid, requireMachine } from './machines.ts';
@@ -67,7 +67,8 @@ export async function planCorrection(context: SupplyContext, supply: Supply, cho
   if (stored.state === 'paused') warnings.push(say`The machine is paused. Its periods are corrected when you resume it.`);
   for (const share of sharesOf(own).filter(({ shareId }) => shareId !== machine.shareId && !hasShareEnded(listing, shareId)))
     warnings.push(say`You also share this machine with ${share.with}, who gets the corrected columns in all further deliveries.`);
-  const exposure = await exposureWarning(member, true, [footprintOfSeries(stored.source, seriesOf(changed), { fromMs, untilMs: null })]);
+  const footprint = footprintOfSeries(stored.source, seriesOf(changed), { fromMs, untilMs: null });
+  const exposure = (await otherReadersFinder(member.openHome))(footprint);
   if (exposure !== null) warnings.push(exposure);
 
   const columns = changed.map((column) => ({

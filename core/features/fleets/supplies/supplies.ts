@@ -250,7 +250,6 @@ export class Supplies implements Feature<'supply.'> {
       return known;
     }
     supply.record = { ...supply.record, viaDelegate };
-    await openHome.membership.noteSeals();
     await openHome.documents.save(supplyDocument(supply.supplyId), supply.record);
     this.#keep(supply);
     changed('shares');

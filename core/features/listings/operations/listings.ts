@@ -14,7 +14,6 @@ import { demandedName } from '../../../platform/operations/confirmed-names.ts';
 import { vault } from '../../../platform/operations/operation.ts';
 import { pageView, searchRequest } from '../../../platform/operations/page.ts';
 import {
-  acceptUnsealed,
   address,
   datasetRef,
   done,
@@ -273,7 +272,6 @@ export const listingOperations = {
       original: z.boolean().optional(),
       /** Keeps selling readings that were corrected, which ends the suspension `corrected`. */
       uncorrected: z.boolean().optional(),
-      acceptUnsealed,
     }),
     ownListingView,
     { windowRequest: (request) => request.extend({ keepsSelling }) },

@@ -65,9 +65,9 @@ export function confirmationOf({ isConfirmed, hasOtherPartner }: InvitationRecor
  */
 export const isVouched = ({ audience, isEnded }: InvitationRecord): boolean => audience === 'vouched' && !isEnded;
 
-/** Says who can read an accepted share. `price` is what the partner pays, which can differ from the listing's newest price. */
-export async function readersOf(openHome: LocalHome, { share, audience }: InvitationRecord, price: string): Promise<ShareReadersView> {
-  if (!share.sealed || audience === undefined) return claimedReaders({ ...share, price });
+/** Says who can read an accepted share. */
+export async function readersOf(openHome: LocalHome, { share, audience }: InvitationRecord): Promise<ShareReadersView> {
+  if (!share.sealed || audience === undefined) return claimedReaders(share);
   // For a feed, never promise that there are only two readers, because the storage nodes could hide a version that names further partners.
   const shown = audience === 'two' && share.kind === 'feed' ? 'several' : audience;
   return sealedReaders(shown, 'partner', (await ownerLabel(openHome, share.owner)) ?? say`the owner`);
@@ -108,9 +108,9 @@ export async function confirmationFor(openHome: LocalHome, id: Hex): Promise<Con
 }
 
 /** Returns who can read the share behind this order or subscription. Returns null if no stored invitation has created it. */
-export async function readersFor(openHome: LocalHome, id: Hex, { partnersOnly, price }: Listing): Promise<ShareReadersView | null> {
+export async function readersFor(openHome: LocalHome, id: Hex, { partnersOnly }: Listing): Promise<ShareReadersView | null> {
   const record = partnersOnly ? await recordFor(openHome, id) : undefined;
-  return record === undefined ? null : readersOf(openHome, record, price);
+  return record === undefined ? null : readersOf(openHome, record);
 }
 
 /**

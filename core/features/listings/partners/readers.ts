@@ -1,6 +1,6 @@
 /**
- * Provides the sentences that tell a user who can read a share, which is data that an owner gives to a chosen partner. The network's
- * operator can read an unsealed share. A sealed share is end-to-end encrypted, and its promise depends on how the owner confirmed the
+ * Provides the sentences that tell a user who can read a share, which is data that an owner gives to a chosen partner. A
+ * sealed share is end-to-end encrypted, and its promise depends on how the owner confirmed the
  * partner: by a code, or by a name for which the authorities vouch. The app and the command line use the same sentences.
  */
 import { type LocalizedText, say } from '../../../base/sentence.ts';
@@ -8,17 +8,14 @@ import type { ShareReadersView } from '../operations/partners.ts';
 import type { InvitedShare } from '../rules/invitation.ts';
 import type { Audience } from '../rules/seals/audience.ts';
 
-export function unsealedReaders(price: string): ShareReadersView {
-  const text =
-    price === '0'
-      ? say`This share is not sealed, so the operator of the network can read it.`
-      : say`A share with a price is not sealed, because the data must be checked if the buyer does not confirm it. The operator of the network can read it.`;
-  return { level: 'operator', text };
-}
+export const unsealedReaders: ShareReadersView = {
+  level: 'operator',
+  text: say`This share is not fully sealed. The operator of the network can read the readings that an earlier version of Vouchsafe has uploaded.`,
+};
 
 /** Describes the readers from the invitation alone. Anybody can edit that file, so the text does not promise that the share is sealed. */
-export function claimedReaders({ sealed, price }: Pick<InvitedShare, 'sealed' | 'price'>): ShareReadersView {
-  if (!sealed) return unsealedReaders(price);
+export function claimedReaders({ sealed }: Pick<InvitedShare, 'sealed'>): ShareReadersView {
+  if (!sealed) return unsealedReaders;
   return { level: 'unconfirmed', text: say`The invitation says that this share is sealed. Vouchsafe checks that before it asks for data.` };
 }
 

@@ -73,7 +73,7 @@ export const listingSchema = z
      * This never changes between versions.
      */
     sealedData: z.literal(true).exactOptional(),
-    /** The tags of a sealed listing's partners who were confirmed only by name, including those whose share has ended. */
+    /** The tags of a sealed share's partners who were confirmed only by name, including those whose share has ended. See `isSealedShare`. */
     vouched: z.array(hexOfLength(8)).max(SHARES_MAX).exactOptional(),
     everyReading: z.boolean(),
     conditions: requirementSchemaFor(text).refine((conditions) => !hasTests(conditions)),
@@ -297,3 +297,6 @@ export function listingIn(json: string): Listing | null {
   const { tests: __, moreSlots: ___, ...plain } = published;
   return listingSchema.safeParse(published).data ?? listingSchema.safeParse({ ...plain, hasUnknownTests: true }).data ?? null;
 }
+
+/** Whether any member who asks gets an offer. */
+export const answersEveryMember = ({ admits, ended }: Pick<Listing, 'admits' | 'ended'>): boolean => admits === 'all' && !ended;

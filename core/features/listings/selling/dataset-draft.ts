@@ -30,14 +30,13 @@ import { ownPreview } from '../../../trade/market/previews/previews.ts';
 import { requirementProblem } from '../../../trade/market/requests/requirement-check.ts';
 import { originalOf } from '../../../trade/owner/contents.ts';
 import { readKnownColumns } from '../../../trade/owner/requested-part.ts';
-import { type DatasetWork, requirePlainDataset } from '../../../trade/rules/datasets/dataset-record.ts';
+import { type DatasetWork, isReadableByOperator, requirePlainDataset } from '../../../trade/rules/datasets/dataset-record.ts';
 import { newestListing, type StoredListing } from '../listing-records.ts';
 import { checkedOrder } from '../orders/prepare-order.ts';
 import { exceedsProvingBudget, isAdjustedHealthy, type ListedPromise, splitTests, testedConditions } from '../rules/listed-tests.ts';
 import { fitsInOrders } from '../rules/order.ts';
 import { meetsConditions, suggestedConditions } from '../rules/suggestion.ts';
 import { invalidListing, type ListingDraft, listingsOf, saltOf } from './own-listings.ts';
-import type { RequireAgreementFor } from './ports.ts';
 
 export async function knownColumns(openHome: LocalHome, datasetId: Hex, options: TransferOptions) {
   await requireVersion2Dataset(openHome, datasetId);
@@ -148,7 +147,6 @@ export async function checkedConditions(openHome: MemberContext['openHome'], req
  */
 export async function draftOfDataset(
   member: MemberContext,
-  requireAgreementFor: RequireAgreementFor,
   request: RequestOf<'listing.add'>,
   caller: Caller,
   { partnersOnly = false } = {},
@@ -164,18 +162,16 @@ export async function draftOfDataset(
   const everyReading = !(request.checkOnDelivery ?? (earlier ? !earlier.everyReading : exceedsProvingBudget(promise, rows)));
   await checkedOrder(openHome, { ...promise, everyReading });
 
-  const { price, original, uncorrected, acceptUnsealed } = request;
+  const { price, original, uncorrected } = request;
   const keptId = partnersOnly ? sourceId : original === undefined ? earlier?.datasetId : undefined;
   const datasetId = keptId ?? (await soldDataset(openHome, source, original ?? false, caller));
   if (datasetId !== sourceId) changed('datasets');
   const sold = await requireDataset(openHome, datasetId);
   if (!partnersOnly) requirePlainDataset(sold);
   const seal = partnersOnly ? source.sealed : undefined;
-  const earlierLevel = earlier?.preview?.level ?? null;
-  const level = request.preview === undefined ? earlierLevel : request.preview;
-  await requireAgreementFor(member, acceptUnsealed, sold, level !== null && level !== earlierLevel);
+  const level = request.preview === undefined ? (earlier?.preview?.level ?? null) : request.preview;
   const upload = { kind: 'dataset', id: datasetId } as const;
-  if (sold.state !== 'ready') await agenda.attend(upload, { ...caller, acceptUnsealed });
+  if (sold.state !== 'ready') await agenda.attend(upload, caller);
   // In the app, the upload job waits during an outage instead of throwing.
   // We throw its error here, because a listing needs a recorded dataset.
   const outage = agenda.view(upload)?.error;
@@ -196,6 +192,7 @@ export async function draftOfDataset(
     needsApproval: request.needsApproval,
     ...(partnersOnly && { partnersOnly }),
     ...(seal && { sealedData: true }),
+    ...(partnersOnly && !seal && !isReadableByOperator(sold) && { vouched: [] }),
     ...promise,
     feed: null,
     // The outliers are noted locally at the import.

@@ -23,7 +23,6 @@ import { draftOfDataset, knownColumns, suggestListing } from './dataset-draft.ts
 import { subscriberDemands } from './demands.ts';
 import { depositLimit, saveDepositLimit } from './deposits.ts';
 import { type ListingDraft, listingsOf, type OwnListing } from './own-listings.ts';
-import type { RequireAgreementFor } from './ports.ts';
 import { suggestTests } from './suggested-tests.ts';
 
 /** The methods of `Selling` that the handlers use. Importing that class would make a cycle. */
@@ -38,7 +37,7 @@ interface Seller {
   wake(): void;
 }
 
-export function listingHandlers(member: MemberContext, seller: Seller, requireAgreementFor: RequireAgreementFor): Handlers<'listing.'> {
+export function listingHandlers(member: MemberContext, seller: Seller): Handlers<'listing.'> {
   const { openHome } = member;
   const ownView = async (own: OwnListing): Promise<OwnListingView> => {
     const buyers = await seller.buyersOf(own.listing.listingId);
@@ -83,7 +82,7 @@ export function listingHandlers(member: MemberContext, seller: Seller, requireAg
     'listing.add': async (request, caller) => {
       requireUpgraded(openHome);
       await renewFirst(member, caller.signal);
-      const own = await seller.publish(await draftOfDataset(member, requireAgreementFor, request, caller));
+      const own = await seller.publish(await draftOfDataset(member, request, caller));
       requireSent(own.listing.listingId, caller.isCommand);
       return ownView(own);
     },

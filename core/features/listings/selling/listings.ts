@@ -28,7 +28,6 @@ import {
   knownListing,
   type ListingDraft,
   loadListing,
-  noteSealedListing,
   type OwnListing,
   sendListing,
   storeApproval,
@@ -63,7 +62,7 @@ export class Selling implements Feature<'listing.'> {
   readonly #roundListeners: (() => void)[] = [];
   #findings: ReadonlyMap<Hex, Findings> = new Map();
 
-  constructor(member: MemberContext, { channels, requireAgreementFor }: SellingPorts, onFault: OnFault) {
+  constructor(member: MemberContext, { channels }: SellingPorts, onFault: OnFault) {
     this.#member = member;
     this.#channels = channels;
     this.#onFault = onFault;
@@ -77,7 +76,7 @@ export class Selling implements Feature<'listing.'> {
     });
     this.#book = new Book(member.openHome, (isRelevant) => (isRelevant ? this.wake() : undefined));
     this.#responder = new Responder(member, this.#book, channels, () => this.wake());
-    this.handlers = listingHandlers(member, this, requireAgreementFor);
+    this.handlers = listingHandlers(member, this);
   }
 
   begin(): void {
@@ -268,7 +267,6 @@ export class Selling implements Feature<'listing.'> {
       // In that case, send a corrected version.
       if (newestListing(stored).partnersOnly && !isSent(openHome, await storePartners(openHome, listingId)))
         stored = await sendListing(openHome, listingId);
-      await noteSealedListing(openHome, newestListing(stored));
       this.#unsent.delete(listingId);
       this.#compared.add(listingId);
       return stored;

@@ -45,7 +45,7 @@ import {
   VERSIONS_MAX,
 } from '../rules/listing.ts';
 import { fitsInOrders } from '../rules/order.ts';
-import { type Audience, audienceOf } from '../rules/seals/audience.ts';
+import { type Audience, audienceOf, isSealedShare } from '../rules/seals/audience.ts';
 import { hasShareEnded, partnerTag, type Share, shareKey } from '../rules/share-rules.ts';
 import { requireNoTests } from '../rules/without-tests.ts';
 
@@ -53,16 +53,7 @@ import { requireNoTests } from '../rules/without-tests.ts';
 export interface ListingDraft
   extends Omit<
     Listing,
-    | 'listingId'
-    | 'version'
-    | 'sinceSeconds'
-    | 'ended'
-    | 'preview'
-    | 'moreColumns'
-    | 'needsApproval'
-    | 'endedShares'
-    | 'partners'
-    | 'vouched'
+    'listingId' | 'version' | 'sinceSeconds' | 'ended' | 'preview' | 'moreColumns' | 'needsApproval' | 'endedShares' | 'partners'
   > {
   /**
    * Whether each buyer of an unlisted (link-only) listing needs the owner's approval. If omitted, the previous version's setting is kept.
@@ -164,7 +155,6 @@ export function storeDraft(openHome: OpenHome, draft: ListingDraft): Promise<Sto
     const isHidden = claim === null && listing.admits === 'link';
     assert(!listing.partnersOnly || isHidden, 'a listing for partners is unlisted, and has no preview');
 
-    await noteSealedListing(openHome, listing);
     if (isDeepStrictEqual(listing, before)) return isDeepStrictEqual(stored, loaded) ? stored : save(openHome, stored);
     if (preview && claim) {
       const text = await ownPreview(openHome, preview.datasetId, preview.level);
@@ -173,11 +163,6 @@ export function storeDraft(openHome: OpenHome, draft: ListingDraft): Promise<Sto
     }
     return save(openHome, await withVersion(openHome, stored, salt, listing));
   });
-}
-
-/** Turns on the home's warnings about unsealed copies, if the listing's data is sealed. */
-export async function noteSealedListing({ membership }: OpenHome, listing: Listing): Promise<void> {
-  if (listing.sealedData) await membership.noteSeals();
 }
 
 /**
@@ -202,7 +187,7 @@ function admissionOf(
  */
 function isValid(draft: Listing): boolean {
   const full = Array(SHARES_MAX).fill(`0x${'00'.repeat(8)}`);
-  const lists = draft.partnersOnly && draft.feed && { endedShares: full, ...(draft.sealedData && { partners: full, vouched: full }) };
+  const lists = draft.partnersOnly && draft.feed && { endedShares: full, ...(isSealedShare(draft) && { partners: full, vouched: full }) };
   return listingIn(JSON.stringify({ ...draft, ...lists, version: VERSIONS_MAX, sinceSeconds: Number.MAX_SAFE_INTEGER })) !== null;
 }
 
@@ -312,7 +297,6 @@ export function storeConfirmation(openHome: OpenHome, listingId: Hex, share: Sha
     // This computer's clock may be behind the one that made the backup.
     const skipped = skippedField(listing.skipped, [[Math.min(first, current), Math.max(first, current)]]);
     const next = requireValid({ ...listing, ...skipped }, listing);
-    await noteSealedListing(openHome, next);
     return withVersion(openHome, confirmed, saltOf(stored), next);
   });
 }
@@ -334,7 +318,7 @@ function withPartners({ keysOf }: LocalHome, stored: StoredListing): Listing {
     if (confirmed.isVouched) vouched.add(tag);
     else vouched.delete(tag);
   }
-  return { ...listing, partners: partners.toSorted(), ...(listing.sealedData && { vouched: [...vouched].toSorted() }) };
+  return { ...listing, partners: partners.toSorted(), ...(isSealedShare(listing) && { vouched: [...vouched].toSorted() }) };
 }
 
 /**
@@ -533,7 +517,6 @@ export async function restoreListings(openHome: OpenHome): Promise<void> {
       if (newest.owner !== address || (await loadListing(openHome, newest.listingId)) !== undefined) continue;
       const versions = await versionsUpTo(openHome, pseudonymIndex, newest, 1);
       const sent = { version: newest.version, market: tradeTools(openHome).deployment.market.address };
-      for (const { listing } of versions.slice(-1)) await noteSealedListing(openHome, listing);
       if (versions.at(-1)?.signed === newest) await save(openHome, { version: 1, pseudonymIndex, versions, sent, buyers: {} });
     }
 }

@@ -1,27 +1,15 @@
 /**
  * What the owner's side of listings needs from the features that build on it. program/member/open-selling.ts supplies these ports.
- * None has a default, so a program cannot sell without the check of consent.
  */
 import type { Hex } from '../../../base/bytes.ts';
-import type { MemberContext } from '../../../platform/member/work/member-context.ts';
-import type { DatasetWork } from '../../../trade/rules/datasets/dataset-record.ts';
 import type { StoredListing } from '../listing-records.ts';
 import type { BookState } from './book.ts';
 import type { Buyer } from './buyers.ts';
 import type { StockItem } from './stock.ts';
 
 export interface SellingPorts {
-  readonly requireAgreementFor: RequireAgreementFor;
   readonly channels: ListingChannels;
 }
-
-/** Throws `READINGS_SEALED` if the dataset or its new preview would reveal sealed readings, unless the owner has agreed. */
-export type RequireAgreementFor = (
-  member: MemberContext,
-  hasAgreed: boolean | undefined,
-  work: DatasetWork,
-  hasNewPreview: boolean,
-) => Promise<void>;
 
 /** Names one share of a listing. */
 export interface ShareRef {

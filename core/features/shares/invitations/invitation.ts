@@ -34,7 +34,7 @@ import { shortageOf } from '../../listings/partners/coins.ts';
 import { ownerLabel } from '../../listings/partners/partner-names.ts';
 import { limitsOf, openOffers } from '../../listings/rules/buyer-rules.ts';
 import { linkOf } from '../../listings/rules/link.ts';
-import { audienceOf } from '../../listings/rules/seals/audience.ts';
+import { audienceOf, isSealedShare } from '../../listings/rules/seals/audience.ts';
 import { confirmationIn, hasShareEnded, partnerCode, partnerTag, principalOf } from '../../listings/rules/share-rules.ts';
 import { subscriptionSubject } from '../../subscriptions/health.ts';
 import { OPEN_END_MS } from '../../subscriptions/operations/subscriptions.ts';
@@ -162,7 +162,7 @@ export class Invitation {
       owner: { address: owner, name },
       ownerLabel: await ownerLabel(openHome, owner),
       sealed: share.sealed === true,
-      readers: await readersOf(openHome, this.record, progress.price ?? price),
+      readers: await readersOf(openHome, this.record),
       terms: termsView(share.terms),
       code: askedWith && this.code,
       offerId: null,
@@ -230,7 +230,7 @@ export class Invitation {
     this.#readAtMs = openHome.clock.nowMs();
     this.#readVersion = listing.version;
     const isSameKind = share.kind === 'dataset' ? listing.feed === null : listing.feed?.cadence.periodSeconds === share.periodSeconds;
-    if (!listing.partnersOnly || owner !== share.owner || !isSameKind || listing.sealedData !== share.sealed)
+    if (!listing.partnersOnly || owner !== share.owner || !isSameKind || isSealedShare(listing) !== (share.sealed === true))
       throw shareError(
         'INVITATION_FALSE',
         say`The invitation differs from what its owner has signed.`,

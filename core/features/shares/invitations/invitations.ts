@@ -173,7 +173,6 @@ export class Invitations implements Feature<'invitation.'> {
       isEnded: false,
     };
 
-    if (share.sealed) await this.#member.openHome.membership.noteSeals();
     await saveSenderName(this.#member.openHome, share.owner, readInvitation(request.invitation).from ?? '');
     const invitation = known ?? new Invitation(this.#member, this.#buying, record);
     await invitation.task.mutex(() => this.#update(invitation, record, caller));

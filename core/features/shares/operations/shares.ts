@@ -1,6 +1,6 @@
 /**
  * A share gives a dataset or a feed (a machine's readings, period by period) to one partner, who gets an invitation file and is confirmed
- * with a code (docs/spec/shares.md). A price of 0 means free, and a free share is normally sealed, so that only the owner and its partners
+ * with a code (docs/spec/shares.md). A price of 0 means free, and a share is sealed, so that only the owner and its partners
  * can read it. This file declares the calls of both sides: `share.*` for the owner, and `invitation.*` for the partner.
  * Each call has a request schema and a response schema. The app runs `vault` calls in the process that holds the member's keys.
  * Its windows cannot make `noWindow` calls. See operation.ts for the details.
@@ -14,7 +14,6 @@ import { destinationFields } from '../../../platform/operations/destination.ts';
 import { machineStateView } from '../../../platform/operations/machine-state.ts';
 import { noWindow, vault } from '../../../platform/operations/operation.ts';
 import {
-  acceptUnsealed,
   address,
   done,
   errorView,
@@ -59,11 +58,8 @@ const shareChoice = home.extend({
   untilMs: cutChoice.shape.toMs,
   /** The default is free, or the price that the feed's other partners pay. */
   price: wei.optional(),
-  /** Turns sealing off for a free share. This is needed if the partner or the network runs a version that cannot seal. */
-  unsealed: z.boolean().optional(),
-  acceptUnsealed,
   /**
-   * The owner's consent that a sealed share has public conditions, beyond the default one that its time column has a value.
+   * The owner's consent that a free share has public conditions, beyond the default one that its time column has a value.
    * `ranges` implies this consent.
    */
   publicConditions: z.boolean().optional(),
@@ -79,7 +75,7 @@ const shareChoice = home.extend({
   every: feedChoice.shape.every,
   /** Only for a source: a buyer's template, which determines the periods and rows. `series` must begin with its columns. */
   template: feedChoice.shape.template,
-  /** Only with `template`: the feed promises no conditions and no deadline, so every period is sent. Such a share must be sealed. */
+  /** Only with `template`: the feed promises no conditions and no deadline, so every period is sent. Such a share must be free. */
   unpromised: z.boolean().optional(),
   gapWaitSeconds,
   /** Only for a source: the share gets a feed of its own, with this name and these working hours. Repeating the call reuses that feed. */
@@ -99,6 +95,7 @@ export const limitsOfSealing = [
 ];
 
 const sharedData = z.strictObject({
+  /** False only if a release up to 0.7.0 has uploaded the share's data without a seal. */
   sealed: z.boolean(),
   readers: shareReadersView,
   kind: z.enum(['dataset', 'feed']),
@@ -114,7 +111,7 @@ export const sharePlanView = sharedData.extend({
   columns: z.array(line(300)),
   /** Whether the feed has other partners, whose price applies. */
   isPriceFixed: z.boolean(),
-  /** The warning that explains why the share needs `acceptUnsealed`, or null. It is also in `warnings`. */
+  /** A warning if the operator can read these readings already, or if they are publicly listed. It is also in `warnings`. */
   exposure: localizedText.nullable(),
   /** What the share's public conditions would reveal. Set if the share needs `publicConditions`. */
   needsConsent: localizedText.nullable(),

@@ -23,14 +23,15 @@ export function outdatedError(what: Sentence): AppError {
  */
 export function requireAgreedPlan(agreed: SharePlanView, current: SharePlanView): void {
   const isSame = (field: keyof SharePlanView) => isDeepStrictEqual(agreed[field], current[field]);
-  const hasSameTerms = isSame('sealed') && isSame('price') && isSame('periodSeconds') && agreed.readers.level === current.readers.level;
+  const hasNoNewReaders = agreed.readers.level === 'operator' || agreed.readers.level === current.readers.level;
+  const hasSameTerms = isSame('price') && isSame('periodSeconds') && hasNoNewReaders;
   const hasNoNewColumn = current.columns.every((column) => agreed.columns.includes(column));
   const startsNoEarlier = (current.fromMs ?? -Infinity) >= (agreed.fromMs ?? -Infinity);
   const endsNoLater = (current.untilMs ?? Infinity) <= (agreed.untilMs ?? Infinity);
   if (!hasSameTerms || !hasNoNewColumn || !startsNoEarlier || !endsNoLater)
     throw outdatedError(say`The columns, times, price or readers of this share have changed since you queued it.`);
 
-  const needsNewConsent = (['exposure', 'needsConsent'] as const).some((field) => current[field] !== null && !isSame(field));
+  const needsNewConsent = current.needsConsent !== null && !isSame('needsConsent');
   const showsMore = current.becomesPublic.some((fact) => !agreed.becomesPublic.some((known) => isDeepStrictEqual(known, fact)));
   if (needsNewConsent || showsMore) throw outdatedError(say`This share would now reveal more to others than you agreed to.`);
 }

@@ -8,7 +8,7 @@
 import { hash } from 'node:crypto';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import { english, say } from '../../../base/sentence.ts';
+import { say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import { corrects } from '../../../dataset/table/changes.ts';
 import { viewOfError } from '../../../platform/hosting/link.ts';
@@ -19,14 +19,11 @@ import type { ResponseOf } from '../../../platform/operations/table.ts';
 import type { NextRun, Task } from '../../../platform/scheduler/task.ts';
 import { requireDataset } from '../../../trade/datasets/datasets.ts';
 import { lineageOf } from '../../../trade/datasets/lineage.ts';
-import { planPart } from '../../../trade/datasets/parts.ts';
 import { termsOfDataset } from '../../../trade/datasets/terms-of-use.ts';
 import { histories } from '../../../trade/datasets/versions.ts';
 import { requirePlainDataset } from '../../../trade/rules/datasets/dataset-record.ts';
 import { checkedConditions } from '../../listings/selling/dataset-draft.ts';
 import { ensureEpoch, loadEpoch } from '../../listings/selling/partners.ts';
-import { exposureWarning, requireAgreement } from '../consent/exposure.ts';
-import { footprintComparer } from '../consent/outlets.ts';
 import type { QueuedListing, QueuedShare, QueueEntryView, SaleDecision, SaleOutcome } from '../operations/queue.ts';
 import { outdatedError } from './agreement.ts';
 import { isUnsent, type QueuedSale, queuedSaleDocument, queuedSales } from './records.ts';
@@ -52,23 +49,16 @@ export class QueuedSales {
     return (await queuedSales(this.#member.openHome)).map(describeSale);
   }
 
-  async addShare(request: QueuedShare, signal: AbortSignal): Promise<{ id: string }> {
+  async addShare(request: QueuedShare): Promise<{ id: string }> {
     const { openHome } = this.#member;
     const { plan, ...choice } = request;
-    let sealed: QueuedSale['sealed'] = null;
     const source = choice.datasetId === undefined ? undefined : await requireDataset(openHome, choice.datasetId as Hex);
-    if (source !== undefined && plan.sealed) {
-      const cut = { columns: choice.columns, fromMs: choice.fromMs, toMs: choice.untilMs };
-      const { footprint } = await planPart(openHome, source, cut, choice.original, { signal });
-      sealed = (await footprintComparer(openHome))(footprint);
-      await openHome.membership.noteSeals();
-    }
-    return this.#add(choice, { decision: { kind: 'share', request }, title: source?.name ?? plan.title, exposure: null, sealed });
+    return this.#add(choice, { decision: { kind: 'share', request }, title: source?.name ?? plan.title });
   }
 
   /**
    * Queues a listing. It first runs the checks that work offline, so the owner can still correct the form.
-   * @throws AppError `LISTING_NOT_MET`, `READINGS_SEALED`
+   * @throws AppError `LISTING_NOT_MET`
    */
   async addListing(request: QueuedListing, signal: AbortSignal): Promise<{ id: string }> {
     const { openHome } = this.#member;
@@ -76,10 +66,7 @@ export class QueuedSales {
     const dataset = await requireDataset(openHome, datasetId);
     requirePlainDataset(dataset);
     await checkedConditions(openHome, request, { signal });
-    if (request.replaces === null || request.preview)
-      await requireAgreement(this.#member, request.acceptUnsealed, [await lineageOf(openHome, datasetId)]);
-    const exposure = await this.#exposureOf(datasetId);
-    return this.#add(datasetId, { decision: { kind: 'listing', request }, title: dataset.name, exposure, sealed: null });
+    return this.#add(datasetId, { decision: { kind: 'listing', request }, title: dataset.name });
   }
 
   /** Removes an entry from the queue. Returns false if it is gone, or if its sending has begun. */
@@ -121,7 +108,7 @@ export class QueuedSales {
   }
 
   /** Stores an entry, replacing an earlier one with the same `key`. @throws AppError `QUEUE_SENDING` */
-  #add(key: unknown, sale: Pick<QueuedSale, 'decision' | 'title' | 'exposure' | 'sealed'>): Promise<{ id: string }> {
+  #add(key: unknown, sale: Pick<QueuedSale, 'decision' | 'title'>): Promise<{ id: string }> {
     const { openHome } = this.#member;
     requireUpgraded(openHome);
     const id = hash('sha256', JSON.stringify(key)).slice(0, 24);
@@ -139,10 +126,9 @@ export class QueuedSales {
   /**
    * Checks that a queued decision still applies, and returns it.
    * The epoch is a random value that no backup contains, so a different epoch shows that the entry was restored.
-   * The owner's consent to an upload without end-to-end encryption is dropped if the warning about it has changed since.
    * @throws AppError `QUEUE_OUTDATED`, `DATASET_*`
    */
-  async #agreedDecision({ decision, epoch, terms, exposure, sinceMs }: QueuedSale): Promise<SaleDecision> {
+  async #agreedDecision({ decision, epoch, terms, sinceMs }: QueuedSale): Promise<SaleDecision> {
     if (epoch !== (await loadEpoch(this.#member.openHome))) throw outdatedError(say`This entry of the queue comes from a backup.`);
     if (terms !== (await this.#termsOf(decision))) throw outdatedError(say`The terms of use have changed since you queued this.`);
     if (await this.#isCorrectedSince(decision, sinceMs)) throw outdatedError(say`You have corrected the readings since you queued this.`);
@@ -152,8 +138,7 @@ export class QueuedSales {
         ...decision,
         request: { ...decision.request, fromMs: decision.request.fromMs ?? decision.request.plan.fromMs ?? undefined },
       };
-    if (exposure === (await this.#exposureOf(decision.request.datasetId as Hex))) return decision;
-    return { ...decision, request: { ...decision.request, acceptUnsealed: false } };
+    return decision;
   }
 
   async #termsOf({ request: { datasetId } }: SaleDecision): Promise<Hex | null> {
@@ -171,11 +156,6 @@ export class QueuedSales {
     const newestId = (await histories(openHome))(root).existing.at(-1)?.datasetId;
     if (newestId === undefined || (await requireDataset(openHome, newestId)).createdAtMs <= sinceMs) return false;
     return corrects((await (await openHome.tables).compare(datasetId as Hex, newestId, {})).changes);
-  }
-
-  async #exposureOf(datasetId: Hex): Promise<string | null> {
-    const warning = await exposureWarning(this.#member, false, [await lineageOf(this.#member.openHome, datasetId)]);
-    return warning && english(warning);
   }
 
   async #announceDue(): Promise<NextRun> {

@@ -1,12 +1,10 @@
 /**
  * Stores an owner's decisions to share or list data that were made while the network was down.
  * Each entry also keeps the circumstances of the decision, so it can be refused if they have changed before it is sent.
- * A sealed share is one that only the owner and its partner can read.
  */
 import { z } from 'zod';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
-import { type Outlet, outletSchema } from '../../listings/rules/seals/exposure.ts';
 import { queueEntryView, saleDecision } from '../operations/queue.ts';
 
 const queuedSaleSchema = queueEntryView.pick({ id: true, title: true, state: true, sinceMs: true, error: true }).extend({
@@ -19,10 +17,6 @@ const queuedSaleSchema = queueEntryView.pick({ id: true, title: true, state: tru
   epoch: z.string(),
   /** The hash of the dataset's terms of use when the owner decided. */
   terms: z.string().nullable(),
-  /** If a listing has readings that are also in a sealed share, this is the warning that applied when the owner queued it. */
-  exposure: z.string().nullable(),
-  /** For the sealed share of a dataset, a description of the readings that it covers. */
-  sealed: outletSchema.shape.footprint.nullable(),
   shareId: z.string().nullable(),
 });
 export type QueuedSale = z.infer<typeof queuedSaleSchema>;
@@ -34,13 +28,4 @@ export const isUnsent = ({ state }: QueuedSale): boolean => state === 'queued' |
 /** Returns the queued entries, oldest first. */
 export async function queuedSales(openHome: LocalHome): Promise<QueuedSale[]> {
   return (await openHome.records(queuedSaleDocument)).toSorted((left, right) => left.sinceMs - right.sinceMs);
-}
-
-/**
- * Lists the sealed shares that are not sent yet.
- * They already count as sealed, so the owner gets a warning before uploading the same readings without a seal.
- */
-export async function queuedSeals(openHome: LocalHome): Promise<Outlet[]> {
-  const unsent = (await queuedSales(openHome)).filter(isUnsent);
-  return unsent.flatMap(({ id, title, sealed }) => (sealed === null ? [] : [{ id, name: title, isSealed: true, footprint: sealed }]));
 }

@@ -1,7 +1,7 @@
 /**
  * Shares a dataset, or chosen columns and times of it, with one partner. The result is a plan: its `view` shows the owner what would be
  * shared and what becomes public, and its `add` creates the share. Each share of a dataset gets its own hidden listing, the signed
- * description through which the partner orders the data. A free share is sealed by default, so only the owner and the partner can read it.
+ * description through which the partner orders the data. A share is sealed, so only the owner and the partner can read it.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Hex } from '../../../base/bytes.ts';
@@ -14,9 +14,10 @@ import { listingIdOf } from '../../../platform/rules/seals/derived.ts';
 import type { Watch } from '../../../platform/rules/workflows/watch.ts';
 import { SLOTS_MAX } from '../../../proofs/conditions/requirement.ts';
 import { requireDataset } from '../../../trade/datasets/datasets.ts';
-import { daysOf, makePart, type PlannedPart, planPart, sameParts } from '../../../trade/datasets/parts.ts';
+import { daysOf, existingPart, makePart, type PlannedPart, planPart, sameParts } from '../../../trade/datasets/parts.ts';
 import { requireVersion2Dataset } from '../../../trade/datasets/terms-of-use.ts';
 import { originalOf } from '../../../trade/owner/contents.ts';
+import { isReadableByOperator } from '../../../trade/rules/datasets/dataset-record.ts';
 import { newestListing, type StoredListing } from '../../listings/listing-records.ts';
 import { newPublicConditions, requireNoNewPublicColumns } from '../../listings/partners/public-conditions.ts';
 import { leastConditions } from '../../listings/rules/suggestion.ts';
@@ -25,9 +26,9 @@ import type { Selling } from '../../listings/selling/listings.ts';
 import { type ListingDraft, listingsOf, loadListing, storeShare } from '../../listings/selling/own-listings.ts';
 import { firstShareOf, sharesOf } from '../../listings/selling/partners.ts';
 import { shareError } from '../common/lookup.ts';
-import { exposureWarning, requireAgreement, requireAgreementFor } from '../consent/exposure.ts';
 import type { ShareChoice } from '../operations/shares.ts';
-import { plannedReaders, publicTrade, requireNoSourceOptions, type SharePlan, seenWithInvitation, wantsSeal } from './own-share.ts';
+import { otherReadersFinder } from './other-readers.ts';
+import { isFreeShare, plannedReaders, publicTrade, requireNoSourceOptions, type SharePlan, seenWithInvitation } from './own-share.ts';
 import { makeSealedPart } from './sealed-part.ts';
 
 export async function planDatasetShare(
@@ -55,18 +56,21 @@ export async function planDatasetShare(
   // The title goes into plain mail, so by default it holds neither the dataset's private name nor a column.
   const title = choice.title ?? `Readings ${daysOf(planned.plan) ?? ''}`.trim();
 
-  const sealed = wantsSeal(choice);
-  const conditionsNeedingConsent = sealed && !choice.publicConditions ? conditions : undefined;
+  const isFree = isFreeShare(choice);
+  // A share with a price sells the dataset or an existing part as it is, even if an earlier release has uploaded that without a seal.
+  const sold = planned.isWhole ? source : await existingPart(openHome, planned);
+  const sealed = isFree || sold === undefined || !isReadableByOperator(sold);
+  const conditionsNeedingConsent = isFree && !choice.publicConditions ? conditions : undefined;
 
   const warnings = original ? [...((await originalOf(openHome, planned))?.beyond ?? [])] : [];
   if (warnings.length > 0) warnings.unshift(say`Your partner also gets the original file, which holds more than the table:`);
-  const exposure = await exposureWarning(member, sealed, [planned.footprint]);
+  const exposure = (await otherReadersFinder(openHome))(planned.footprint);
   if (exposure !== null) warnings.push(exposure);
-  if (!sealed && (await runningListing(openHome, sourceId)) !== undefined)
+  if (!isFree && (await runningListing(openHome, sourceId)) !== undefined)
     warnings.push(say`This dataset is also on sale. Ending the share does not end that sale.`);
   return {
     view: {
-      ...plannedReaders(sealed, price),
+      ...plannedReaders(sealed),
       kind: 'dataset',
       title,
       price,
@@ -75,22 +79,20 @@ export async function planDatasetShare(
       untilMs,
       columns: columns.map((column) => column.title),
       isPriceFixed: false,
-      exposure: sealed ? null : exposure,
+      exposure,
       needsConsent: conditionsNeedingConsent ? newPublicConditions(conditionsNeedingConsent) : null,
-      becomesPublic: becomesPublic(planned, conditions?.slots[0]?.asks, sealed),
+      becomesPublic: becomesPublic(planned, conditions?.slots[0]?.asks, isFree),
       warnings,
     },
     async add(partner, caller) {
       if (conditionsNeedingConsent) requireNoNewPublicColumns(conditionsNeedingConsent);
-      if (!sealed) await requireAgreement(member, choice.acceptUnsealed, [planned.footprint]);
       const draftOf = async (datasetId: Hex): Promise<ListingDraft> => {
         member.changed('datasets');
         const request = { datasetId, title, price, conditions, keywords: [], checkOnDelivery: true, admits: 'link' as const };
-        const withConsent = { ...request, acceptUnsealed: choice.acceptUnsealed };
-        const draft = await draftOfDataset(member, requireAgreementFor, withConsent, caller, { partnersOnly: true });
+        const draft = await draftOfDataset(member, request, caller, { partnersOnly: true });
         return { ...draft, sourceId: datasetId === sourceId ? undefined : sourceId };
       };
-      const listingOrDraft = await (sealed ? sealedDraft : unsealedDraft)(openHome, {
+      const listingOrDraft = await (isFree ? freeDraft : pricedDraft)(openHome, {
         planned,
         partner,
         draftOf,
@@ -114,17 +116,17 @@ interface Drafting {
 }
 
 /** Returns the listing of the same share if that exists, and otherwise the draft of a new one. */
-async function unsealedDraft(openHome: LocalHome, { planned, partner, draftOf, watch }: Drafting): Promise<StoredListing | ListingDraft> {
+async function pricedDraft(openHome: LocalHome, { planned, partner, draftOf, watch }: Drafting): Promise<StoredListing | ListingDraft> {
   const { datasetId } = planned.isWhole ? planned.source : (await makePart(openHome, planned, { forOffer: true }, watch)).work;
   const draft = await draftOf(datasetId);
   return (await listingsOf(openHome, datasetId)).find((stored) => isSameShare(stored, draft, partner)) ?? draft;
 }
 
 /**
- * Like {@link unsealedDraft}, for a sealed share, which always gets its own copy of the data (a part).
+ * Like {@link pricedDraft}, for a free share, which always gets its own copy of the data (a part).
  * A sealed part without a listing is left over from an interrupted attempt, and is reused.
  */
-async function sealedDraft(openHome: OpenHome, { planned, partner, draftOf, watch }: Drafting): Promise<StoredListing | ListingDraft> {
+async function freeDraft(openHome: OpenHome, { planned, partner, draftOf, watch }: Drafting): Promise<StoredListing | ListingDraft> {
   let unlisted: Hex | undefined;
   for (const { datasetId, owner, sealed } of await sameParts(openHome, planned)) {
     if (sealed === undefined) continue;
@@ -148,12 +150,12 @@ function isSameShare(stored: StoredListing, draft: ListingDraft, partner: string
  * Lists what other members will be able to see. `onlyColumn` is the single column that the conditions name.
  * It is undefined if they promise value ranges.
  */
-function becomesPublic({ plan, outliers }: PlannedPart, onlyColumn: string | undefined, isSealed: boolean): Sentence[] {
+function becomesPublic({ plan, outliers }: PlannedPart, onlyColumn: string | undefined, isFree: boolean): Sentence[] {
   const proved =
     onlyColumn === undefined
       ? say`They can see the names, units, decimal places and rough ranges of up to ${SLOTS_MAX} columns.`
       : say`They can see the name, unit and decimal places of the column "${onlyColumn}".`;
-  if (isSealed) return [publicTrade, say`They can see the rough size of the encrypted file.`, proved, seenWithInvitation];
+  if (isFree) return [publicTrade, say`They can see the rough size of the encrypted file.`, proved, seenWithInvitation];
   return [
     publicTrade,
     plan.period === null

@@ -2,7 +2,7 @@
  * Shares a running machine's readings with one partner. The owner picks either a source (the connection to the machine) or an existing
  * feed, which delivers readings period by period. The partner subscribes to a feed that only partners can receive. A matching feed is
  * reused, and otherwise a new one is created. The result is a plan, whose `view` previews the share and whose `add` creates it.
- * A sealed feed is end-to-end encrypted. A template is a buyer's specification of the columns and periods.
+ * A template is a buyer's specification of the columns and periods.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { type Hex, toHex } from '../../../base/bytes.ts';
@@ -23,16 +23,17 @@ import { choiceOfColumn, misfitUnder, misfitWarnings, templatedColumns } from '.
 import { newestListing, type StoredListing } from '../../listings/listing-records.ts';
 import { newPublicConditions, requireNoNewPublicColumns } from '../../listings/partners/public-conditions.ts';
 import { inheritedSkipped, type Listing, SHARES_MAX } from '../../listings/rules/listing.ts';
-import { footprintOfSeries } from '../../listings/rules/seals/exposure.ts';
+import { footprintOfSeries } from '../../listings/rules/same-readings.ts';
+import { isSealedShare } from '../../listings/rules/seals/audience.ts';
 import { type Bounds, hasShareEnded, type Share, sharedPeriods } from '../../listings/rules/share-rules.ts';
 import { requireListing, storeShare } from '../../listings/selling/own-listings.ts';
 import { sharesOf } from '../../listings/selling/partners.ts';
 import { type Cadence, periodAt, periodRange } from '../../periods/rules/periods.ts';
 import type { Sources } from '../../sources/sources.ts';
 import { shareError } from '../common/lookup.ts';
-import { exposureWarning, requireAgreement } from '../consent/exposure.ts';
 import type { ShareChoice } from '../operations/shares.ts';
-import { plannedReaders, publicTrade, requireNoSourceOptions, type SharePlan, seenWithInvitation, wantsSeal } from './own-share.ts';
+import { otherReadersFinder } from './other-readers.ts';
+import { isFreeShare, plannedReaders, publicTrade, requireNoSourceOptions, type SharePlan, seenWithInvitation } from './own-share.ts';
 
 type FeedBounds = Bounds & { readonly fromMs: number };
 
@@ -66,7 +67,7 @@ export async function planFeedShare(member: MemberContext, feeds: OpenFeeds, sou
   const named = candidates.filter(({ title }) => title === (choice.feedName ?? title));
   const existing = chooseFeedToReuse(named, choice);
   const price = priceOf(choice, existing);
-  const sealed = existing === undefined ? wantsSeal(choice) : existing.sealedData === true;
+  const hidesColumns = existing === undefined ? isFreeShare(choice) : existing.sealedData === true;
 
   const { template, unpromised } = requestedFeed;
   const reusedFeed = feeds.running().find(({ listingId }) => listingId === existing?.listingId);
@@ -94,12 +95,12 @@ export async function planFeedShare(member: MemberContext, feeds: OpenFeeds, sou
 
   const { warnings, conditions } =
     existing === undefined
-      ? await planOf(feeds, newFeedChoice, sealed)
+      ? await planOf(feeds, newFeedChoice, hidesColumns)
       : { warnings: misfitWarnings(reusedFeed ?? requestedFeed, existing), conditions: existing.conditions };
-  const conditionsNeedingConsent = sealed && existing === undefined && !choice.publicConditions ? conditions : undefined;
+  const conditionsNeedingConsent = hidesColumns && existing === undefined && !choice.publicConditions ? conditions : undefined;
   if (listed?.partnersOnly && listed.listingId !== existing?.listingId)
     warnings.push(
-      say`An existing feed cannot switch between sealed and unsealed. Your partner therefore gets the feed "${name}", which has the same series as "${listed.title}".`,
+      say`An existing feed cannot switch between a free share and one with a price. Your partner therefore gets the feed "${name}", which has the same series as "${listed.title}".`,
     );
   if (listed !== undefined && !listed.partnersOnly)
     warnings.push(
@@ -114,15 +115,13 @@ export async function planFeedShare(member: MemberContext, feeds: OpenFeeds, sou
     warnings.push(say`Earlier periods of the feed "${name}" may hold the series "${series}", which you have replaced since.`);
   if (reusedFeed?.state === 'paused') warnings.push(say`The feed "${name}" is paused. Your partner gets nothing until you resume it.`);
 
-  // A new feed with a deadline uploads every period, even those after the share's end.
-  const span = isNewWithDeadline && !sealed ? { fromMs, untilMs: null } : bounds;
-  const footprint = footprintOfSeries(requestedFeed.source, seriesOf(requestedFeed.columns), span);
-  const exposure = await exposureWarning(member, sealed, [footprint]);
+  const footprint = footprintOfSeries(requestedFeed.source, seriesOf(requestedFeed.columns), bounds);
+  const exposure = (await otherReadersFinder(openHome))(footprint);
   if (exposure !== null) warnings.push(exposure);
 
   return {
     view: {
-      ...plannedReaders(sealed, price, existing),
+      ...plannedReaders(existing === undefined || isSealedShare(existing), existing),
       kind: 'feed',
       title: name,
       price,
@@ -130,11 +129,11 @@ export async function planFeedShare(member: MemberContext, feeds: OpenFeeds, sou
       ...bounds,
       columns: existing?.columns.slice(1).map(({ title }) => title) ?? requestedFeed.columns.map(({ title = '' }) => title),
       isPriceFixed: existing !== undefined,
-      exposure: sealed ? null : exposure,
+      exposure,
       needsConsent: conditionsNeedingConsent ? newPublicConditions(conditionsNeedingConsent) : null,
       becomesPublic: [
         publicTrade,
-        sealed
+        hidesColumns
           ? publicSealedPeriods
           : say`They can see the units, any rounding, and the rows and size of each delivered period. That shows when the machine ran.`,
         ...(conditions.slots.length > 1 ? [say`They can see the feed's conditions, with the names of their columns.`] : []),
@@ -150,9 +149,8 @@ export async function planFeedShare(member: MemberContext, feeds: OpenFeeds, sou
     },
     async add(partner) {
       if (conditionsNeedingConsent) requireNoNewPublicColumns(conditionsNeedingConsent);
-      if (!sealed) await requireAgreement(member, choice.acceptUnsealed, [footprint]);
       const pauses = inheritedSkipped(choice.skipped, ...(stored?.versions ?? []).map(({ listing }) => listing.skipped));
-      const listingId = existing?.listingId ?? (await feeds.addForPartners(newFeedChoice, { terms, ...pauses }, sealed));
+      const listingId = existing?.listingId ?? (await feeds.addForPartners(newFeedChoice, { terms, ...pauses }, hidesColumns));
       return addShare(openHome, await requireListing(openHome, listingId), partner, bounds, asked.fromMs === undefined);
     },
   };
@@ -173,15 +171,15 @@ function requireTemplateOptions(choice: ShareChoice): void {
       'SHARE_INVALID',
       say`With a template, you must choose the series. You cannot choose the period or the rows, because the template sets them.`,
     );
-  if (unpromised ? template === undefined || !wantsSeal(choice) : has(choice.gapWaitSeconds))
+  if (unpromised ? template === undefined || !isFreeShare(choice) : has(choice.gapWaitSeconds))
     throw shareError(
       'SHARE_INVALID',
       say`Only a free, sealed share with a template can send periods that do not meet the template's conditions.`,
     );
 }
 
-async function planOf(feeds: OpenFeeds, choice: PlannedChoice, isSealed: boolean) {
-  const { notes, warnings, suggestedEvery, conditions } = (await feeds.plan(choice, isSealed)).view;
+async function planOf(feeds: OpenFeeds, choice: PlannedChoice, hidesColumns: boolean) {
+  const { notes, warnings, suggestedEvery, conditions } = (await feeds.plan(choice, hidesColumns)).view;
   return { conditions, warnings: [...notes, ...warnings, ...(suggestedEvery === null ? [] : [suggestedEvery.why])] };
 }
 
@@ -233,11 +231,11 @@ async function feedOfSource(feeds: OpenFeeds, sources: Sources, choice: ShareCho
 }
 
 /**
- * Chooses the existing feed that a share reuses, if any. If the owner has chosen neither a price nor to go without a seal (end-to-end
- * encryption), a feed with a price also qualifies, and the new partner pays that price.
+ * Chooses the existing feed that a share reuses, if any. If the owner has chosen no price,
+ * a feed with a price also qualifies, and the new partner pays that price.
  */
 function chooseFeedToReuse(candidates: readonly Listing[], choice: ShareChoice): Listing | undefined {
-  if (!wantsSeal(choice)) return candidates.find(({ sealedData }) => !sealedData);
+  if (!isFreeShare(choice)) return candidates.find(({ sealedData }) => !sealedData);
   return candidates.find(({ sealedData, price }) => sealedData || (choice.price === undefined && price !== '0'));
 }
 

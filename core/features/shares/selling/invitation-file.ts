@@ -13,6 +13,7 @@ import { readNetworkFile } from '../../../platform/rules/network/network-file.ts
 import { signerCode } from '../../../platform/rules/network/signer-code.ts';
 import { writeFileAtomically } from '../../../platform/system/atomic-file.ts';
 import { invitationText } from '../../listings/rules/invitation.ts';
+import { isSealedShare } from '../../listings/rules/seals/audience.ts';
 import { knownListing } from '../../listings/selling/own-listings.ts';
 import { keyOfShare, type OwnShare } from '../../listings/selling/partners.ts';
 
@@ -29,7 +30,10 @@ export async function writeInvitation(openHome: LocalHome, { stored, share }: Ow
   const periodSeconds = listing.feed?.cadence.periodSeconds ?? null;
   const invitation = { shareId, key, listingId, secret, owner, kind, title, price, periodSeconds, terms, fromMs, untilMs } as const;
   const network = await networkTextOf(openHome);
-  await writeFileAtomically(path, utf8(invitationText(listing.sealedData ? { ...invitation, sealed: true } : invitation, network, extras)));
+  await writeFileAtomically(
+    path,
+    utf8(invitationText(isSealedShare(listing) ? { ...invitation, sealed: true } : invitation, network, extras)),
+  );
 
   // The mail leaves out the network's code, because somebody who can replace the file can also edit the mail.
   const body = [

@@ -21,12 +21,12 @@ export interface SharePlan {
 export const publicTrade = say`Every member can see your member address, your partner's, their confirmed names, the price and the terms of use.`;
 export const seenWithInvitation = say`Anybody with the invitation also sees the title, all columns, the number of rows and the days, but no reading.`;
 
-/** A new share is sealed if it is free, unless the owner has chosen otherwise. */
-export const wantsSeal = ({ price = '0', unsealed }: ShareChoice): boolean => price === '0' && unsealed !== true;
+/** A new free share is sealed for its listing alone, and hides its columns. A share with a price is an ordinary sealed sale. */
+export const isFreeShare = ({ price = '0' }: ShareChoice): boolean => price === '0';
 
 /** Describes who will be able to read a planned share. If the share reuses an existing feed, `listing` is that feed's listing. */
-export function plannedReaders(sealed: boolean, price: string, listing?: Listing): Pick<SharePlanView, 'sealed' | 'readers'> {
-  if (!sealed) return { sealed, readers: unsealedReaders(price) };
+export function plannedReaders(sealed: boolean, listing?: Listing): Pick<SharePlanView, 'sealed' | 'readers'> {
+  if (!sealed) return { sealed, readers: unsealedReaders };
   return { sealed, readers: sealedReaders(audienceOf(listing ?? {}, null), 'owner', say`your partner`) };
 }
 

@@ -15,7 +15,6 @@ export function makeSealedPart(openHome: OpenHome, planned: PlannedPart, watch: 
     const outliers = await countOutliers(openHome, planned, watch);
     const sealed = { listingSalt: toHex(openHome.random.bytes(32)), period: null, outliers: statedOutliers(outliers, []) };
     const work = { ...newDataset(openHome, planned.source.pseudonymIndex, defaultPartName(planned.plan)), sealed };
-    await openHome.membership.noteSeals();
     await addPart(openHome, planned, work, { forOffer: true, outliers }, watch);
     return work;
   });

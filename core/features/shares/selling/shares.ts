@@ -16,6 +16,7 @@ import { requireUpgraded } from '../../../platform/network-file/upgraded.ts';
 import type { RequestOf } from '../../../platform/operations/table.ts';
 import type { OpenFeeds } from '../../feeds/selling/feeds.ts';
 import { newestListing, storedListings } from '../../listings/listing-records.ts';
+import { isSealedShare } from '../../listings/rules/seals/audience.ts';
 import { hasShareEnded } from '../../listings/rules/share-rules.ts';
 import type { Selling } from '../../listings/selling/listings.ts';
 import { currentListing, isSent, sendListing, storeConfirmation } from '../../listings/selling/own-listings.ts';
@@ -23,13 +24,13 @@ import { ensureEpoch, type OwnShare, sharesOf, undecidedBackupMs } from '../../l
 import type { Sources } from '../../sources/sources.ts';
 import { requireAdmissionFits } from '../common/invitation-checks.ts';
 import { findShare, shareError } from '../common/lookup.ts';
-import { withExposure } from '../consent/exposure.ts';
 import type { ShareChoice, SharePlanView, ShareView } from '../operations/shares.ts';
 import { requireAgreedPlan } from '../queue/agreement.ts';
 import { identifyPartner } from './confirm-partner.ts';
 import { planDatasetShare } from './dataset-share.ts';
 import { type FeedShareChoice, planFeedShare } from './feed-share.ts';
 import { type InvitationFile, writeInvitation } from './invitation-file.ts';
+import { footprintsOfListing, otherReadersFinder } from './other-readers.ts';
 import type { SharePlan } from './own-share.ts';
 import { shareView } from './views.ts';
 
@@ -53,8 +54,15 @@ export function openShares(member: MemberContext, selling: Selling, features: La
   const adding = createQueue();
   const confirming = createQueue();
 
-  const viewsOf = async (shares: readonly OwnShare[]) =>
-    withExposure(member, await mapConcurrently(shares, 1, (own) => shareView(member, selling, own)));
+  const viewsOf = async (shares: readonly OwnShare[]) => {
+    const otherReaders = await otherReadersFinder(openHome);
+    return mapConcurrently(shares, 1, async (own) => {
+      const view = await shareView(member, selling, own);
+      const [footprint] = view.sealed ? await footprintsOfListing(openHome, own.stored, view.shareId) : [];
+      const warning = footprint && otherReaders(footprint);
+      return warning ? { ...view, readers: { ...view.readers, text: say`${view.readers.text} But note: ${warning}` } } : view;
+    });
+  };
   const currentView = async (shareId: string) => (await viewsOf([await requireShare(openHome, shareId)]))[0] as ShareView;
   const plan = async (choice: FeedShareChoice, signal: AbortSignal): Promise<SharePlan> => {
     requireUpgraded(openHome);
@@ -105,7 +113,7 @@ export function openShares(member: MemberContext, selling: Selling, features: La
     // The owner identifies the partner either by a code that they compare by phone, or by a company name that the network's authorities
     // have confirmed. The name is reliable only if the authorities are honest, so such a partner is marked as vouched for.
     const hasCode = Boolean(request.code) || (confirmed !== null && !confirmed.isVouched);
-    const isVouched = newestListing(own.stored).sealedData === true && !hasCode;
+    const isVouched = isSealedShare(newestListing(own.stored)) && !hasCode;
     await storePartner(own, partner, { isVouched, sinceBackup: request.sinceBackup === true });
     return currentView(shareId);
   };

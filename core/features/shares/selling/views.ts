@@ -16,6 +16,7 @@ import { acknowledgedPeriods } from '../../channels/selling/acknowledged.ts';
 import { newestListing } from '../../listings/listing-records.ts';
 import type { ShareReadersView } from '../../listings/operations/partners.ts';
 import { sealedReaders, unsealedReaders } from '../../listings/partners/readers.ts';
+import { isSealedShare } from '../../listings/rules/seals/audience.ts';
 import { hasShareEnded } from '../../listings/rules/share-rules.ts';
 import type { BookState } from '../../listings/selling/book.ts';
 import { recordedDeliveries } from '../../listings/selling/delivered.ts';
@@ -98,8 +99,8 @@ export async function describeShare(
     inDelegate: openHome.delegate !== undefined,
     listingId,
     with: share.with,
-    sealed: listing.sealedData === true,
-    readers: listing.sealedData ? ownerReaders(openHome, own) : unsealedReaders(price),
+    sealed: isSealedShare(listing),
+    readers: isSealedShare(listing) ? ownerReaders(openHome, own) : unsealedReaders,
     kind: feed === null ? 'dataset' : 'feed',
     title,
     price,

@@ -105,11 +105,6 @@ export class Membership {
     return this.#enrolling(() => this.#add(found));
   }
 
-  /** Turns on the warnings about unsealed copies. Call this before the first document of a sealed (end-to-end encrypted) share is saved. */
-  async noteSeals(): Promise<void> {
-    if (!this.#identity.hasSeals) await this.#changeIdentity((identity) => ({ ...identity, hasSeals: true }));
-  }
-
   /** Notes that the home has an archive of finished purchases. From then on, a missing archive is an error. */
   async noteArchive(): Promise<void> {
     if (!this.#identity.hasArchive) await this.#changeIdentity((identity) => ({ ...identity, hasArchive: true }));

@@ -32,8 +32,6 @@ const holderSchema = z.strictObject({
   networkSigner: hexOfLength(32).nullable(),
   applicationId: hexOfLength(16).nullable(),
   roles: z.int(),
-  /** Set once the profile has sealed (end-to-end encrypted) shares. Uploads and sales then warn if they would expose those readings. */
-  hasSeals: z.literal(true).exactOptional(),
   /** Set once the home has an archive of finished purchases, so that a missing archive is an error and does not look like an empty one. */
   hasArchive: z.literal(true).exactOptional(),
   /** Pseudonyms whose enrolment is final on chain. */

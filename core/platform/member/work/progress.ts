@@ -30,11 +30,6 @@ export interface Caller {
   readonly onProgress: (progress: Progress) => void;
   /** True for the command line. A command fails if the network is down, while a window waits or shows old data. */
   readonly isCommand?: boolean;
-  /**
-   * The owner agrees to upload readings where the operator can read them, although they are also in a sealed (end-to-end encrypted) share.
-   * No job stores this consent, so it ends with the call.
-   */
-  readonly acceptUnsealed?: boolean | undefined;
 }
 
 /** Returns the part of `progress` that a window may get. */

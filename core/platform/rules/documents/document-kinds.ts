@@ -170,8 +170,8 @@ export const memberKinds = {
   'acknowledged-': { belongsTo: 'listing-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** A page of the log of the revisions that a machine has sent through its channel. */
   'sent-': { belongsTo: 'listing-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept', isNumerous: true },
-  /** The shares, feeds and uploads of the profile's other home, to warn of readings that are both sealed and unsealed. */
-  'other-home-outlets': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The readings that releases up to 0.7.0 have uploaded without a seal. */
+  'unsealed-uploads': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** An accepted invitation to a fleet: its file, its machines, and the maker's newest letter. */
   'supply-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** The limit for the deposits of automatic offers. */
@@ -234,6 +234,8 @@ export const memberKinds = {
   // Only in homes of format 1
   /** All jobs in one document. The migration splits it. */
   agenda: { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The uploads of the profile's other home. The migration removes it. */
+  'other-home-outlets': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** A copy of a request. The migration removes it. */
   'seen-request-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** A confirmed overlap. The migration removes it. */

@@ -28,7 +28,7 @@ export function openQueue(member: MemberContext): Feature<'queue.'> {
         if (!isCancelled) throw notCancellable();
         return entry;
       },
-      'queue.share': (request, { signal }) => sales.addShare(request, signal),
+      'queue.share': (request) => sales.addShare(request),
       'queue.listing': (request, { signal }) => sales.addListing(request, signal),
       'queue.take': ({ id }) => sales.take(id),
       'queue.settle': async ({ id, outcome }) => {

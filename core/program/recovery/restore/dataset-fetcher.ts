@@ -180,7 +180,6 @@ export class DatasetFetcher {
       recordedInBlock: blockNumber,
       identityKey: toHex(encodeIdentityKey(engine, identityKey)),
     };
-    if (work.sealed) await this.#openHome.membership.noteSeals();
     await this.#options.prepare?.(work);
     await documents.save(datasetDocument(datasetId), work);
     return { state: work.state, known: false };

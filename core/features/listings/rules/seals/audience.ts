@@ -7,6 +7,13 @@ import type { Hex } from '../../../../base/bytes.ts';
 import type { Listing } from '../listing.ts';
 
 /**
+ * Whether all data of a share is sealed. A share with a price has `vouched` from its first version, unless a release up to 0.7.0 has made
+ * its listing or uploaded its dataset.
+ */
+export const isSealedShare = ({ sealedData, vouched }: Pick<Listing, 'sealedData' | 'vouched'>): boolean =>
+  sealedData === true || vouched !== undefined;
+
+/**
  * Who can read a share.
  * `unconfirmed`: this share's partner is not confirmed yet.
  * `two`: the owner, and one partner who was confirmed by code.

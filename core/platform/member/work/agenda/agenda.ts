@@ -288,13 +288,12 @@ export class Agenda {
       this.#notify(item);
     };
     const isCommand = [...item.callers].some((caller) => caller.isCommand);
-    const acceptUnsealed = [...item.callers].some((caller) => caller.acceptUnsealed);
 
     item.run = controller;
     let end: RunEnd;
     try {
       controller.signal.throwIfAborted();
-      const caller = { signal: controller.signal, isCommand, acceptUnsealed, rule };
+      const caller = { signal: controller.signal, isCommand, rule };
       end = await withTransferProgress(onProgress, (onStep) => this.#ports.run(job, { ...caller, onProgress: onStep }));
     } catch (error) {
       end = { kind: 'error', error };

@@ -66,9 +66,9 @@ test("the migrations lead to today's format without a gap", () => {
   expect(migrations.map(({ format }) => format)).toEqual(Array.from({ length: HOME_FORMAT - 1 }, (_, index) => index + 2));
 });
 
-test('removes the markers, and keeps the notes of seals and of the archive', async () => {
-  const markers = { hasShares: true, hasAdaptedFeeds: true, hasChannels: true, hasTests: 2, hasListedTests: true };
-  const notes = { hasSeals: true, hasArchive: true };
+test('removes the markers, and keeps the note of the archive', async () => {
+  const markers = { hasShares: true, hasAdaptedFeeds: true, hasChannels: true, hasTests: 2, hasListedTests: true, hasSeals: true };
+  const notes = { hasArchive: true };
   const { documents } = await migrated({ identity: { ...identity, ...markers, ...notes } });
   expect(await documents.load(identityDocument)).toEqual({ ...identity, ...notes, version: HOME_FORMAT });
 });

@@ -10,7 +10,7 @@ import type { Hex } from '../../../../../core/base/bytes.ts';
 import { unmatchedColumns } from '../../../../../core/dataset/import/columns/matches.ts';
 import { optionsOfPreset } from '../../../../../core/dataset/import/preset.ts';
 import type { CutChoice } from '../../../../../core/dataset/table/cut-choice.ts';
-import { haveSameReadings } from '../../../../../core/features/listings/rules/seals/exposure.ts';
+import { haveSameReadings } from '../../../../../core/features/listings/rules/same-readings.ts';
 import type { Link } from '../../../../../core/platform/hosting/link.ts';
 import type { OpenHome } from '../../../../../core/platform/member/home/open-home.ts';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';

@@ -7,7 +7,7 @@ import { sharePlan } from '../../../../../kit/feeds/share-plan.ts';
 const outdated = expect.objectContaining({ code: 'QUEUE_OUTDATED' });
 
 test.each<Partial<SharePlanView>>([
-  { sealed: false },
+  { sealed: false, readers: { level: 'operator', text: 'The operator can read it' } },
   { readers: { level: 'vouched', text: 'The authorities vouch' } },
   { price: '1' },
   { periodSeconds: 60 },
@@ -15,7 +15,6 @@ test.each<Partial<SharePlanView>>([
   { fromMs: 0 },
   { fromMs: null },
   { untilMs: null },
-  { exposure: 'Some readings are sealed.' },
   { needsConsent: 'The conditions name "speed".' },
   { becomesPublic: ['The price', 'The working hours'] },
 ])('refuses a queued share whose plan has changed to %j', (change) => {

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import type { Hex } from '../../../../../../../core/base/bytes.ts';
+import type { Hex } from '../../../../../../core/base/bytes.ts';
 import {
   comparableFootprint,
   footprintOfSeries,
   haveSameReadings,
   readingOfStretch,
-} from '../../../../../../../core/features/listings/rules/seals/exposure.ts';
-import type { Footprint } from '../../../../../../../core/trade/rules/overlap.ts';
+} from '../../../../../../core/features/listings/rules/same-readings.ts';
+import type { Footprint } from '../../../../../../core/trade/rules/overlap.ts';
 
 const id = (digit: string): Hex => `0x${digit.repeat(64)}`;
 const imported: Footprint = { root: id('1'), files: [id('a')], reading: 'one', hasOriginal: false, columns: [null, 'Heat'], period: null };
@@ -20,19 +20,18 @@ test('readings overlap if they are from the same series of the same source, and 
   expect(haveSameReadings(heat(0, null), footprintOfSeries('kiln', ['heat'], { fromMs: 0, untilMs: null }))).toBe(false);
 });
 
-test('readings overlap if they are from one file with any import options, or from files with common rows', () => {
+test('readings overlap if they are from one file with any import options', () => {
   const other = { ...imported, root: id('2'), files: [id('b')] };
   expect(haveSameReadings(imported, { ...imported, root: id('2'), reading: 'two', columns: ['Wärme'] })).toBe(true);
   expect(haveSameReadings(imported, other)).toBe(false);
-  expect(haveSameReadings(imported, comparableFootprint(other, [id('a')]))).toBe(true);
   expect(haveSameReadings(imported, { ...other, files: [] })).toBe(false);
 });
 
 test("a part of a source's dataset overlaps the original series, and each row covers its whole interval", () => {
   const reading = readingOfStretch({ source: 'press', series: [['Heat', 'heat']], fromMs: 0, untilMs: 1000, everyMs: 100 });
   const whole = { ...imported, files: [], reading };
-  const part = comparableFootprint({ ...whole, period: { firstMs: 0, lastMs: 200 } }, []);
-  expect(haveSameReadings(comparableFootprint(whole, []), heat(999, null))).toBe(true);
+  const part = comparableFootprint({ ...whole, period: { firstMs: 0, lastMs: 200 } });
+  expect(haveSameReadings(comparableFootprint(whole), heat(999, null))).toBe(true);
   expect(haveSameReadings(part, heat(299, null))).toBe(true);
   expect(haveSameReadings(part, heat(300, null))).toBe(false);
 });

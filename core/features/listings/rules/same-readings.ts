@@ -1,22 +1,14 @@
 /**
- * A sealed share is encrypted so that the network's operator cannot read it. That protection is lost if the owner also sends the same
- * readings unsealed, so this file detects such overlaps. It compares footprints, which describe data by its origin, its columns and its
- * time range (docs/spec/shares.md, "The same readings, unsealed").
+ * Decides whether datasets, feeds and shares have readings in common. It compares footprints, which describe data by its origin, its columns
+ * and its time range.
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
-import { toHex, utf8 } from '../../../../base/bytes.ts';
-import { type Footprint, footprintShape, overlapOf } from '../../../../trade/rules/overlap.ts';
-
-/**
- * An outlet is a share, feed or dataset through which a home sends readings out.
- * Its footprint's `files` also include other files that have rows in common with its own.
- */
-export const outletSchema = z.strictObject({ id: z.string(), name: z.string(), isSealed: z.boolean(), footprint: footprintShape });
-export type Outlet = z.infer<typeof outletSchema>;
+import { toHex, utf8 } from '../../../base/bytes.ts';
+import { type Footprint, overlapOf } from '../../../trade/rules/overlap.ts';
 
 /** `untilMs` is not included. Null means no end. */
-export interface Span {
+interface Span {
   readonly fromMs: number;
   readonly untilMs: number | null;
 }
@@ -50,10 +42,10 @@ const STRETCH_MARK = 'source ';
  */
 export const readingOfStretch = (stretch: z.infer<typeof stretchSchema>): string => STRETCH_MARK + JSON.stringify(stretch);
 
-/** Returns the footprint by which a dataset is compared. `linkedFiles` have rows in common with its files. */
-export function comparableFootprint(footprint: Footprint, linkedFiles: Footprint['files']): Footprint {
-  const { root, files, reading, hasOriginal, columns, period } = footprint;
-  if (!reading?.startsWith(STRETCH_MARK)) return { root, files: [...files, ...linkedFiles], reading, hasOriginal, columns, period };
+/** Returns the footprint by which a dataset is compared. */
+export function comparableFootprint(footprint: Footprint): Footprint {
+  const { reading, columns, period } = footprint;
+  if (!reading?.startsWith(STRETCH_MARK)) return footprint;
 
   const stretch = stretchSchema.parse(JSON.parse(reading.slice(STRETCH_MARK.length)));
   const seriesOf = new Map(stretch.series);
@@ -70,10 +62,4 @@ export function comparableFootprint(footprint: Footprint, linkedFiles: Footprint
 export function haveSameReadings(left: Footprint, right: Footprint): boolean {
   const overlap = overlapOf(left, right, () => []);
   return overlap === 'yes' || (overlap === 'unknown' && left.files.length > 0 && right.files.length > 0);
-}
-
-/** Returns the names of the outlets that have some of these readings. */
-export function namesWithReadings(outlets: readonly Outlet[], footprints: readonly Footprint[]): string[] {
-  const found = outlets.filter((outlet) => footprints.some((footprint) => haveSameReadings(outlet.footprint, footprint)));
-  return [...new Set(found.map(({ name }) => name))];
 }

@@ -1,0 +1,79 @@
+/** Notes which readings the releases up to 0.7.0 have uploaded without a seal, and removes what they stored about the consent to that. */
+
+import { z } from 'zod';
+import type { Hex } from '../../base/bytes.ts';
+import { feedDocument } from '../../features/feeds/selling/records.ts';
+import { footprintsOfFeed } from '../../features/feeds/selling/spans.ts';
+import { listingDocument, newestListing } from '../../features/listings/listing-records.ts';
+import { SERIES_READING } from '../../features/listings/rules/same-readings.ts';
+import { unsealedUploadsDocument } from '../../features/listings/unsealed-uploads.ts';
+import { documentFamily, idsIn, singleDocument } from '../../platform/rules/documents/documents.ts';
+import { copiedDocument } from '../../trade/datasets/copy-records.ts';
+import { deletionDocuments } from '../../trade/datasets/deletion-records.ts';
+import { datasetDocument, isPeriodDataset, isReadableByOperator } from '../../trade/rules/datasets/dataset-record.ts';
+import { type Footprint, footprintShape } from '../../trade/rules/overlap.ts';
+import { loadUnlessDamaged, type MigrationContext } from './step.ts';
+
+const otherHomeDocument = singleDocument(
+  'other-home-outlets',
+  z.object({ outlets: z.array(z.object({ isSealed: z.boolean(), footprint: footprintShape })) }),
+);
+
+export async function migrate(context: MigrationContext): Promise<void> {
+  // A repeated step must not replace the note, because it may have removed the other home's list already.
+  if ((await loadUnlessDamaged(context, unsealedUploadsDocument)) === undefined) await noteUploads(context);
+  if ((await context.documents.list(otherHomeDocument.name)).length > 0) await context.documents.remove(otherHomeDocument);
+  await stripQueue(context);
+}
+
+async function noteUploads(context: MigrationContext): Promise<void> {
+  const { documents } = context;
+  const datasetIds = new Set<Hex>();
+  for (const id of await idsIn(documents, datasetDocument)) {
+    const work = await loadUnlessDamaged(context, datasetDocument(id));
+    if (work && !isPeriodDataset(work) && isReadableByOperator(work)) datasetIds.add(work.datasetId);
+  }
+  for (const family of Object.values(deletionDocuments))
+    for (const id of await idsIn(documents, family)) {
+      const deletion = await loadUnlessDamaged(context, family(id));
+      if (deletion?.sent && !deletion.ofFeed) datasetIds.add(deletion.datasetId);
+    }
+  for (const id of await idsIn(documents, copiedDocument)) {
+    const copied = await loadUnlessDamaged(context, copiedDocument(id));
+    // The copy for a sealed share is a part, so a delegate that holds no part has sold the dataset without a seal.
+    if (copied?.copyIds.length === 1) datasetIds.add(copied.datasetId);
+  }
+
+  const outlets = (await loadUnlessDamaged(context, otherHomeDocument))?.outlets ?? [];
+  const footprints = outlets.filter(({ isSealed }) => !isSealed).map(({ footprint }) => footprint);
+  for (const id of await idsIn(documents, listingDocument)) {
+    const stored = await loadUnlessDamaged(context, listingDocument(id));
+    if (stored === undefined) continue;
+    const { sealedData, datasetId, listingId } = newestListing(stored);
+    if (sealedData && datasetId !== null) datasetIds.delete(datasetId);
+    const feed = sealedData ? undefined : await loadUnlessDamaged(context, feedDocument(listingId));
+    if (feed !== undefined) footprints.push(...footprintsOfFeed(feed, stored));
+  }
+  if (datasetIds.size + footprints.length > 0)
+    await documents.save(unsealedUploadsDocument, { version: 1, datasetIds: [...datasetIds], footprints: footprints.flatMap(untilNow) });
+}
+
+/** A running feed seals its periods from now on. */
+function untilNow(footprint: Footprint): Footprint[] {
+  const { reading, period } = footprint;
+  if (reading !== SERIES_READING || period === null) return [footprint];
+  const lastMs = Math.min(period.lastMs, Date.now());
+  return period.firstMs > lastMs ? [] : [{ ...footprint, period: { ...period, lastMs } }];
+}
+
+const queuedSaleDocument = documentFamily('queued-sale-', z.looseObject({ decision: z.looseObject({ request: z.looseObject({}) }) }));
+
+async function stripQueue(context: MigrationContext): Promise<void> {
+  for (const id of await idsIn(context.documents, queuedSaleDocument)) {
+    const sale = await loadUnlessDamaged(context, queuedSaleDocument(id));
+    if (sale === undefined) continue;
+    for (const field of ['exposure', 'sealed']) delete sale[field];
+    for (const field of ['acceptUnsealed', 'unsealed']) delete sale.decision.request[field];
+    await context.documents.save(queuedSaleDocument(id), sale);
+  }
+}
