@@ -44,6 +44,9 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
     imported: formatMs(dataset.createdAtMs),
     ...(part === null ? {} : { 'part of': `${part.sourceId} (${part.sourceName ?? 'deleted'})` }),
     ...(dataset.sealed && { sealed: 'for the partners of one share, so it cannot be offered, priced or proved' }),
+    ...(dataset.readableByOperator && {
+      'readable by the operator': 'an earlier version uploaded some or all of these readings without a seal',
+    }),
     ...(rows === 0 ? {} : { file: hasOriginal ? `${file.name}, ${file.bytes} bytes` : 'none; this home has only the table', rows }),
     ...(block === null ? {} : { recorded: `in block ${block}` }),
     offers: overallOffers,

@@ -38,9 +38,12 @@ export async function listDatasets(options: HomeOptions & { readonly archived?: 
 
   for (const dataset of all) {
     const seal = dataset.sealed ? '  (sealed for a share)' : '';
+    const readable = dataset.readableByOperator ? '  (readable by the operator)' : '';
     const version = dataset.version ? `  (version ${dataset.version.number})` : '';
     const tags = dataset.tags.length === 0 ? '' : `  [${dataset.tags.join(', ')}]`;
-    print(`${dataset.datasetId}  ${dataset.overallState.padEnd(9)}  ${marker(dataset.part)}${dataset.name}${version}${seal}${tags}`);
+    print(
+      `${dataset.datasetId}  ${dataset.overallState.padEnd(9)}  ${marker(dataset.part)}${dataset.name}${version}${seal}${readable}${tags}`,
+    );
     warnOfMisreadUnits(home, dataset);
   }
   for (const each of deletions) print(`${each.datasetId}  ${each.state.padEnd(9)}  ${each.name}`, ...nodeLines(each));

@@ -40,6 +40,7 @@ import { addEntries, addResult, print, printFields, printMessage, warn } from '.
 import { type PartyNames, partyNames } from '../output/party-names.ts';
 import { describeSum, periodState, sumField } from '../output/price-text.ts';
 import { describeTerms } from '../requests/catalogue-actions.ts';
+import { PUBLIC_OFFER } from '../requests/public-offer.ts';
 import { titleNamed, titlesOf } from './column-names.ts';
 import { coverageLines } from './coverage-output.ts';
 import {
@@ -81,6 +82,7 @@ export async function add(name: string, options: AddOptions): Promise<void> {
         `To stop sending at any time, run: ${command(`feed end ${shellWord(name)}`, options.home)}`,
       );
     show(...planLines(plan, chosen.between.length === 0), ...testTrialLines(plan, titlesOf(columns)));
+    if (choice.admits === 'all') show(PUBLIC_OFFER);
     for (const line of adviceLines(plan, choice)) warn(line);
     if (options.dryRun) return addResult('feed add', plan);
     if (mustAgree && !(await confirms('Start this feed?')))
@@ -109,7 +111,6 @@ function describeSentData({ name, columns, cadence, recordWithinSeconds }: Templ
       return series ? `  ${series} as "${column.title}": ${english(contentOf(column))}, ${rule(takeOf(column, cadence))}` : [];
     }),
     `To: ${admits === 'link' ? 'every member who has the link' : 'every member'}${needsApproval ? ', after your approval' : ''}`,
-    "The feed is not sealed, so the network's operator can read it too.",
     `Price: ${describePeriodPrice({ price, cadence })}${price === '0' ? ' (--price sets one)' : ''}`,
     ...(recordWithinSeconds === null ? [] : [`Deadline: ${describeDeadline(recordWithinSeconds)}`]),
   ];
@@ -294,7 +295,9 @@ async function report(call: Call, feed: FeedView, options: HomeOptions): Promise
     'First period': iso(feed.cadence.firstMs),
     Listing: `${feed.listingId}, version ${feed.version}`,
     Link: feed.partnersOnly ? 'none, only for partners (see share list)' : feed.link,
-    ...(feed.partnersOnly && { Sealed: feed.sealed ? 'yes' : 'no, the operator can read it' }),
+    ...(feed.partnersOnly && {
+      Sealed: feed.sealed ? 'yes' : 'not the periods that an earlier version uploaded, which the operator can read',
+    }),
     ...(!roundsToZero(feed.earned) && { Earned: describeSum(feed.earned) }),
     ...(feed.late > 0 && { 'Late readings': feed.late }),
   });

@@ -216,6 +216,7 @@ const dataset = pick(
   'datasetRoot',
   'offers',
   'sealed',
+  'readableByOperator',
 );
 const original = { name, bytes: int, sha256: text };
 const deletionProgress = {
@@ -309,7 +310,7 @@ const source = {
 };
 const withToken = object({ ...source, token: textOrNull }, '`token` is shown only this once. Only a listener has one.');
 const feed = {
-  ...omit(feedView, 'everyReading', 'recent', 'isKeptGoing', 'needsConsent'),
+  ...omit(feedView, 'everyReading', 'recent', 'isKeptGoing', 'needsConsent', 'hidesColumns'),
   cadence: flat(cadenceView.extend({ firstMs: named('from', int) })),
   subscribers: list({ ...listingBuyerView.shape, isActive: named('active', flag), buyerName }),
   checkOnDelivery: flag,
@@ -698,8 +699,9 @@ const declarations = {
       tags: datasetView.shape.tags.optional(),
       archived: flag.optional(),
       sealed: flag.optional(),
+      readableByOperator: flag.optional(),
     },
-    'A part is listed after the dataset from which it was cut, whose id is `partOf`. A dataset with [several versions](manual/import.md#add-or-correct-readings) has one entry for each, with its number and the id of the first. `overallState` is as in `dataset show`. `misreadUnits` appears if [a unit may be wrong](../CHANGELOG.md#upgrade-from-the-second-preview). Unfinished deletions follow, as `dataset delete` prints them.',
+    'A part is listed after the dataset from which it was cut, whose id is `partOf`. A dataset with [several versions](manual/import.md#add-or-correct-readings) has one entry for each, with its number and the id of the first. `overallState` is as in `dataset show`. `sealed` marks a part that was made for one free share. `readableByOperator` marks [readings that were uploaded without a seal](manual/sell.md#who-can-read-your-data). `misreadUnits` appears if [a unit may be wrong](../CHANGELOG.md#upgrade-from-the-second-preview). Unfinished deletions follow, as `dataset delete` prints them.',
   ),
   'dataset show': object(
     {

@@ -40,6 +40,7 @@ import { addEntries, addResult, print, printMessage, warn, warnIgnored } from '.
 import { type PartyNames, partyNames } from '../output/party-names.ts';
 import { printProgress } from '../output/progress.ts';
 import { previewLines } from '../trades/preview-actions.ts';
+import { PUBLIC_OFFER } from './public-offer.ts';
 
 const hashOf = (terms: TermsOfUseView) => (terms?.hash ?? null) as Hex | null;
 
@@ -216,6 +217,7 @@ async function addPriced(datasetId: Hex, options: AddOptions): Promise<void> {
   printListing(listed, home);
   printPromises(listed.priced);
   printBuyers(listed, names, home);
+  if (listed.priced.admits === 'all') print(PUBLIC_OFFER);
   if (!listed.suspended) printMessage(...whileRunning('Buyers get their offers', home));
 }
 

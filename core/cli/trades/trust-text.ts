@@ -37,9 +37,7 @@ export function trustLines(trust: TradeTrustView): string[] {
   if (names.length === 1 && contributors.length === 0) return [];
   const judges = [
     `If a buyer does not confirm, ${checkClause(trust)}.`,
-    names.length === 1
-      ? 'The operator can read all traded data, except sealed shares.'
-      : `If any ${needed} of these companies worked together, they could read all traded data, except sealed shares.`,
+    `${names.length === 1 ? 'The operator' : `Any ${needed} of these companies together`} can read data only by getting an offer, or if a buyer helps or complains.`,
   ];
   if (contributors.length === 0)
     return [

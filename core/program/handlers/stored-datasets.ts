@@ -10,6 +10,7 @@ import { type Documents, loadAll } from '../../platform/rules/documents/document
 import type { HomeFolders } from '../../platform/tables/home-folders.ts';
 import { misreadUnitsIn } from '../../platform/tables/unit-check.ts';
 import { importPresets, loadPresetFile, removePreset, savePresetFile } from '../../trade/datasets/import-presets.ts';
+import { readableDatasetFinder } from '../../trade/datasets/unsealed-uploads.ts';
 import { furthestState, type StoredDataset } from '../../trade/operations/datasets.ts';
 import type { DatasetWork } from '../../trade/rules/datasets/dataset-record.ts';
 import { type Lineage, lineageDocument, offerPartFinder, underSources } from '../../trade/rules/datasets/lineage.ts';
@@ -28,6 +29,7 @@ export function storedHandlers(folders: HomeFolders, documents: Documents, datas
       }
       const historyOf = historyFinder(await loadAll(documents, versionDocument), []);
       const offerPartsOf = offerPartFinder(parts);
+      const isReadable = await readableDatasetFinder(documents, [...works.values()]);
       for (const { item, depth } of underSources([...works.values()], (datasetId) => parts.get(datasetId)?.sourceId)) {
         const { datasetId, state, name, archived } = item;
         const lineage = parts.get(datasetId);
@@ -39,7 +41,8 @@ export function storedHandlers(folders: HomeFolders, documents: Documents, datas
         const version = versions.length > 1 && { version: { number, firstId } };
         const tags = (await documents.load(tagsDocument(datasetId)))?.tags ?? [];
         const marks = { ...version, ...(archived && { archived }), ...(item.sealed && { sealed: true as const }) };
-        all.push({ datasetId, state, overallState, name, tags, misreadUnits, ...marks, ...part });
+        const readable = (await isReadable(item)) && { readableByOperator: true as const };
+        all.push({ datasetId, state, overallState, name, tags, misreadUnits, ...marks, ...readable, ...part });
       }
       return all;
     },

@@ -5,13 +5,13 @@ import type { Hex } from '../../base/bytes.ts';
 import { feedDocument } from '../../features/feeds/selling/records.ts';
 import { footprintsOfFeed } from '../../features/feeds/selling/spans.ts';
 import { listingDocument, newestListing } from '../../features/listings/listing-records.ts';
-import { SERIES_READING } from '../../features/listings/rules/same-readings.ts';
-import { unsealedUploadsDocument } from '../../features/listings/unsealed-uploads.ts';
 import { documentFamily, idsIn, singleDocument } from '../../platform/rules/documents/documents.ts';
 import { copiedDocument } from '../../trade/datasets/copy-records.ts';
 import { deletionDocuments } from '../../trade/datasets/deletion-records.ts';
+import { unsealedUploadsDocument } from '../../trade/datasets/unsealed-uploads.ts';
 import { datasetDocument, isPeriodDataset, isReadableByOperator } from '../../trade/rules/datasets/dataset-record.ts';
 import { type Footprint, footprintShape } from '../../trade/rules/overlap.ts';
+import { SERIES_READING } from '../../trade/rules/same-readings.ts';
 import { loadUnlessDamaged, type MigrationContext } from './step.ts';
 
 const otherHomeDocument = singleDocument(

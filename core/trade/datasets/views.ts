@@ -10,6 +10,7 @@ import type { Sentence } from '../../base/sentence.ts';
 import { zoneOf } from '../../dataset/table/exported.ts';
 import { describeMisreadUnit } from '../../dataset/units/misread.ts';
 import { viewOfError } from '../../platform/hosting/link.ts';
+import { memoized } from '../../platform/member/home/memo.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import { blockingErrorOf, isQueued, type MemberContext } from '../../platform/member/work/member-context.ts';
 import { isUnconverted, notConverted } from '../../platform/tables/table-folder.ts';
@@ -18,11 +19,12 @@ import { type DatasetWork, datasetDocument } from '../rules/datasets/dataset-rec
 import { lineageDocument } from '../rules/datasets/lineage.ts';
 import { type SaleWork, saleDocument } from '../rules/sale-record.ts';
 import { tableColumnView } from './column-view.ts';
-import { isRemovable, requireDataset } from './datasets.ts';
+import { datasets, isRemovable, requireDataset } from './datasets.ts';
 import { describeBeyond, knownParts, lineageOfTable } from './lineage.ts';
 import { offerPartsOf } from './offer-parts.ts';
 import { periodOf } from './table-facts.ts';
 import { tagsOf } from './tags.ts';
+import { readableDatasetFinder } from './unsealed-uploads.ts';
 import { histories } from './versions.ts';
 
 /** Loads a dataset and returns its view. @throws AppError `DATASET_UNKNOWN` */
@@ -40,6 +42,8 @@ async function countOffers(openHome: LocalHome, datasetIds: readonly Hex[]): Pro
   return datasetIds.reduce((sum, datasetId) => sum + (grouped.get(datasetId)?.length ?? 0), 0);
 }
 
+const memoizedReadable = memoized<(work: DatasetWork) => Promise<boolean>>();
+
 export async function datasetView(member: MemberContext, work: DatasetWork): Promise<DatasetView> {
   const { openHome } = member;
   const { datasetId } = work;
@@ -53,6 +57,8 @@ export async function datasetView(member: MemberContext, work: DatasetWork): Pro
   // A failure of that is not shown, because making an offer retries the download.
   const jobError = () => (work.state === 'ready' ? null : blockingErrorOf(member, { kind: 'dataset', id: datasetId }));
   const offers = await countOffers(openHome, [datasetId]);
+  const works = await datasets(openHome);
+  const isReadable = await memoizedReadable(openHome, [works], () => readableDatasetFinder(openHome.documents, works));
   const uploadedBeyond = file?.hasOriginal ? await beyondInUpload(openHome, work) : [];
 
   return {
@@ -67,6 +73,7 @@ export async function datasetView(member: MemberContext, work: DatasetWork): Pro
     tags: await tagsOf(openHome, datasetId),
     period: file === undefined ? null : await periodOf(openHome, datasetId),
     ...encryptionView(work),
+    ...((await isReadable(work)) && { readableByOperator: true }),
     state: work.state,
     overallState: furthestState([work, ...offerParts].map(({ state }) => state)),
     offerParts: offerParts.map((part) => part.datasetId),

@@ -132,8 +132,10 @@ export const datasetView = z.strictObject({
   part: z.strictObject({ sourceId: id32, sourceName: line(200).nullable(), depth: z.int(), forOffer: z.boolean() }).nullable(),
   /** The existing versions of the dataset, including this one, oldest first. */
   versions: z.array(versionView),
-  /** Whether the dataset was made for a sealed (end-to-end encrypted) share. Such a dataset cannot be offered, priced or proved. */
+  /** Whether the dataset was made for one free share. Such a dataset cannot be offered, priced or proved. */
   sealed: z.boolean(),
+  /** Set if a release up to 0.7.0 has uploaded some or all of the dataset's readings without a seal. */
+  readableByOperator: z.literal(true).exactOptional(),
   /** The owner's own labels, which all versions have in common. */
   tags: z.array(line(TAG_LENGTH_MAX)),
   rows: z.int(),
@@ -205,7 +207,7 @@ export function resumesAutomatically({ publishing, obstacle }: Pick<DatasetView,
 }
 
 /** A dataset as it is stored on this computer. `misreadUnits` lists the columns whose recorded unit disagrees with the imported file. */
-const storedDataset = datasetView.pick({ datasetId: true, state: true, name: true }).extend({
+const storedDataset = datasetView.pick({ datasetId: true, state: true, name: true, readableByOperator: true }).extend({
   archived: z.literal(true).exactOptional(),
   sealed: z.literal(true).exactOptional(),
   misreadUnits: z.array(z.strictObject({ title: z.string(), recorded: z.string(), inFile: z.string() })).readonly(),

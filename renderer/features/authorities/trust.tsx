@@ -4,6 +4,7 @@
  */
 
 import type { TrustView } from '../../../core/platform/operations/network.ts';
+import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, formatTime, type KeyValue, Notice, Stack, Text, toastError } from '../../ui/index.ts';
@@ -37,14 +38,20 @@ export function BeforeTrade() {
   );
 }
 
-/** Returns the rows that an owner reads before sending data without a seal: who else could read it, and how to stop. */
-export function useConsentFacts(howToStop: string): KeyValue[] {
+interface Sent {
+  /** Whether every member who asks gets an offer. */
+  readonly isPublic?: boolean;
+  readonly dataset?: Pick<DatasetView, 'readableByOperator'>;
+}
+
+/** Returns the rows that an owner reads before offering data: who else could read it, and how to stop. */
+export function useConsentFacts(howToStop: string, { isPublic = false, dataset }: Sent): KeyValue[] {
   const t = useTexts('open-requests');
   const ofShares = useTexts('shares');
-  const trust = useCall('network.status', {}).data?.trust;
-  const readers = trust && t('make.readers-are', { needed: trust.needed, names: trust.authorities.join(', ') });
+  const ofDatasets = useTexts('datasets');
+  const sealed = dataset?.readableByOperator ? ofDatasets('readable.text') : t('make.readers-are');
   return [
-    { label: t('make.readers'), value: readers ?? '…' },
+    { label: t('make.readers'), value: isPublic ? t('make.readers-all') : sealed },
     { label: ofShares('stop'), value: howToStop },
   ];
 }

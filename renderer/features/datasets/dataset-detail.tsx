@@ -119,6 +119,11 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
         <EarlierVersionNotice dataset={dataset} />
         {state === 'ready' ? <ErrorPanel error={dataset.obstacle} compact /> : <Progress dataset={dataset} publish={publish} />}
         {sealed && <Notice>{t('sealed')}</Notice>}
+        {dataset.readableByOperator && (
+          <Notice kind="warning" title={t('readable')}>
+            {t('readable.text')}
+          </Notice>
+        )}
         <LinesNotice kind="warning" title={t('original.uploaded')} lines={dataset.uploadedBeyond ?? []} />
         <MisreadUnits dataset={dataset} />
         <RemovedReadings dataset={dataset} />

@@ -104,7 +104,7 @@ export function ChangeConditions({ feed, suggested, suggestedTests = [], onClose
           <WithoutTests buyers={feed.subscribers} />
         </Stack>
       )}
-      {feed.sealed && (
+      {feed.hidesColumns && (
         <Checkbox isSelected={publicConditions} onChange={setPublicConditions} help={t('conditions.public')}>
           {ofShares('conditions')}
         </Checkbox>

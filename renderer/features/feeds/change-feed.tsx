@@ -57,9 +57,11 @@ export function ChangeFeed({ feed, onClose }: ChangeProps) {
   const termsField = (text: string | null) => <TermsField value={terms === undefined ? text : terms} onChange={setTerms} />;
   return (
     <DecisionDialog title={t('change')} confirmLabel={ofListings('publish')} onConfirm={isComplete ? save : null} onClose={onClose}>
-      <TextField label={t('name')} value={name} onChange={setName} maxLength={80} help={t('name.help')} autoFocus={feed.sealed} />
+      <TextField label={t('name')} value={name} onChange={setName} maxLength={80} help={t('name.help')} autoFocus={feed.hidesColumns} />
       <Fields>
-        {!feed.sealed && <CoinsField label={t('price')} value={typedPrice} onChange={setPrice} help={ofListings('price.help')} autoFocus />}
+        {!feed.hidesColumns && (
+          <CoinsField label={t('price')} value={typedPrice} onChange={setPrice} help={ofListings('price.help')} autoFocus />
+        )}
         <SettingFields settings={settings} onChange={(changed) => setSettings({ ...settings, ...changed })} />
         {gapWaitSeconds !== null && (
           <Select
@@ -77,7 +79,7 @@ export function ChangeFeed({ feed, onClose }: ChangeProps) {
       {settings.keepDays < feed.keepDays && <Notice kind="warning">{t('keepDays.fewer')}</Notice>}
       <DescriptionField value={description} onChange={setDescription} />
       {feed.terms === null ? termsField(null) : <Query result={stored}>{({ text }) => termsField(text)}</Query>}
-      <Text tone="quiet">{t(feed.sealed ? 'change.sealed' : 'change.text')}</Text>
+      <Text tone="quiet">{t(feed.hidesColumns ? 'change.sealed' : 'change.text')}</Text>
     </DecisionDialog>
   );
 }

@@ -387,7 +387,7 @@ function Plan({ plan, draft }: { readonly plan: FeedPlanView; readonly draft: Fe
   const localize = useLocalizedText();
   const facts = useFacts();
   const summary = useTemplateSummary(draft);
-  const consentFacts = useConsentFacts(t('plan.stop'));
+  const consentFacts = useConsentFacts(t('plan.stop'), { isPublic: draft.admits === 'all' });
   const time = roughDuration(Math.max(1, proofSeconds), language);
   return (
     <>

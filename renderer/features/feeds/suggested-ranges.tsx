@@ -21,7 +21,7 @@ export function SuggestedRanges({ feed }: { readonly feed: FeedView }) {
   const planning = useAction('feed.plan');
   const { state, promise, recent, cadence } = feed;
   // Suggest nothing for a sealed feed. Only its partners may know its values, but ranges are public.
-  const lacksRanges = !feed.sealed && feed.template === null && promise.between.length === 0;
+  const lacksRanges = !feed.hidesColumns && feed.template === null && promise.between.length === 0;
   const lacksTests = canHaveTests(feed) && feed.tests === undefined && Date.now() > cadence.firstMs + DAY_MS;
   const hasNumbers = numberColumns(feed).length > 0 && recent.some(({ rows }) => rows > 0);
   const isDue = state === 'running' && (lacksRanges || lacksTests) && hasNumbers && Date.now() < cadence.firstMs + YOUNG_MS;

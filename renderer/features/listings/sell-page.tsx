@@ -136,7 +136,7 @@ function SaleFields({ dataset, suggested, listed, draft, tests, change, consent 
   const ofCatalogue = useTexts('catalogue');
   const ofPreviews = useTexts('previews');
   const together = usePlannedPreview(dataset, draft)?.data?.together;
-  const consentFacts = useConsentFacts(t('sell.stop'));
+  const consentFacts = useConsentFacts(t('sell.stop'), { isPublic: draft.admits === 'all', dataset });
   const level = draft.preview ?? 'none';
   const { result, columns, tested } = tests;
   const changeTests = (changed: readonly ColumnTests[]) => change({ tests: changed });

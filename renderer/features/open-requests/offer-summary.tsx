@@ -33,7 +33,7 @@ export function OfferSummary({ contents: { columns, rows, period, original }, so
   const t = useTexts('open-requests');
   const ofPreviews = useTexts('previews');
   const language = useLanguage();
-  const consentFacts = useConsentFacts(t('make.stop'));
+  const consentFacts = useConsentFacts(t('make.stop'), { dataset: source });
   const zone = zoneOfDataset(source);
   const times = new Intl.DateTimeFormat(localeOf[language], { dateStyle: 'medium', timeStyle: 'short', timeZone: zoneName(zone) });
   const share = (some: number, all: number) => ({ some: formatCount(some, language), all: formatCount(all, language) });

@@ -1,6 +1,6 @@
 /**
  * Shows who can read the data that an owner shares with a partner. A sealed share is encrypted for these two only, whereas the network's
- * operator can read an unsealed share. For a sealed share, the components also list what sealing does not protect.
+ * operator can read what a release up to 0.7.0 has shared without a seal. For a sealed share, the components also list what sealing does not protect.
  */
 import { Lock, LockKeyhole, LockOpen } from 'lucide-react';
 import type { ShareReadersView } from '../../../core/features/listings/operations/partners.ts';

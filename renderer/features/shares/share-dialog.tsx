@@ -343,8 +343,6 @@ function Plan({ plan }: { readonly plan: SharePlanView }) {
   const format = useShareFormat();
   const { columns, becomesPublic, warnings } = plan;
   const seal = useSealFacts();
-  const trust = useCall('network.status', {}).data?.trust;
-  const hasMajority = !plan.sealed && trust !== undefined && trust.authorities.length > 1;
   const titles = columns.join(', ');
   const folded = <Disclosure title={t('columns', { number: columns.length })}>{titles}</Disclosure>;
   return (
@@ -356,7 +354,7 @@ function Plan({ plan }: { readonly plan: SharePlanView }) {
           { label: t('gets'), value: columns.length > COLUMNS_SHOWN ? folded : titles },
           { label: t('time'), value: format.time(plan), ...(plan.kind === 'feed' && { help: t('time.feed') }) },
           { label: t('price'), value: format.price(plan) },
-          { ...seal.readers(plan), ...(hasMajority && { help: t('readers.majority', { needed: trust.needed }) }) },
+          seal.readers(plan),
           { label: t('stop'), value: t('stop.owner') },
           { label: t('public'), value: <Lines lines={becomesPublic.map(localize)} /> },
         ]}

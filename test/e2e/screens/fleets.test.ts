@@ -119,7 +119,7 @@ test('the row of a silent or late machine gives the reason', async () => {
 
 test('an invitation waits for consent to its price, and its row then shows the code', async () => {
   const price = String(COIN / 10n);
-  const share = { sealed: false, readers: claimedReaders({ price }) };
+  const share = { sealed: true, readers: claimedReaders({ sealed: true }) };
   const received = recorded('buyer', 'invitation.list', { shareId: ids.share })[0] as InvitationView;
   const ofFeed = { kind: 'feed', periodSeconds: 3600, listingId: ids.feedListing, offerId: null, delivered: 0 } as const;
   const asking: InvitationView = { ...received, ...share, ...ofFeed, price, state: 'needs-consent', isConfirmed: false, delivery: null };
@@ -158,7 +158,7 @@ test('an invitation waits for consent to its price, and its row then shows the c
 });
 
 test('a sealed invitation says so before it is added, and its machine says who can read it', async () => {
-  const share = { sealed: true, readers: claimedReaders({ sealed: true, price: '0' }) };
+  const share = { sealed: true, readers: claimedReaders({ sealed: true }) };
   const readers = { level: 'partners', text: 'Only you and Ada can read this.' } as const;
   const screen = await showFleet(fleetWith([machineWith('SN-4', { ...bought, readers })]), {
     'file.choose': [fileNamed('sealed.vouchsafe-share')],

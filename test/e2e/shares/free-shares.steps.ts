@@ -189,7 +189,7 @@ test('a sealed feed takes no price, and a further condition needs consent', asyn
   await open('Feeds');
   await choose(/Kiln/, 'Feeds');
   await pick('More for this feed', 'Change the feed');
-  await says(owner, /^A sealed feed is always free/);
+  await says(owner, /^This feed was made for free shares/);
   expect(await dialog.getByRole('textbox', { name: 'Price per period' }).count()).toBe(0);
   await bilingualPicture(owner, 'share-feed-change');
   await agree('Cancel');

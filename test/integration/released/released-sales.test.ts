@@ -82,6 +82,17 @@ test('the uploaded dataset is offered and sold without its original, so the buye
   expect(readText('table.parquet')).toMatch(/^PAR1/);
 });
 
+test('the uploaded dataset and a new part of it are readable by the operator, and a share warns of that', async () => {
+  const { unsold } = homes.contents;
+  const { datasetId: part } = await homes.json('ada', 'dataset', 'cut', unsold, '--every', '1h', '--name', 'Hourly');
+  for (const datasetId of [unsold, part]) {
+    expect(await homes.json('ada', 'dataset', 'show', datasetId)).toMatchObject({ readableByOperator: true });
+    expect(await homes.json('ada', 'dataset', 'list')).toContainEqual(expect.objectContaining({ datasetId, readableByOperator: true }));
+  }
+  const plan = await homes.json('ada', 'share', 'add', part, '--with', 'Lab', '--dry-run');
+  expect(plan.warnings).toContainEqual(expect.stringContaining('The operator can read some or all of these readings'));
+});
+
 test('only the corrected upload says that its original holds more than the table', async () => {
   const listed: { datasetId: string }[] = await homes.json('ada', 'dataset', 'list');
   const beyond = [];

@@ -219,8 +219,10 @@ export const feedView = z.strictObject({
   needsApproval: z.boolean(),
   /** Whether only partners whom the owner has invited and confirmed get the feed. */
   partnersOnly: z.boolean(),
-  /** Whether the data is sealed, so that only the owner and its partners can read it. A sealed feed cannot have a price. */
+  /** Whether the feed belongs to sealed shares, so that only the owner and its partners can read it. */
   sealed: z.boolean(),
+  /** Set for the feed of free shares, whose offers name no columns. It cannot have a price. */
+  hidesColumns: z.literal(true).exactOptional(),
   /** What the feed's public conditions would reveal. Set if sealing the feed needs the owner's consent to that (`publicConditions`). */
   needsConsent: localizedText.nullable(),
   /** The name of the template that it was made from. */

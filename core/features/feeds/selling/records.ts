@@ -39,7 +39,7 @@ const feedSchema = z.strictObject({
   salt: hexOfLength(32),
   pseudonymIndex: z.int().min(0),
   /**
-   * Set if each period is sealed, which means that only the owner and its confirmed partners can read it. The listing has the same flag.
+   * Set for the feed of free shares, whose periods are sealed for its listing alone, and whose offers name no columns. The listing has the same flag.
    */
   sealedData: z.literal(true).exactOptional(),
   name: z.string(),

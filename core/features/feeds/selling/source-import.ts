@@ -13,7 +13,7 @@ import type { RequestOf, ResponseOf } from '../../../platform/operations/table.t
 import { lineageOfTable } from '../../../trade/datasets/lineage.ts';
 import { addDataset, newDataset } from '../../../trade/datasets/tables.ts';
 import { describeDatasetById } from '../../../trade/datasets/views.ts';
-import { readingOfStretch } from '../../listings/rules/same-readings.ts';
+import { readingOfStretch } from '../../../trade/rules/same-readings.ts';
 import type { ColumnChoice } from '../operations/feeds.ts';
 import { withDefaultTitles } from '../rules/readable-titles.ts';
 import { columnsOf } from './choice.ts';

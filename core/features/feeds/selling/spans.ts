@@ -1,8 +1,8 @@
 /** Works out which readings a feed covers, so that they can be compared with those of a share or a dataset. */
 import type { Footprint } from '../../../trade/rules/overlap.ts';
+import { footprintOfSeries } from '../../../trade/rules/same-readings.ts';
 import { newestListing, type StoredListing } from '../../listings/listing-records.ts';
 import type { Listing } from '../../listings/rules/listing.ts';
-import { footprintOfSeries } from '../../listings/rules/same-readings.ts';
 import { hasShareEnded } from '../../listings/rules/share-rules.ts';
 import { sharesOf } from '../../listings/selling/partners.ts';
 import { periodRange } from '../../periods/rules/periods.ts';

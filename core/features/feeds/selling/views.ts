@@ -15,6 +15,7 @@ import { columnNotes } from '../../listings/rules/column-notes.ts';
 import { promiseOf } from '../../listings/rules/coverage.ts';
 import { deadlineMs } from '../../listings/rules/deadline.ts';
 import { needsApproval } from '../../listings/rules/listing.ts';
+import { isSealedShare } from '../../listings/rules/seals/audience.ts';
 import { isOff } from '../../periods/rules/calendar.ts';
 import { periodAt, periodRange } from '../../periods/rules/periods.ts';
 import type { FeedPeriodView, FeedView } from '../operations/feeds.ts';
@@ -54,7 +55,8 @@ export async function feedView(ports: FeedPorts, feed: Feed): Promise<FeedView> 
     admits,
     needsApproval: needsApproval(ownListing.listing),
     partnersOnly: ownListing.listing.partnersOnly === true,
-    sealed: ownListing.listing.sealedData === true,
+    sealed: isSealedShare(ownListing.listing),
+    ...(ownListing.listing.sealedData && { hidesColumns: true }),
     needsConsent: newPublicConditions(conditions),
     template: template?.name ?? null,
     everyReading,

@@ -200,7 +200,7 @@ function requireValid(draft: Listing, before: Listing | undefined): Listing {
     throw invalidListing(say`This listing has ended, or has too many versions.`, say`Make a new listing.`);
   if (draft.sealedData && draft.price !== '0')
     throw invalidListing(
-      say`A sealed share cannot have a price, because the operator could not check its data in a dispute.`,
+      say`A free share cannot get a price, because its data could not be checked after a complaint.`,
       say`Share the data again with a price.`,
     );
   if (draft.partnersOnly) requireNoTests(testedConditions(draft));

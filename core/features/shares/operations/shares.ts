@@ -91,6 +91,7 @@ export const limitsOfSealing = [
   say`Other members of the network can still see who sends data to whom, when, and roughly how much.`,
   say`You and your partner know each other's member address. Each of you can therefore see how many other partners the other has, and at which hours data is sent.`,
   say`A dishonest operator could hide that a stolen gateway or other delegate was revoked, so the thief would keep getting data. After you restore a backup, the operator could also hide that a share has ended.`,
+  say`If a share has a price and the partner complains about a delivery, the operator gets the key to that delivery, to check it.`,
   say`If you got Vouchsafe's installer from the operator, you must trust the operator, because a modified app could read your data.`,
 ];
 

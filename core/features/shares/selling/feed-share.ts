@@ -13,6 +13,7 @@ import { say } from '../../../base/sentence.ts';
 import { roleByName } from '../../../dataset/column-role.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
+import { footprintOfSeries } from '../../../trade/rules/same-readings.ts';
 import { settingsForTemplate, templateChoice, unpromisedChoice } from '../../feeds/operations/feeds.ts';
 import { cadenceOf } from '../../feeds/selling/choice.ts';
 import { formerSeries } from '../../feeds/selling/corrected-columns.ts';
@@ -23,7 +24,6 @@ import { choiceOfColumn, misfitUnder, misfitWarnings, templatedColumns } from '.
 import { newestListing, type StoredListing } from '../../listings/listing-records.ts';
 import { newPublicConditions, requireNoNewPublicColumns } from '../../listings/partners/public-conditions.ts';
 import { inheritedSkipped, type Listing, SHARES_MAX } from '../../listings/rules/listing.ts';
-import { footprintOfSeries } from '../../listings/rules/same-readings.ts';
 import { isSealedShare } from '../../listings/rules/seals/audience.ts';
 import { type Bounds, hasShareEnded, type Share, sharedPeriods } from '../../listings/rules/share-rules.ts';
 import { requireListing, storeShare } from '../../listings/selling/own-listings.ts';
@@ -172,10 +172,7 @@ function requireTemplateOptions(choice: ShareChoice): void {
       say`With a template, you must choose the series. You cannot choose the period or the rows, because the template sets them.`,
     );
   if (unpromised ? template === undefined || !isFreeShare(choice) : has(choice.gapWaitSeconds))
-    throw shareError(
-      'SHARE_INVALID',
-      say`Only a free, sealed share with a template can send periods that do not meet the template's conditions.`,
-    );
+    throw shareError('SHARE_INVALID', say`Only a free share with a template can send periods that do not meet the template's conditions.`);
 }
 
 async function planOf(feeds: OpenFeeds, choice: PlannedChoice, hidesColumns: boolean) {

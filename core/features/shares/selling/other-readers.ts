@@ -1,15 +1,15 @@
-/** Warns the owner of a share if others can get the same readings in another way (docs/spec/shares.md, "Other copies of the readings"). */
+/** Warns the owner of a share if others can get the same readings in another way (docs/spec/datasets.md, "Readings without a seal"). */
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { copiedDatasets } from '../../../trade/datasets/copy-records.ts';
 import { datasets } from '../../../trade/datasets/datasets.ts';
+import { footprintOfDataset, readableFinder } from '../../../trade/datasets/unsealed-uploads.ts';
 import type { Footprint } from '../../../trade/rules/overlap.ts';
+import { comparableFootprint, haveSameReadings } from '../../../trade/rules/same-readings.ts';
 import { feedDocument } from '../../feeds/selling/records.ts';
 import { footprintsOfFeed } from '../../feeds/selling/spans.ts';
 import { newestListing, type StoredListing, storedListings } from '../../listings/listing-records.ts';
 import { answersEveryMember } from '../../listings/rules/listing.ts';
-import { comparableFootprint, haveSameReadings } from '../../listings/rules/same-readings.ts';
-import { footprintOfDataset, readableFinder } from '../../listings/unsealed-uploads.ts';
 
 /** Returns the readings that a listing sends. With `shareId`, a feed's are narrowed to that share. */
 export async function footprintsOfListing({ documents }: LocalHome, stored: StoredListing, shareId?: string): Promise<Footprint[]> {

@@ -12,6 +12,7 @@ import { createPhrase, pseudonymKeys, seedOfPhrase } from '../../../../../core/c
 import { feedDocument } from '../../../../../core/features/feeds/selling/records.ts';
 import { listingDocument } from '../../../../../core/features/listings/listing-records.ts';
 import { type Listing, listingIn, signListing } from '../../../../../core/features/listings/rules/listing.ts';
+import { queuedSaleDocument } from '../../../../../core/features/shares/queue/records.ts';
 import { storedSources } from '../../../../../core/features/sources/stored-sources.ts';
 import { homeDocuments } from '../../../../../core/platform/home/home-documents.ts';
 import { HomeStore } from '../../../../../core/platform/home/home-store.ts';
@@ -31,8 +32,10 @@ import { migrations } from '../../../../../core/program/migrations/steps.ts';
 import { FileWorker } from '../../../../../core/program/table-worker/files.ts';
 import { importSettingsDocument, settingsOf } from '../../../../../core/trade/datasets/import-settings.ts';
 import { lineageOfTable } from '../../../../../core/trade/datasets/lineage.ts';
+import { readableFinder } from '../../../../../core/trade/datasets/unsealed-uploads.ts';
 import { datasetDocument } from '../../../../../core/trade/rules/datasets/dataset-record.ts';
 import { lineageDocument } from '../../../../../core/trade/rules/datasets/lineage.ts';
+import { footprintOfSeries } from '../../../../../core/trade/rules/same-readings.ts';
 import { remoteWorkers } from '../../../../../electron/processes/vault/workers.ts';
 import { zipOf } from '../../../../kit/tables/zip.ts';
 
@@ -71,6 +74,22 @@ test('removes the markers, and keeps the note of the archive', async () => {
   const notes = { hasArchive: true };
   const { documents } = await migrated({ identity: { ...identity, ...markers, ...notes } });
   expect(await documents.load(identityDocument)).toEqual({ ...identity, ...notes, version: HOME_FORMAT });
+});
+
+test('keeps a queued listing without its consent, and remembers the unsealed uploads of the other home', async () => {
+  const request = { datasetId: id, price: '1', keywords: [], replaces: null };
+  const queued = { version: 1, id: 'a', title: 'Press', state: 'queued', sinceMs: 1, error: null, epoch: '', terms: null, shareId: null };
+  const decision = { kind: 'listing', request: { ...request, acceptUnsealed: true } };
+  const heat = (fromMs: number) => footprintOfSeries('press', ['heat'], { fromMs, untilMs: null });
+  const force = footprintOfSeries('press', ['force'], { fromMs: 0, untilMs: null });
+  const outlets = [heat(0), force].map((footprint) => ({ id, name: 'Press', isSealed: footprint === force, footprint }));
+  const { documents } = await migrated({
+    'queued-sale-a': { ...queued, decision, exposure: 'A warning', sealed: null },
+    'other-home-outlets': { version: 1, outlets },
+  });
+  expect(await documents.list('')).toEqual(['identity', 'queued-sale-a', 'unsealed-uploads']);
+  expect(await documents.load(queuedSaleDocument('a'))).toEqual({ ...queued, decision: { kind: 'listing', request } });
+  expect([heat(5), heat(Date.now() + 1), force].map(await readableFinder(documents, []))).toEqual([true, false, false]);
 });
 
 test('splits the list of jobs, and removes obsolete documents', async () => {

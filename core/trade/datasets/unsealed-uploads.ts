@@ -1,15 +1,15 @@
 /**
  * Finds the readings that the operator can read, because a release up to 0.7.0 has uploaded them without a seal
- * (docs/spec/datasets.md, "Readable by the operator"). It reads only documents, so `dataset list` need not open the whole program.
+ * (docs/spec/datasets.md, "Readings without a seal"). It reads only documents, so `dataset list` need not open the whole program.
  */
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
 import { type Documents, singleDocument } from '../../platform/rules/documents/documents.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
-import { type DatasetWork, isReadableByOperator, renewedDocument } from '../../trade/rules/datasets/dataset-record.ts';
-import { lineageDocument } from '../../trade/rules/datasets/lineage.ts';
-import { type Footprint, footprintShape } from '../../trade/rules/overlap.ts';
-import { comparableFootprint, haveSameReadings } from './rules/same-readings.ts';
+import { type DatasetWork, isReadableByOperator, renewedDocument } from '../rules/datasets/dataset-record.ts';
+import { lineageDocument } from '../rules/datasets/lineage.ts';
+import { type Footprint, footprintShape } from '../rules/overlap.ts';
+import { comparableFootprint, haveSameReadings } from '../rules/same-readings.ts';
 
 /** The migration writes it, because a deleted dataset, a delegate's copy and a feed's expired period leave no record to ask later. */
 export const unsealedUploadsDocument = singleDocument(

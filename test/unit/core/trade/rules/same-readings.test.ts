@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import type { Hex } from '../../../../../../core/base/bytes.ts';
+import type { Hex } from '../../../../../core/base/bytes.ts';
+import type { Footprint } from '../../../../../core/trade/rules/overlap.ts';
 import {
   comparableFootprint,
   footprintOfSeries,
   haveSameReadings,
   readingOfStretch,
-} from '../../../../../../core/features/listings/rules/same-readings.ts';
-import type { Footprint } from '../../../../../../core/trade/rules/overlap.ts';
+} from '../../../../../core/trade/rules/same-readings.ts';
 
 const id = (digit: string): Hex => `0x${digit.repeat(64)}`;
 const imported: Footprint = { root: id('1'), files: [id('a')], reading: 'one', hasOriginal: false, columns: [null, 'Heat'], period: null };

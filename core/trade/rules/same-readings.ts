@@ -4,8 +4,8 @@
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
-import { toHex, utf8 } from '../../../base/bytes.ts';
-import { type Footprint, overlapOf } from '../../../trade/rules/overlap.ts';
+import { toHex, utf8 } from '../../base/bytes.ts';
+import { type Footprint, overlapOf } from './overlap.ts';
 
 /** `untilMs` is not included. Null means no end. */
 interface Span {
