@@ -1,4 +1,5 @@
-/** Tests verdicts, dataset comparisons and invalid key parts in a network of five authorities. */
+/** Tests complaints, verdicts and invalid key parts in a network of five authorities. */
+
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
@@ -8,12 +9,9 @@ import { providerOf } from '../../../core/platform/chain/connection/connect.ts';
 import { createAuthoritiesReader } from '../../../core/platform/chain/readers/ethers-authorities.ts';
 import { homeDocuments } from '../../../core/platform/home/home-documents.ts';
 import { HomeStore } from '../../../core/platform/home/home-store.ts';
-import { judgingStartSeconds } from '../../../core/platform/rules/authorities/judges.ts';
 import type { Documents } from '../../../core/platform/rules/documents/documents.ts';
-import type { TradeOffer } from '../../../core/platform/rules/market/market.ts';
-import type { Judgement } from '../../../core/platform/rules/market/messages.ts';
+import { describedHash, type Judgement } from '../../../core/platform/rules/market/messages.ts';
 import { advance } from '../../../core/platform/rules/workflows/workflow.ts';
-import { advanceBuying } from '../../../core/program/policies/buyer.ts';
 import { advanceSale, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
@@ -23,6 +21,7 @@ import type { DatasetFiles } from '../../../core/trade/rules/datasets/dataset-wo
 import { datasetMachine } from '../../../core/trade/rules/datasets/dataset-workflow.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { startAuthoritiesNetwork } from '../../kit/networks/authorities-network.ts';
+import { complain, paySilentSale } from '../../kit/networks/judges.ts';
 import { writeReadings } from '../../kit/networks/trade-network.ts';
 import { codeOf } from '../../kit/services/services-scene.ts';
 
@@ -71,18 +70,17 @@ async function offered(quality: 'good' | 'bad'): Promise<bigint> {
   return BigInt(offerId);
 }
 
-/** Makes a sale that the buyer does not confirm. `judges` lists the companies in the order of their turns to judge the sale. */
+/** Pays for an offer, and stops before the buyer's program checks the data. */
 async function sold(quality: 'good' | 'bad') {
   const offerId = await offered(quality);
-  await advanceBuying(net.buyer, offerId, { buy: true, confirm: false });
-  const offer = async () => (await net.buyer.trade.offer(offerId)) as TradeOffer;
-  const sale = await offer();
-  const accounts = net.companies.map(({ card }) => card.account);
-  const turn = ({ card }: Company) => Number(judgingStartSeconds(net.network, accounts, sale, card.account));
-  const judges = net.companies.toSorted((left, right) => turn(left) - turn(right)) as Five;
-  const decide = (company: Company) => codeOf(net.withOperator((operator) => operator.judge(offerId, true), company));
-  return { offerId, offer, judges, decide };
+  const { answer, words } = await net.buyer.trade.publishedOffer(offerId);
+  const call = { contract: 'tradeMarket', method: 'buy', arguments: [offerId, describedHash(answer, words)], value: 1000n } as const;
+  await net.buyer.outbox.performAgain('buy', net.buyer.keysOf(0).account, call);
+  return { offerId, state: async () => (await net.buyer.trade.offer(offerId))?.state };
 }
+
+const decide = (offerId: bigint, company: Company) => codeOf(net.withOperator((operator) => operator.judge(offerId, true), company));
+const restart = ({ pkg }: Company) => net.stop(pkg).then(() => net.start(pkg));
 
 /** Changes the stored documents of an authority, and restarts the authority. */
 async function tamper({ pkg }: Company, change: (documents: Documents) => Promise<void>): Promise<void> {
@@ -92,48 +90,37 @@ async function tamper({ pkg }: Company, change: (documents: Documents) => Promis
   await net.start(pkg);
 }
 
-test('the fourth judge replaces a judge that cannot download the dataset, and the fifth judge never gets the dataset’s key', async () => {
-  const { offer, judges, decide } = await sold('good');
-  expect(await decide(judges[0])).toBe('JUDGE_NOT_IN_TURN');
-  await net.wait(73 * HOUR);
+test('three judges pay a silent sale without the storage nodes, and none gets a key', async () => {
+  const { offerId, state } = await sold('good');
   for (const proxy of net.services.proxies) await net.stop(proxy);
-  expect(await decide(judges[0])).toBe('SERVICE_UNREACHABLE');
+  await paySilentSale({ ...net, companies: net.companies.slice(0, 3) }, offerId);
   for (const proxy of net.services.proxies) await net.start(proxy);
-  for (const judge of judges.slice(1, 3)) expect(await decide(judge)).toBe('AUTHORITIES_WAITING');
-  expect(await decide(judges[3])).toBe('JUDGE_NOT_IN_TURN');
-  await net.wait(6 * HOUR);
-  // Restart the fourth and the fifth judge, because an authority checks at startup which sales it must judge.
-  for (const { pkg } of [judges[4], judges[3]]) await net.stop(pkg).then(() => net.start(pkg));
-  await expect.poll(async () => (await offer()).state, { timeout: 120_000, interval: 500 }).toBe('paid');
-  const issuedTo = ({ card }: Company) => ['sold-key-issued', expect.objectContaining({ to: card.account })];
-  expect(events).toContainEqual(issuedTo(judges[3]));
-  expect(events).not.toContainEqual(issuedTo(judges[4]));
+  expect(await state()).toBe('paid');
+  expect(events.map(([event]) => event).filter((event) => /complaint|sold-key/.test(event))).toEqual([]);
+});
+
+test('a complaint to one judge survives its restart, and leads to a verdict of the majority on the same day', async () => {
+  const { offerId, state } = await sold('bad');
+  await complain(net.buyer, offerId);
+  // A judge asks the others for complaints at its start, and then every ten minutes.
+  for (const company of net.companies.slice(0, 3)) await restart(company);
+  await expect.poll(state, { timeout: 120_000, interval: 500 }).toBe('at-fault');
 });
 
 test.each<[string, 'good' | 'bad', Judgement, string]>([
   ['buyer', 'good', { ok: false, step: 4, reason: 'a lie' }, 'paid'],
   ['owner', 'bad', { ok: true }, 'at-fault'],
-])('if two judges lie in favour of the %s, they are outvoted and logged', async (_, quality, lie, state) => {
-  const { offerId, offer, judges, decide } = await sold(quality);
-  const liars = judges.slice(0, 2);
+])('if two judges lie in favour of the %s, they are outvoted and logged', async (_, quality, lie, outcome) => {
+  const { offerId, state } = await sold(quality);
+  const liars = net.companies.slice(3);
   for (const liar of liars) await tamper(liar, (documents) => documents.save(verdictDocument(offerId.toString(16)), lie));
-  await net.wait(85 * HOUR);
-  for (const judge of judges.slice(0, 4)) expect(await decide(judge)).toBe('AUTHORITIES_WAITING');
-  expect(await decide(judges[4])).toBe('no error');
-  expect((await offer()).state).toBe(state);
+  const [first, second, third] = net.companies as Five;
+  await complain(net.buyer, offerId);
+  for (const judge of [...liars, first, second]) expect(await decide(offerId, judge)).toBe('AUTHORITIES_WAITING');
+  expect(await decide(offerId, third)).toBe('no error');
+  expect(await state()).toBe(outcome);
   for (const { name } of liars)
     expect(events).toContainEqual(['judge-disagrees', expect.objectContaining({ offerId: String(offerId), company: name })]);
-});
-
-test('a comparison of two datasets needs the approval of two other companies', async () => {
-  const datasets = [await recorded('good'), await recorded('good')] as const;
-  const [proposer, second, third] = net.companies as Five;
-  const compare = () => net.withOperator((operator) => operator.compare(datasets), proposer);
-  for (const company of [second, third]) {
-    expect(await codeOf(compare())).toBe('AUTHORITIES_WAITING');
-    await net.approveAll([company]);
-  }
-  expect(await compare()).toMatchObject({ isSameFile: true, common: 50 });
 });
 
 test('a buyer gets the data despite one lying and one stopped authority, and the command line reports both authorities', async () => {

@@ -118,7 +118,14 @@ test('buys the data, and does not print the purchase’s secret keys', async () 
     warnings: [],
     rounding: ['The owner states that no column is rounded.'],
   });
-  expect(await operator(`judge ${offerId}`)).toEqual({ offerId, asRecorded: true, step: null, reason: null, decided: false });
+  expect(await operator(`judge ${offerId}`)).toEqual({
+    offerId,
+    state: 'waiting',
+    asRecorded: null,
+    step: null,
+    reason: null,
+    decided: false,
+  });
   expect(await carl(`purchase confirm ${offerId}`)).toMatchObject({ state: 'ended', outcome: 'paid' });
   expect(readFileSync((await carl(`purchase save ${offerId} ${at('bought.csv')}`)).file, 'utf8')).toMatch(
     /^time,level\s.*,1\s.*,2\s.*,3\s*$/s,

@@ -35,6 +35,7 @@ import { advanceTable, importTable } from '../../../core/trade/datasets/tables.t
 import { listDataset, readCatalogue } from '../../../core/trade/market/catalogue/entries.ts';
 import { tableOfDataset } from '../../../core/trade/owner/converted-dataset.ts';
 import { originalIn } from '../../kit/crypto/folder-keys.ts';
+import { paySilentSale } from '../../kit/networks/judges.ts';
 import { type FirstNetwork, lock, startFirstNetwork } from '../../kit/released/first-network.ts';
 import { tableCsvOf } from '../../kit/tables/table-csv.ts';
 
@@ -127,8 +128,9 @@ async function withOperator<Result>(home: string, work: (operator: NetworkOperat
   return work(operator).finally(() => operator.close());
 }
 
-test('before the split, the PKG checks a sale with its master secret', async () => {
-  expect(await withOperator(net.home, (operator) => operator.judge(before.sold.offerId, false))).toEqual({ ok: true });
+test('before the split, the PKG has enrolled itself, and waits for complaints', async () => {
+  expect(await buyer.chain.entity(buyer.network.pkg.enrolmentAddress)).not.toBeNull();
+  expect(await withOperator(net.home, (operator) => operator.judge(before.sold.offerId, false))).toBe('waiting');
 });
 
 test('an invalid plan deploys nothing', async () => {
@@ -176,8 +178,7 @@ test('the old PKG cannot be removed while it is the judge of an unfinished sale'
 
 test('if trades began before the split, they finish on their old market', async () => {
   await expectDelivery(before.open);
-  await net.wait(DAY + 1);
-  expect(await withOperator(net.home, (operator) => operator.judge(before.sold.offerId, true))).toEqual({ ok: true });
+  await paySilentSale({ wait: net.wait, withOperator: (work) => withOperator(net.home, work) }, before.sold.offerId);
   expect(await advanceSale(owner, String(before.sold.offerId))).toMatchObject(paid);
 });
 

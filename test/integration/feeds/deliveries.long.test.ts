@@ -1,4 +1,5 @@
 /** Tests the judge's check of deliveries, and reads the buyer's folder with other programs. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -13,12 +14,14 @@ import { deliveryOf, FALSE_DELIVERY } from '../../../core/features/listings/rule
 import { periodRange } from '../../../core/features/periods/rules/periods.ts';
 import { writeDeliveries } from '../../../core/features/subscriptions/delivery-table.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
-import { advanceSale, draftSale } from '../../../core/program/policies/owner-steps.ts';
+import { ownerPolicy } from '../../../core/program/policies/owner.ts';
+import { draftSale } from '../../../core/program/policies/owner-steps.ts';
 import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
 import { advanceTable, importTable } from '../../../core/trade/datasets/tables.ts';
-import { requireSale } from '../../../core/trade/owner/offers.ts';
-import { saleDocument } from '../../../core/trade/rules/sale-record.ts';
+import { advanceSale } from '../../../core/trade/owner/offers.ts';
+import { plainSale, type SalePolicy } from '../../../core/trade/owner/policy.ts';
+import { complain } from '../../kit/networks/judges.ts';
 import { startTradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 import { deliver, deliverChanging, FIRST, id, targetAt } from '../../kit/tables/delivered-tables.ts';
 import { readInPython } from '../../kit/tables/table-readers.ts';
@@ -140,15 +143,13 @@ test('the judge refunds a sale that passes one hour off as another, even after a
     );
     await publishRequest(buyer, requestId);
     const { offerId } = await draftSale(owner, requestId, datasetId);
-    const stopped = new AbortController();
-    await advanceSale(owner, offerId, { signal: stopped.signal, onState: () => stopped.abort() }).catch(() => undefined); // checked below
-    const work = await requireSale(owner, offerId);
-    if (work.state !== 'proved') throw new Error('the offer must be proved');
     const delivery = deliveryOf(id('11'), period, periodRange({ periodSeconds: 3600, zone: null }, period), columns);
-    const command = JSON.stringify({ ...JSON.parse(work.words), delivery });
-    await owner.documents.save(saleDocument(offerId), { ...work, words: command });
-    await advanceSale(owner, offerId);
+    const plain = plainSale({});
+    const describe: SalePolicy['describe'] = async (...args) =>
+      JSON.stringify({ ...JSON.parse((await plain.describe(...args)) as string), delivery });
+    await advanceSale(owner, { ...ownerPolicy, ofSale: async () => ({ ...plain, describe }) }, offerId);
     const bought = await advanceBuying(buyer, BigInt(offerId), { buy: true, confirm: false });
+    if (bought.state === 'received') await complain(buyer, BigInt(offerId));
     return { offerId, bought, verdict: await net.withOperator((operator) => operator.judge(BigInt(offerId), true)) };
   };
 

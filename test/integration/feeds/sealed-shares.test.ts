@@ -1,5 +1,8 @@
 /** An operator with every secret of its network, and all traffic, fails to read shares. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Hex, toHex } from '../../../core/base/bytes.ts';
 import { type MessageKey, messageKeyFrom } from '../../../core/crypto/message-box.ts';
@@ -12,7 +15,9 @@ import { unlockMemberHome } from '../../../core/program/home/home-opening.ts';
 import { innerKeyOf, openInnerKey } from '../../../core/trade/rules/seals/inner-key.ts';
 import { lock, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
 import { curiousOperator, recordTraffic } from '../../kit/networks/curious-operator.ts';
+import { paySilentSale } from '../../kit/networks/judges.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
+import { movableClock } from '../../kit/runner/shifted-clock.ts';
 import { type InfluxSource, sendLines } from '../../kit/sources/line-protocol.ts';
 
 const patiently = { timeout: 120_000, interval: 1000 };
@@ -30,6 +35,8 @@ let source: InfluxSource;
 let feedId: Hex;
 let owner: ReturnType<OpenHome['keysOf']>;
 let labKeys: ReturnType<OpenHome['keysOf']>;
+
+const skip = movableClock(join(mkdtempSync(join(tmpdir(), 'clock-')), 'shift'));
 
 async function keysOf({ home }: Person) {
   const openHome = await unlockMemberHome({ home, lock });
@@ -192,7 +199,7 @@ test("a replaced enrolment key or an ended partner's keys decrypt no later perio
   expect(isInTraffic(innerKeyOf(owner.account, datasetId))).toBe(false);
 
   await scene.stopStorageNodes();
-  await scene.withOperator((judge) => judge.judge(offerId, true));
+  await paySilentSale({ ...scene, wait: (seconds) => skip(1000 * seconds) }, offerId);
   await expect.poll(async () => (await spy.trade.offer(offerId))?.state, patiently).toBe('paid');
   const { steps } = await plant.cli('offer', 'protection', String(offerId));
   expect(steps.at(-1).summary).toContain('without checking the sealed data');

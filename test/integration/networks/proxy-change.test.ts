@@ -2,6 +2,7 @@
  * Replaces most of the operator's proxies with proxies of other companies. The change opens a new market.
  * At that moment, the old market has unfinished trades in different stages. Nobody may lose money or data.
  */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
@@ -25,6 +26,7 @@ import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requ
 import { advanceTable, importTable, proveReadings } from '../../../core/trade/datasets/tables.ts';
 import { listDataset, readCatalogue } from '../../../core/trade/market/catalogue/entries.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
+import { complain, paySilentSale } from '../../kit/networks/judges.ts';
 import { takeBack } from '../../kit/networks/owner-steps.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 import { tableCsvOf } from '../../kit/tables/table-csv.ts';
@@ -141,8 +143,10 @@ test('an existing dataset is sold on the new market without the retired proxies,
   expect(proved).not.toHaveBeenCalled();
   expect((await buyer.trade.offer(offerId))?.market).toBe(buyer.network.markets[1]?.address);
   await net.stop(net.services.proxies[3] as string);
+  await advanceBuying(buyer, offerId, { buy: true, confirm: false });
   await net.stop(at('acme'));
-  expect(await net.withOperator((operator) => operator.judge(offerId, false))).toEqual({ ok: true });
+  await complain(buyer, offerId);
+  expect(await net.withOperator((operator) => operator.judge(offerId, true))).toEqual({ ok: true });
   await net.start(at('acme'));
   expect(await advanceBuying(buyer, offerId, all)).toMatchObject(paid);
   await expectData(buyer, offerId);
@@ -180,11 +184,9 @@ test('an owner makes no offer if a requested text has the same hash as a differe
 test('on the old market, a drafted request can still be published, offers still expire and the judge still decides sales', async () => {
   const offerId = await offered(before.draft, shared);
   expect((await buyer.trade.offer(offerId))?.market).toBe(net.network.contracts.tradeMarket);
-  await net.wait(6 * DAY);
+  await paySilentSale(net, before.sold);
+  await net.wait(3 * DAY);
   expect(await advanceSale(owner, String(offerId))).toMatchObject({ state: 'ended', outcome: 'unsold' });
-  await net.stop(net.services.pkg);
-  await net.start(net.services.pkg);
-  await expect.poll(() => events, { timeout: 300_000 }).toContain('sale-paid');
   expect(await advanceSale(owner, String(before.sold))).toMatchObject(paid);
 });
 

@@ -1,4 +1,5 @@
 /** Replaces all storage nodes of a network, and switches the old ones off for good. Trades of every stage go on with the copies. */
+
 import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
@@ -21,6 +22,7 @@ import { noteOfferRead } from '../../../core/trade/buyer/offers-read.ts';
 import { saveBought } from '../../../core/trade/buyer/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
 import { createProxy } from '../../../core/trade/storage-node/creation.ts';
+import { complain } from '../../kit/networks/judges.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 import { tableCsvOf } from '../../kit/tables/table-csv.ts';
 
@@ -128,7 +130,9 @@ afterAll(async () => {
 });
 
 test('the judge checks a sale of the old market', async () => {
-  expect(await net.withOperator((operator) => operator.judge(sold, false))).toEqual({ ok: true });
+  const buyer = await renewed('buyer');
+  await complain(buyer, sold).finally(() => buyer.close());
+  expect(await net.withOperator((operator) => operator.judge(sold, true))).toEqual({ ok: true });
 });
 
 test('a buyer does not pay for an offer whose key shares are gone, and still sees the listing', async () => {

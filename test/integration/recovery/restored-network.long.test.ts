@@ -22,6 +22,7 @@ import { advanceTable, importTable } from '../../../core/trade/datasets/tables.t
 import { datasetIdentity } from '../../../core/trade/rules/datasets/dataset-workflow.ts';
 import { memberAt } from '../../kit/commands/cli-member.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
+import { paySilentSale } from '../../kit/networks/judges.ts';
 import {
   lock,
   type RestorableNetwork,
@@ -339,10 +340,10 @@ test('a buyer who replays lost offers gets no key below their price, and no refu
   await expect(home.pkg.datasetKey(keys, cheap.identity, full.offerId)).rejects.toMatchObject({ code: 'PKG_OFFER_NOT_YOURS' });
   await expect(home.pkg.datasetKey(keys, full.identity, full.offerId)).resolves.toBeDefined();
 
-  // The storage nodes have lost the files, which the judge needs.
+  // The storage nodes have lost the files, which the buyer needs.
   expect(await memberAt(seller.home, lock).cli('network', 'reconcile')).toMatchObject({ state: 'done', problem: null });
-  await expect(net.decide(cheap.offerId)).rejects.toMatchObject(refusal);
-  await net.decide(full.offerId);
+  await paySilentSale(net, full.offerId);
+  await expect(paySilentSale(net, cheap.offerId)).rejects.toMatchObject(refusal);
   expect(await home.trade.offer(full.offerId)).toMatchObject({ state: 'paid' });
 });
 

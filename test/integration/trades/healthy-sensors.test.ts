@@ -1,4 +1,5 @@
 /** Trades under requests of version 3, with real services: proved tests beside promised ones, and columns that no proof covers. */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
@@ -18,6 +19,7 @@ import { advanceSale as advanceSaleUnder } from '../../../core/trade/owner/offer
 import { plainSale, type SalePolicy } from '../../../core/trade/owner/policy.ts';
 import { saleDocument } from '../../../core/trade/rules/sale-record.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
+import { complain } from '../../kit/networks/judges.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
 
 const host = { notify: () => undefined, log: () => undefined, translate: english };
@@ -128,12 +130,12 @@ test('an honest owner is paid by the judge, and offers no column twice', async (
   await expect(owner.call('offer.make', repeated)).rejects.toMatchObject({ code: 'OFFER_NOT_MET' });
   const { offerId } = await owner.call('offer.make', { requestId, datasetId, columns: null, part: { whole: true } });
   await advanceBuying(net.buyer, BigInt(offerId), { buy: true, confirm: false });
+  await complain(net.buyer, BigInt(offerId));
   expect(await judge(offerId)).toEqual({ ok: true });
 });
 
 const FALSE_COLUMN = 'the table does not have this column as it was offered: i';
 
-// The judge has just passed this dataset for the same slots, so these cases also show that it does not reuse that verdict.
 test.for([
   { fault: 'fails a test', position: STUCK, change: {}, reason: 'the table fails the quality test', finding: 'FAILS this test' },
   { fault: 'misses a condition', position: HOT, change: {}, reason: FALSE_COLUMN, finding: 'The column i differs from the offer' },

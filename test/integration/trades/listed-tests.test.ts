@@ -105,7 +105,9 @@ test('an owner who sells a frozen sensor as a healthy one must refund the price'
     const { state, offerId } = await order(carl, listingId);
     const sold = BigInt(offerId as string);
     expect(state).toBe('buying');
-    expect(await net.withOperator((operator) => operator.judge(sold, true))).toMatchObject({ ok: false, step: 4 });
+    await expect
+      .poll(() => net.withOperator((operator) => operator.judge(sold, true)), { timeout: 120_000 })
+      .toMatchObject({ ok: false, step: 4 });
     expect(await advanceBuying(home, sold, { buy: true, confirm: true })).toMatchObject({ outcome: 'at-fault' });
     await expect.poll(async () => (await carl.call('order.list', {})).items).toMatchObject([{ state: 'refunded' }]);
   } finally {

@@ -7,8 +7,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { keccak256, toUtf8Bytes, Wallet } from 'ethers';
-import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { AppError } from '../../../core/base/app-error.ts';
+import { ByteSource } from '../../../core/base/byte-source.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../../core/base/bytes.ts';
 import { Encoder } from '../../../core/base/codec.ts';
 import { english } from '../../../core/base/sentence.ts';
@@ -20,6 +21,7 @@ import type { Header } from '../../../core/crypto/scheme-algebra.ts';
 import { decodeHeader, encodeHeader } from '../../../core/crypto/scheme-encodings.ts';
 import { headerHash } from '../../../core/crypto/scheme-hashes.ts';
 import { leafHash, rootOver } from '../../../core/dataset/table/commitment.ts';
+import { manifestHashOf, readManifest } from '../../../core/dataset/table/payload.ts';
 import { previewHash } from '../../../core/dataset/table/preview.ts';
 import { FALSE_PREVIEW } from '../../../core/dataset/table/preview-shape.ts';
 import { ChainProvider } from '../../../core/platform/chain/connection/ethers-provider.ts';
@@ -36,9 +38,12 @@ import { loadPoseidon } from '../../../core/platform/proving/poseidon.ts';
 import { describedHash } from '../../../core/platform/rules/market/messages.ts';
 import { previewLabel } from '../../../core/platform/rules/market/preview-claim.ts';
 import { termsHash } from '../../../core/platform/rules/market/terms-of-use.ts';
+import { sealPayload } from '../../../core/platform/rules/seals/payload.ts';
 import { advance } from '../../../core/platform/rules/workflows/workflow.ts';
 import { encryptToFile } from '../../../core/platform/system/encrypted-file.ts';
+import { nodeAead } from '../../../core/platform/system/node-aead.ts';
 import { writeNote } from '../../../core/platform/tables/keyed-folder.ts';
+import { CONDITIONS_NOT_MET } from '../../../core/platform/tables/received-table.ts';
 import { payloadOf, setOriginalSent } from '../../../core/platform/tables/table-folder.ts';
 import { previewHandlers } from '../../../core/program/handlers/previews.ts';
 import { checkTrade } from '../../../core/program/history/protection/check.ts';
@@ -63,7 +68,8 @@ import { agreeToTerms, attachTerms } from '../../../core/trade/datasets/terms-of
 import { readCatalogue, unlistDataset } from '../../../core/trade/market/catalogue/entries.ts';
 import { ownPreview } from '../../../core/trade/market/previews/previews.ts';
 import { ownPreviewView } from '../../../core/trade/market/previews/views.ts';
-import { advanceSale as advanceSaleUnder, requireSale } from '../../../core/trade/owner/offers.ts';
+import { requirePublishedRequest } from '../../../core/trade/market/requests/published-requests.ts';
+import { advanceSale as advanceSaleUnder } from '../../../core/trade/owner/offers.ts';
 import { plainSale, type SalePolicy } from '../../../core/trade/owner/policy.ts';
 import { planPreview } from '../../../core/trade/owner/preview-plan.ts';
 import { datasetDocument } from '../../../core/trade/rules/datasets/dataset-record.ts';
@@ -72,9 +78,11 @@ import { datasetMachine } from '../../../core/trade/rules/datasets/dataset-workf
 import { TESTS_WITHOUT_COLUMNS } from '../../../core/trade/rules/failed-tests.ts';
 import { statedIn } from '../../../core/trade/rules/offer-description.ts';
 import { saleDocument } from '../../../core/trade/rules/sale-record.ts';
+import { recipientOf, requestHashOf } from '../../../core/trade/rules/seals/recipient.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { loadedBy } from '../../kit/commands/loaded-modules.ts';
 import { stepsInReadme } from '../../kit/commands/manual-commands.ts';
+import { complain, paySilentSale } from '../../kit/networks/judges.ts';
 import { takeBack } from '../../kit/networks/owner-steps.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 
@@ -142,6 +150,45 @@ async function offered(requestId: Hex, dataset = datasetId): Promise<bigint> {
   const { offerId } = await draftSale(owner, requestId, dataset);
   await advanceSale(owner, offerId);
   return BigInt(offerId);
+}
+
+/** Sends a drafted offer. `change` replaces fields of its description before the owner seals it. */
+async function sendChanged(offerId: string, change: object): Promise<bigint> {
+  const honest = plainSale({});
+  const describe: SalePolicy['describe'] = async (...args) =>
+    JSON.stringify({ ...JSON.parse((await honest.describe(...args)) as string), ...change });
+  await advanceSaleUnder(owner, { ...ownerPolicy, ofSale: async () => ({ ...honest, describe }) }, offerId);
+  return BigInt(offerId);
+}
+
+/** Drafts the offer of one column, without checking it against the request. */
+async function draftUnchecked(requestId: Hex, dataset: Hex, position: number): Promise<string> {
+  const offerId = String(tradeOfferId(requestId, dataset));
+  const { request } = await requirePublishedRequest(owner, requestId);
+  const recipient = { buyer: request.buyer, key: recipientOf(request), requestHash: requestHashOf(request) };
+  const work = { version: 2, state: 'drafted', offerId, requestId, datasetId: dataset, pseudonymIndex: 0, recipient } as const;
+  await owner.documents.save(saleDocument(offerId), { ...work, positions: [position] });
+  return offerId;
+}
+
+const judged = (offerId: bigint) => net.withOperator((operator) => operator.judge(offerId, true));
+
+/** Complains without cause, and expects that the judge pays the owner. */
+async function expectPaidDespiteComplaint(offerId: bigint): Promise<void> {
+  const gained = await gains(async () => {
+    await complain(buyer, offerId);
+    await expectPaidDespiteComplaint(offerId);
+  });
+  expect(gained).toEqual({ owner: PRICE + DEPOSIT, buyer: 0n });
+}
+
+/** Buys bad data, and expects that the buyer's program complains, and gets the price and the owner's deposit. */
+async function expectRefunded(offerId: bigint, fault: { readonly step: number; readonly reason?: string }): Promise<void> {
+  const gained = await gains(async () => {
+    expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'refused', reason: fault.reason ?? expect.any(String) });
+    expect(await judged(offerId)).toMatchObject({ ok: false, ...fault });
+  });
+  expect(gained).toEqual({ owner: 0n, buyer: PRICE + DEPOSIT });
 }
 
 /** Returns how a trade was protected: its records, the states of its last three steps, and all its sentences. */
@@ -220,14 +267,15 @@ function withOtherCell(own: Uint8Array): Uint8Array {
 }
 
 /**
- * Records a dataset on the chain, as a cheating owner would. `payload` alters the data before it is encrypted.
- * `keyOf` replaces the encryption key, and `headerFor` replaces the header.
+ * Records a dataset on the chain, as a cheating owner would. `payload` alters the data before it is signed and sealed.
+ * `keyOf` replaces the outer key, `headerFor` the header, and `innerKey` the key of the seal.
  */
 async function recorded(
   payload: (own: Uint8Array) => Uint8Array,
   keyOf = (key: Uint8Array) => key,
   headerFor?: (context: Hex) => Header | Promise<Header>,
   dataset = imported(),
+  innerKey?: Uint8Array,
 ) {
   const id = await dataset;
   const tables = await owner.tables;
@@ -237,14 +285,25 @@ async function recorded(
     return payload(new Uint8Array(Buffer.concat(chunks)));
   };
   const files: DatasetFiles = {
-    commit: async (work, options) => ({ ...(await tables.commit(work, options)), payloadBytes: (await changed(work.seed)).length }),
-    encrypt: async (work, key, label) => {
+    commit: async (work, options) => {
+      const honest = await tables.commit(work, options);
       const bytes = await changed(work.seed);
-      const source = async function* () {
-        yield bytes;
-      };
+      // If the manifest is unreadable, the check fails before it comes to the signature.
+      const manifestHash = await readManifest(new ByteSource(streamOf(bytes), () => new Error('truncated'))).then(
+        manifestHashOf,
+        () => honest.manifestHash,
+      );
+      return { ...honest, payloadBytes: bytes.length, manifestHash };
+    },
+    encrypt: async ({ seed, seal }, key, label) => {
+      const bytes = await changed(seed);
+      const source = sealPayload(
+        nodeAead,
+        { ...seal, innerKey: innerKey ?? seal.innerKey },
+        { bytes: bytes.length, pieces: streamOf(bytes) },
+      );
       const outputPath = tables.ciphertextPath(id);
-      const report = await encryptToFile({ source: source(), outputPath, encapsulatedKey: keyOf(key), label });
+      const report = await encryptToFile({ source, outputPath, encapsulatedKey: keyOf(key), label });
       return { sha256: toHex(report.ciphertextSha256), bytes: report.ciphertextBytes };
     },
     ciphertextPath: () => tables.ciphertextPath(id),
@@ -268,6 +327,10 @@ async function recorded(
   }
   await advance(machine, await requireDataset(owner, id));
   return id;
+}
+
+async function* streamOf(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
+  yield bytes;
 }
 
 function replaced(own: Uint8Array, from: string, to: string): Uint8Array {
@@ -335,20 +398,17 @@ describe('a sale', () => {
     expect(await outcomesWith(other.facts.proof)).toEqual(['failed', 'passed']);
   });
 
-  test('is decided by the judge if the buyer does not confirm: good data is paid for, and bad data is refunded', async () => {
+  test('is decided by the judge if the buyer does not confirm: bad data is refunded at once, and silence pays the owner', async () => {
     const requestId = await asked({ everyReading: false });
     const good = await offered(requestId);
     const bad = await offered(requestId, await recorded((own) => replaced(own, '"unit":""', '"unit":"K"')));
     const silent = { buy: true, confirm: false };
-    expect((await advanceBuying(buyer, bad, silent)).state).toBe('refused');
-    expect((await advanceBuying(buyer, good, silent)).state).toBe('received');
     const gained = await gains(async () => {
-      await net.wait(DAY + 3600);
-      // Restart the PKG to trigger the judge. The judge looks for unconfirmed sales only at start-up and then every ten minutes.
-      await net.stop(net.services.pkg);
-      await net.start(net.services.pkg);
-      const states = async () => Promise.all([good, bad].map(async (offerId) => (await owner.trade.offer(offerId))?.state));
-      await expect.poll(states, { timeout: 300_000 }).toEqual(['paid', 'at-fault']);
+      expect((await advanceBuying(buyer, bad, silent)).state).toBe('refused');
+      await expect.poll(async () => (await owner.trade.offer(bad))?.state, { timeout: 300_000 }).toBe('at-fault');
+      expect((await advanceBuying(buyer, good, silent)).state).toBe('received');
+      expect(await judged(good)).toBe('waiting');
+      await paySilentSale(net, good);
     });
     expect(gained).toEqual({ owner: PRICE + DEPOSIT, buyer: PRICE + DEPOSIT });
     const payments = (await owner.index.payments({})).items.reverse();
@@ -357,9 +417,9 @@ describe('a sale', () => {
     expect(payments.slice(-2)).toContainEqual(expect.objectContaining({ kind: 'deposit', from: seller, to: payer, wei: DEPOSIT }));
     expect((await advanceBuying(buyer, good, all)).state).toBe('ended');
     expect((await protectionOf(buyer, bad)).sale).toEqual(['done', 'failed', 'skipped']);
-    const judged = await protectionOf(owner, good);
-    expect(judged.sale).toEqual(['unknown', 'unknown', 'done']);
-    expect(judged.text).toMatch(/the authorities decrypted and checked.*single readings are only checked on delivery/);
+    const unseen = await protectionOf(owner, good);
+    expect(unseen.sale).toEqual(['unknown', 'unknown', 'done']);
+    expect(unseen.text).toMatch(/single readings are only checked on delivery/);
   });
 
   test('is delivered by two proxies, or by the PKG if only one proxy is left', async () => {
@@ -457,7 +517,7 @@ describe('a sale', () => {
     expect((await owner.trade.offer(first))?.state).toBe('unsold');
   });
 
-  test('takes effect only when its block is final, and the judge downloads the data once and warns if its own balance is low', async () => {
+  test('takes effect only when its block is final, and the judge warns if its own balance is low', async () => {
     const offerId = await offered(await asked());
     await advanceBuying(buyer, offerId, { buy: true, confirm: false });
     const network = { ...net.network, chain: { ...net.network.chain, confirmations: 1 } };
@@ -469,34 +529,18 @@ describe('a sale', () => {
     const judge = net.network.authorities?.members[0]?.account as Hex;
     expect(await provider.getBalance(judge)).toBeGreaterThan(PRICE / 2n);
     await provider.send('anvil_setBalance', [judge, `0x${(PRICE / 4n).toString(16)}`]);
-    await net.withOperator(async (operator) => {
-      expect(await operator.judge(offerId, false)).toEqual({ ok: true });
-      for (const proxy of net.services.proxies) await net.stop(proxy);
-      expect(events).not.toContain('judge-needs-coins');
-      expect(await operator.judge(offerId, true)).toEqual({ ok: true });
-    });
-    for (const proxy of net.services.proxies) await net.start(proxy);
+    expect(events).not.toContain('judge-needs-coins');
+    await paySilentSale(net, offerId);
     expect(events).toContain('judge-needs-coins');
     expect((await owner.trade.offer(offerId))?.state).toBe('paid');
   });
 
-  test('gives a warning if the same file was sold under another dataset id, and the operator can confirm the match', async () => {
+  test('gives a warning if the same file was sold under another dataset id', async () => {
     const file = join(net.folder, 'readings.csv');
     const { datasetId: copy } = await importTable(owner, file, { pseudonymIndex: 0, units: new Map([['temperature', 'K']]) });
     await advanceTable(owner, await withOriginal(copy));
     const alone = { exclusiveDays: 30, requirement: { ...warm, slots: warm.slots.slice(1) } };
     expect(await codeOf(draftSale(owner, await asked(alone), copy))).toBe('OFFER_EXCLUSIVE');
-    await net.withOperator(async (operator) => {
-      expect(await operator.compare([datasetId, copy])).toMatchObject({
-        isSameFile: true,
-        common: 300,
-        columns: [
-          { titles: ['temperature', 'temperature'], compared: 300, equal: 300 },
-          { titles: ['state', 'state'], compared: 300, equal: 300 },
-        ],
-      });
-      await expect(operator.compare([datasetId, `0x${'00'.repeat(32)}`])).rejects.toMatchObject({ code: 'DATASETS_NOT_COMPARABLE' });
-    });
   });
 });
 
@@ -731,27 +775,17 @@ describe('a preview', () => {
   const silent = { buy: true, confirm: false };
   const seen = async (offerId: bigint, person = buyer) =>
     previewHandlers({ openHome: person } as MemberContext)['offer.preview']({ offerId: String(offerId) }, {} as never);
-  const judged = (offerId: bigint) => net.withOperator((operator) => operator.judge(offerId, true));
 
   /** Offers the dataset for a new request, with `claim` in the offer's description and `shown` at the storage nodes. */
   async function offeredAs(claim: { readonly version?: number; readonly hash: Hex }, shown: string): Promise<bigint> {
     const { offerId } = await draftSale(owner, await asked({ everyReading: false }), datasetId);
-    const stopped = new AbortController();
-    await codeOf(advanceSale(owner, offerId, { signal: stopped.signal, onState: () => stopped.abort() }));
-    const work = await requireSale(owner, offerId);
-    if (work.state !== 'proved') throw new Error('the offer must be proved');
-    const preview = { version: 1, level: 'rows', ...claim };
-    await owner.documents.save(saleDocument(offerId), {
-      ...work,
-      words: JSON.stringify({ ...JSON.parse(work.words), preview }),
-    });
-    await advanceSale(owner, offerId);
+    await sendChanged(offerId, { preview: { version: 1, level: 'rows', ...claim } });
     const box = await sealBox(owner.random, buyer.keysOf(0).messageKey.publicKey, previewLabel(BigInt(offerId)), utf8(shown));
     for (const node of owner.proxies(owner.keysOf(0))) await node.putPreview(BigInt(offerId), claim.hash, box);
     return BigInt(offerId);
   }
 
-  test('is seen before the sale, and costs an honest owner nothing if the buyer turns to the judge', async () => {
+  test('is seen before the sale, and costs an honest owner nothing if the buyer complains without cause', async () => {
     const requestId = await asked({ everyReading: false });
     await draftSale(owner, requestId, datasetId, { preview: 'chart' });
     const { offerId: id } = await draftSale(owner, requestId, datasetId, { preview: 'rows' });
@@ -773,7 +807,7 @@ describe('a preview', () => {
     expect(await codeOf(draftSale(owner, requestId, datasetId))).toBe('OFFER_HAS_OTHER_PREVIEW');
 
     expect((await advanceBuying(buyer, offerId, silent)).state).toBe('received');
-    expect(await gains(async () => expect(await judged(offerId)).toEqual({ ok: true }))).toEqual({ owner: PRICE + DEPOSIT, buyer: 0n });
+    await expectPaidDespiteComplaint(offerId);
   });
 
   test.each<[string, (honest: string) => Promise<string>]>([
@@ -786,9 +820,7 @@ describe('a preview', () => {
     // The program stops between unpacking the table and checking its preview.
     vi.spyOn(await buyer.tables, 'receivedPreview').mockRejectedValueOnce(new Error('stopped'));
     expect(await codeOf(advanceBuying(buyer, offerId, all))).toBe('Error: stopped');
-    expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'refused', reason: FALSE_PREVIEW });
-    const gained = await gains(async () => expect(await judged(offerId)).toEqual({ ok: false, step: 4, reason: FALSE_PREVIEW }));
-    expect(gained).toEqual({ owner: 0n, buyer: PRICE + DEPOSIT });
+    await expectRefunded(offerId, { step: 4, reason: FALSE_PREVIEW });
     expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'ended', outcome: 'at-fault', received: true });
     await saveBought(buyer, String(offerId), join(net.folder, `${offerId}.csv`));
     expect(await originOf(buyer, String(offerId), {})).toMatchObject({ hasFalsePreview: true });
@@ -825,7 +857,7 @@ describe('a preview', () => {
     const offerId = await offeredAs({ version: 2, hash: previewHash('') }, '');
     expect(await codeOf(seen(offerId))).toBe('PREVIEW_UNKNOWN');
     expect((await advanceBuying(buyer, offerId, silent)).state).toBe('received');
-    expect(await judged(offerId)).toEqual({ ok: true });
+    await expectPaidDespiteComplaint(offerId);
   });
 });
 
@@ -833,7 +865,6 @@ describe('quality tests', () => {
   const STUCK = 2;
   const neverFlat: QualityTest = { test: 'flat', readings: 5 };
   const noJump: QualityTest = { test: 'jumps', atMost: 0, above: '5' };
-  const judged = (offerId: bigint) => net.withOperator((operator) => operator.judge(offerId, true));
   const member = () => ({ openHome: buyer, agenda: { view: () => undefined } }) as unknown as MemberContext;
   const shown = (offerId: bigint) => findTrade(member(), String(offerId), {}, {});
   const withTests = (...tests: QualityTest[]): Requirement => ({
@@ -856,15 +887,8 @@ describe('quality tests', () => {
 
   /** Offers a column without evaluating the request's tests. `change` replaces fields of the offer's description. */
   async function offeredUnchecked(requestId: Hex, position = 1, change: object = {}): Promise<bigint> {
-    const offerId = String(tradeOfferId(requestId, sensors));
-    const work = { version: 2, state: 'drafted', offerId, requestId, datasetId: sensors, pseudonymIndex: 0 } as const;
-    await owner.documents.save(saleDocument(offerId), { ...work, positions: [position] });
     vi.spyOn(await owner.tables, 'evaluateTests').mockResolvedValue([]);
-    const honest = plainSale({});
-    const describe: SalePolicy['describe'] = async (...args) =>
-      JSON.stringify({ ...JSON.parse((await honest.describe(...args)) as string), ...change });
-    await advanceSaleUnder(owner, { ...ownerPolicy, ofSale: async () => ({ ...honest, describe }) }, offerId);
-    return BigInt(offerId);
+    return sendChanged(await draftUnchecked(requestId, sensors, position), change);
   }
 
   /** Pays for an offer without the checks of the buyer's program. */
@@ -874,11 +898,11 @@ describe('quality tests', () => {
     await tradeTools(buyer).outbox.perform(`buy-${offerId}`, buyer.keysOf(0).account, { ...call, value: PRICE });
   }
 
-  test('cost an honest owner nothing if the buyer turns to the judge', async () => {
+  test('cost an honest owner nothing if the buyer complains without cause', async () => {
     const offerId = await offered(await askedOnDelivery(neverFlat), sensors);
     expect((await shown(offerId))?.seen?.tests).toEqual({ state: 'promised' });
     expect((await advanceBuying(buyer, offerId, { buy: true, confirm: false })).state).toBe('received');
-    expect(await gains(async () => expect(await judged(offerId)).toEqual({ ok: true }))).toEqual({ owner: PRICE + DEPOSIT, buyer: 0n });
+    await expectPaidDespiteComplaint(offerId);
   });
 
   test.each([
@@ -887,9 +911,7 @@ describe('quality tests', () => {
   ])('are refunded after that honest sale if %s fails, and the buyer keeps the table', async (_, tests, position, name) => {
     const offerId = await offeredUnchecked(await askedOnDelivery(...tests), position);
     const reason = `the table fails the quality test "${name}" for column live`;
-    expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'refused', reason });
-    const gained = await gains(async () => expect(await judged(offerId)).toEqual({ ok: false, step: 4, reason }));
-    expect(gained).toEqual({ owner: 0n, buyer: PRICE + DEPOSIT });
+    await expectRefunded(offerId, { step: 4, reason });
     expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'ended', outcome: 'at-fault', received: true });
     expect((await shown(offerId))?.view.failedTest).toBe(tests.length - 1);
   });
@@ -977,6 +999,7 @@ describe('an owner who cheats', () => {
           return changed;
         }),
     ],
+    ['a seal with another inner key', 2, () => recorded((own) => own, undefined, undefined, undefined, owner.random.bytes(32))],
     ['noise instead of a table', 3, () => recorded((own) => owner.random.bytes(own.length))],
     ['a table that is cut off', 3, () => recorded((own) => own.subarray(0, own.length - 10))],
     ['a changed cell', 4, () => recorded(withOtherCell)],
@@ -993,12 +1016,25 @@ describe('an owner who cheats', () => {
     const id = await cheat();
     requestId ??= await asked({ everyReading: false });
     const offerId = await offered(requestId, id);
-    expect((await advanceBuying(buyer, offerId, all)).state).toBe('refused');
-    const gained = await gains(async () => {
-      expect(await net.withOperator((operator) => operator.judge(offerId, true))).toMatchObject({ ok: false, step });
-    });
-    expect(gained).toEqual({ owner: 0n, buyer: PRICE + DEPOSIT });
+    await expectRefunded(offerId, { step });
     expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'ended', outcome: 'at-fault', received: false });
+  });
+
+  test('loses the deposit if it has forged the proof', async () => {
+    const prove = vi.spyOn(owner.prover, 'prove');
+    await offered(await asked({ everyReading: false }));
+    // The owner repeats that proof, and a verifier that accepts every proof stands in for the secrets of the proving key.
+    prove.mockResolvedValue(await prove.mock.results[0]?.value);
+    const verifier = net.network.markets[0]?.verifier as Hex;
+    const code = await provider.getCode(verifier);
+    await provider.send('anvil_setCode', [verifier, '0x60015f5260205ff3']);
+    onTestFinished(async () => {
+      prove.mockRestore();
+      await provider.send('anvil_setCode', [verifier, code]);
+    });
+    const slots: Requirement['slots'] = [{ asks: 'temperature', kind: 'number', unit: '', claims: [{ fact: 'greatest', atMost: '25' }] }];
+    const offerId = await draftUnchecked(await asked({ everyReading: false, requirement: { ...warm, slots } }), datasetId, 1);
+    await expectRefunded(await sendChanged(offerId, {}), { step: 4, reason: CONDITIONS_NOT_MET });
   });
 });
 

@@ -16,7 +16,7 @@ import { networkIn } from '../../../core/platform/network-file/renewal.ts';
 import { createMemberHome, unlockMemberHome } from '../../../core/program/home/home-opening.ts';
 import { startService } from '../../../core/program/launch/service-home.ts';
 import { ReopeningProgram } from '../../../core/program/member/reopening-program.ts';
-import { openNetworkOperator } from '../../../core/program/operator/operator.ts';
+import { type NetworkOperator, openNetworkOperator } from '../../../core/program/operator/operator.ts';
 import { createCertifiedNetwork } from '../ledger/certified-network.ts';
 import { cheapCost } from '../runner/cheap-passphrase.ts';
 import { movableClock } from '../runner/shifted-clock.ts';
@@ -110,9 +110,11 @@ export async function startRestorableNetwork() {
       for (const { serialized } of lost) await waitUntilIncluded(provider, await provider.send('eth_sendRawTransaction', [serialized]));
     },
 
-    async decide(offerId: bigint) {
+    wait: (seconds: number) => skip(1000 * seconds),
+
+    async withOperator(work: (operator: NetworkOperator) => Promise<unknown>) {
       const operator = await openNetworkOperator(home, (await networkIn(home)).network, lock);
-      return operator.judge(offerId, true).finally(() => operator.close());
+      return work(operator).finally(() => operator.close());
     },
 
     /** Reads the chain without asking a member. */

@@ -12,7 +12,7 @@ import type { PseudonymKeys } from '../../../core/crypto/key-derivation.ts';
 import { sealBox } from '../../../core/crypto/message-box.ts';
 import { generateReEncryptionKey, shareReEncryptionKey } from '../../../core/crypto/re-encryption.ts';
 import type { Header, PublicParameters } from '../../../core/crypto/scheme-algebra.ts';
-import { encodeGrant, encodeHeader, encodeProxyShare } from '../../../core/crypto/scheme-encodings.ts';
+import { encodeGrant, encodeHeader, encodeIdentityKey, encodeProxyShare } from '../../../core/crypto/scheme-encodings.ts';
 import { headerHash } from '../../../core/crypto/scheme-hashes.ts';
 import { type ChainDataRecord, entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
 import type { SaleState, TradeOffer, TradeRequest } from '../../../core/platform/rules/market/market.ts';
@@ -44,7 +44,8 @@ export class MemoryTrade {
   offerIds = async ({ datasetId }: { datasetId?: Hex }) =>
     [...this.offers.values()].filter((offer) => offer.datasetId === datasetId).map(({ offerId }) => offerId);
   readonly words = new Map<bigint, string>();
-  publishedOffer = async (offerId: bigint) => ({ words: this.words.get(offerId) ?? '' });
+  publishedOffer = async (offerId: bigint) => ({ words: this.words.get(offerId) ?? '', answer: 0n });
+  requestDescription = async () => '';
   soldOffers = async () => [];
   blockSeconds = async () => this.now;
   timeSeconds = this.blockSeconds;
@@ -107,6 +108,11 @@ export function recordDataset(
   };
 }
 export type RecordedDataset = ReturnType<typeof recordDataset>;
+
+/** Returns the encoded key of a dataset's identity, as a complaint holds it. */
+export function datasetKeyOf({ engine, masterSecret }: World, { context }: RecordedDataset): Hex {
+  return toHex(encodeIdentityKey(engine, generateIdentityKey(engine, masterSecret, context.ownerIdentity, systemRandom)));
+}
 
 /** Publishes a request that stays open for a week. */
 export function askOnChain(world: World, trade: MemoryTrade, buyer = freshPseudonym()) {

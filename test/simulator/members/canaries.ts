@@ -126,8 +126,8 @@ export const canaries: readonly Canary[] = [
     caughtAs: /"only partners get shared data" is violated: \S+ has an offer for a share that has ended/,
   },
   {
-    name: 'the judges check a sealed sale like any other',
-    edit: { file: 'core/program/policies/judge.ts', find: 'passesUnchecked: isSealedSale', replace: 'passesUnchecked: async () => false' },
+    name: 'the judges refund a silent sale',
+    edit: { file: 'core/trade/judge/complaints.ts', find: 'ok: true, isUnseen: true', replace: "ok: false, step: 2, reason: 'sealed'" },
     options: SILENT_PARTNER,
     caughtAs: /"coins add up" is violated: owner-1 has/,
   },

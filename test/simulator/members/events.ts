@@ -97,7 +97,7 @@ const events: Readonly<Record<string, Event>> = {
     const { random, note } = context;
     computer.link.transactionsLeft = 1 + random.below(2);
     note(`will lose the chain while it sends transaction ${computer.link.transactionsLeft} from now`);
-    // After a week, the judge decides a purchase that the buyer has not confirmed.
+    // After three days, the judges pay for a purchase that the buyer has not confirmed.
     yield random.pick([5, 5, 14]);
     if (random.chance(0.5)) yield* switchOff(computer, 0, context);
     computer.link.transactionsLeft = Infinity;

@@ -1,6 +1,8 @@
 /** Two owners, three buyers, a plant and an invited fleet on the companies' network, and the way in which their time passes. */
+
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { complaintDeadline } from '../../../core/platform/rules/authorities/judges.ts';
 import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
 import type { Computer, Environment } from './computer.ts';
 import { FleetBuyer } from './fleet-buyer.ts';
@@ -116,10 +118,21 @@ export async function idle({ members, gateways, network, time }: Running): Promi
   }
 }
 
-/** The judges work in threads, in real time. Without this wait, their week could pass meanwhile. */
-export async function awaitVerdicts({ network }: World): Promise<void> {
-  const isOverdue = ({ dueAt }: { readonly dueAt: bigint }) => 1000 * Number(dueAt) + HOUR_MS < Date.now();
-  const areDecided = async () => !(await network.index.offers({ states: ['sold'] })).items.some(isOverdue);
-  if (network.faults.length > 0 || (await areDecided())) return;
-  if (!(await network.flowDuring(() => happensSoon(areDecided)))) throw new Error('the judges never decide a sale');
+/** The clock jumps from day to day, but the judges pay a silent sale only after they have asked each other twice, an hour apart. */
+export async function awaitVerdicts(world: World): Promise<void> {
+  const { network, time } = world;
+  const { items } = await network.index.offers({ states: ['sold'] });
+  const overdue = new Set(items.filter((offer) => 1000 * Number(complaintDeadline(offer)) < Date.now()).map(({ offerId }) => offerId));
+  if (overdue.size === 0) return;
+  for (const ms of [RETRY_TICK_MS, HOUR_MS + MINUTE_MS]) {
+    await idle(world);
+    time.advanceServers(ms);
+  }
+  await idle(world);
+  const isOpen = ({ offerId, dueAt }: (typeof items)[number]) => overdue.has(offerId) && 1000 * Number(dueAt) > Date.now();
+  const areDecided = async () => !(await network.index.offers({ states: ['sold'] })).items.some(isOpen);
+  // With a fault, the judges may lack a majority, so the wait is short and may fail.
+  const hasFaults = network.faults.length > 0;
+  const isDecided = await network.flowDuring(() => happensSoon(areDecided, hasFaults ? 10_000 : undefined));
+  if (!isDecided && !hasFaults) throw new Error('the judges never decide a sale');
 }

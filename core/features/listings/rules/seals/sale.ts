@@ -1,8 +1,4 @@
-/**
- * If a buyer does not confirm a sale, the network's judges normally decrypt and check the data.
- * They cannot do that for a sealed sale, whose data only the owner and its partners can read, so they pay the owner without a check.
- * This file decides which sales count as sealed (docs/spec/shares.md, "The judges").
- */
+/** Decides which sales are those of a free share. Only these admit a channel, and their evidence has its own wording. */
 import { PRICE_MIN_WEI } from '../../../../base/coins.ts';
 import type { TradeOffer, TradeReader } from '../../../../platform/rules/market/market.ts';
 import { sealIn } from '../../../../trade/rules/seals/inner-key.ts';
@@ -10,7 +6,6 @@ import { orderIn } from '../order.ts';
 
 /**
  * A trade is sealed only if both the request and the offer say so, and its price is the market's minimum.
- * Otherwise an owner could evade the check of a paid sale.
  */
 export function isSealedTrade(price: bigint, requestDescription: string, offerDescription: string): boolean {
   return price === PRICE_MIN_WEI && orderIn(requestDescription)?.share?.seal !== undefined && sealIn(offerDescription) !== null;

@@ -40,7 +40,6 @@ test.each([
   ['dataset delete 123', '123'],
   ['purchase fetch 1234', '1234'],
   ['member revoke abcd', '0xabcd-application'],
-  ['pkg compare abcd 1234', 'abcd', '1234'],
   ['authorities approve abcd --refuse', '0xabcd-proposal'],
   [`authorities approve ${'a'.repeat(32)}`, `0x${'a'.repeat(32)}-proposal`],
   [`dataset show 0x${'a'.repeat(64)}`, `0x${'a'.repeat(64)}`],

@@ -5,15 +5,13 @@ import type { Approvals } from '../../../../../core/network/authority/approvals.
 import { ChangeHandler } from '../../../../../core/network/authority/changes/handler.ts';
 import { memberSeat } from '../../../../../core/network/authority/changes/seats.ts';
 import type { AuthorityContext } from '../../../../../core/network/authority/context.ts';
-import { JudgeAccess } from '../../../../../core/network/authority/judge-access.ts';
-import type { KeyIssuer } from '../../../../../core/network/authority/key-issuer.ts';
 import type { Signatures } from '../../../../../core/network/authority/signatures.ts';
 import { rounds } from '../../../../../core/network/rules/changes/document.ts';
 import type { ChainIndex } from '../../../../../core/platform/chain/index/chain-index.ts';
 import { serviceChainReader } from '../../../../../core/platform/hosting/service-chain.ts';
 import { pseudonymSigner } from '../../../../../core/platform/http/request-signature.ts';
 import { entityRoles } from '../../../../../core/platform/rules/chain/chain-reader.ts';
-import type { SaleState, TradeOffer } from '../../../../../core/platform/rules/market/market.ts';
+import type { SaleState } from '../../../../../core/platform/rules/market/market.ts';
 import { tradeOfferId } from '../../../../../core/proofs/conditions/identifiers.ts';
 import { paperNetwork, repeated } from '../../../../kit/networks/network-file.ts';
 import { ChangeScene } from '../../../../kit/services/change-scene.ts';
@@ -158,23 +156,6 @@ describe('an authority', () => {
     const pieces = rounds.slice(0, rounds.indexOf('deal')).map(() => []);
     world.chain.onBlock = halted;
     expect(await codeOf(handler.handle({ version: 3, attempt, pieces, consents: [], needed: 1 }))).toBe('SERVICE_BUSY');
-  });
-
-  test('judges no sale that a recent block shows as confirmed, and needs no block while none is due', async () => {
-    const { trade, network, state, companies } = await startPanel(world);
-    const { become } = saleIn(trade);
-    const soldOffers = async () => [...trade.offers.values()];
-    const { engine, chain } = world;
-    const context = { engine, freshness: chain.freshness, trade: { ...trade, soldOffers }, followed: { network }, keys: companies[0].keys };
-    const access = new JudgeAccess(context as unknown as AuthorityContext, { state: async () => state } as KeyIssuer);
-    chain.onBlock = halted;
-    expect(await access.dueSales()).toEqual([]);
-    expect(await codeOf(access.comparisonKey(dataset.context.ownerIdentity, ['0x', '0x']))).toBe('SERVICE_BUSY');
-    chain.onBlock = () => become('paid');
-    become('sold');
-    expect(await access.dueSales()).toEqual([]);
-    const sold = trade.offers.get(become('sold')) as TradeOffer;
-    expect(await codeOf(access.saleKey(dataset.context.ownerIdentity, sold))).toBe('JUDGE_NOT_IN_TURN');
   });
 });
 

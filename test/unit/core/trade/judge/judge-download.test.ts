@@ -14,11 +14,13 @@ import type { TradeMarket } from '../../../../../core/platform/rules/network/net
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
 import { judgePolicy } from '../../../../../core/program/policies/judge.ts';
 import { Judge, type JudgeOptions } from '../../../../../core/trade/judge/judge.ts';
-import { generateIdentityKey } from '../../../../kit/released/first-identity-key.ts';
+import { saleFactsOf } from '../../../../../core/trade/rules/seals/sale-facts.ts';
+import { paperNetwork } from '../../../../kit/networks/network-file.ts';
 import { asService } from '../../../../kit/services/protocol.ts';
 import {
   askOnChain,
   DAY,
+  datasetKeyOf,
   MemoryTrade,
   marketOfOne,
   type RecordedDataset,
@@ -50,7 +52,7 @@ type Liar = (dataset: RecordedDataset, other: RecordedDataset) => RequestListene
 
 /** Judges the sale of a file of random bytes. The first proxy is `liar`, and the second is honest. */
 async function judgeSale(liar: Liar, change: Partial<JudgeOptions>) {
-  const { engine, chain, masterSecret, publicParameters, clock } = world;
+  const { engine, publicParameters, clock } = world;
   const trade = new MemoryTrade();
   const dataset = recordDataset(world, publicParameters);
   const { url } = await world.startProxy();
@@ -71,27 +73,26 @@ async function judgeSale(liar: Liar, change: Partial<JudgeOptions>) {
   };
 
   const asked = askOnChain(world, trade);
+  const offerId = setOffer(trade, dataset, asked, 'sold', trade.now + DAY);
+  const listed = { ...paperNetwork, contracts: { ...paperNetwork.contracts, ...network } };
+  const facts = saleFactsOf(listed, dataset.record, { words: '', requirementHash: 1n }, { offerId, answer: 0n, words: '' });
+  const complaint = { datasetKey: datasetKeyOf(world, dataset), innerKey: null };
   const judge = new Judge({
     policy: judgePolicy,
     engine,
     parameters: publicParameters,
-    access: {
-      signer: async () => pseudonymSigner(asked.buyer),
-      saleKey: async (identity: string) => generateIdentityKey(engine, masterSecret, identity, systemRandom),
-    },
+    complaints: { stored: async () => ({ complaint, facts, market: market.address }) },
+    access: { toJudge: async (offers: unknown) => offers },
+    signer: pseudonymSigner(asked.buyer),
     verdicts: { stored: async () => undefined },
-    chain,
-    trade: Object.assign(trade, { requestDescription: async () => '', publishedOffer: async () => ({ words: '', answer: 0n }) }).readerOf(
-      market,
-    ),
-    network,
+    trade: trade.readerOf(market),
     folder: join(world.folder, 'judge'),
     clock,
     random: systemRandom,
     log: () => undefined,
     ...change,
   } as unknown as JudgeOptions);
-  return judge.judge(setOffer(trade, dataset, asked, 'sold', trade.now + DAY)).finally(() => judge.stop());
+  return judge.judge(offerId).finally(() => judge.stop());
 }
 
 test.each<[string, Liar]>([
@@ -119,8 +120,9 @@ test.each<[string, Liar]>([
 
 const failing: Liar = () => (_, response) => response.end();
 
-test('a sale passes without a check if the policy says so', async () => {
-  expect(await judgeSale(failing, { policy: { ...judgePolicy, passesUnchecked: async () => true } })).toEqual({ ok: true });
+test('a check that ends without a result, as at the memory limit, gives no verdict', async () => {
+  const policy = { ...judgePolicy, thread: new URL('data:text/javascript,process.exit(1)') };
+  await expect(judgeSale(failing, { policy })).rejects.toThrow('without a verdict');
 });
 
 test("the policy's thread gets the claims that the policy has read, and decides", async () => {

@@ -39,7 +39,7 @@ beforeEach(() => {
   judge = new SlowJudge({
     // All pseudonyms that start with 0xa belong to one person.
     applications: { byPseudonym: (owner: Hex) => (owner.startsWith('0xa') ? { applicationId: 'a' } : undefined) },
-    access: { dueSales: async () => sold },
+    complaints: { dueSales: async () => sold, collect: async () => undefined },
     log: () => undefined,
     scheduler: new ServiceScheduler(() => undefined).start(),
     folder,

@@ -1,4 +1,4 @@
-/** Tests a network with five authorities: how a member gets keys and enrolments, and which key parts a judge may request. */
+/** Tests a network with five authorities: how a member gets keys and enrolments, and what a judge gets and signs. */
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { TypedDataEncoder } from 'ethers';
@@ -8,11 +8,11 @@ import { checkIdentityKey } from '../../../../../../core/crypto/identity-encrypt
 import { openBox, sealBox } from '../../../../../../core/crypto/message-box.ts';
 import type { AuthorityKeys } from '../../../../../../core/network/authority/keys.ts';
 import { verdictCall } from '../../../../../../core/network/authority/verdicts.ts';
-import { AuthorityOperatorClient, authorityConnection } from '../../../../../../core/platform/clients/authority.ts';
+import { authorityConnection } from '../../../../../../core/platform/clients/authority.ts';
 import { keySigner, pseudonymSigner } from '../../../../../../core/platform/http/request-signature.ts';
 import { signatureResponseSchema } from '../../../../../../core/platform/rules/authorities/approvals.ts';
 import { type AuthoritiesCall, orderedSignatures, signCall } from '../../../../../../core/platform/rules/authorities/calls.ts';
-import { type KeyPurpose, keyPartLabel } from '../../../../../../core/platform/rules/authorities/key-part-messages.ts';
+import { keyPartLabel } from '../../../../../../core/platform/rules/authorities/key-part-messages.ts';
 import type { TradeOffer } from '../../../../../../core/platform/rules/market/market.ts';
 import { contractDomain, enrolmentTypes, type SignedEnrolment } from '../../../../../../core/platform/rules/membership/enrolment.ts';
 import { systemRandom } from '../../../../../../core/platform/system/system-random.ts';
@@ -50,7 +50,7 @@ afterEach(() => {
 afterAll(() => world.end());
 
 const clientOf = ({ card }: Company) => world.pkgClient(card.url, card.account);
-const partFrom = (company: Company, keys: AuthorityKeys, purpose: KeyPurpose = { offerId: null }, text = identity) =>
+const partFrom = (company: Company, keys: AuthorityKeys, purpose: { offerId: string | null } = { offerId: null }, text = identity) =>
   clientOf(company).keyPart(pseudonymSigner(keys), { version: 3, identity: text, ...purpose });
 
 /** Returns a network in which the `faulty` companies always send `reply`. If `reply` is null, these companies never respond. */
@@ -154,19 +154,9 @@ describe("a member's identity key", () => {
 });
 
 describe('an authority', () => {
-  test('waits 3 days after a sale, then gives key parts to three judges, and to one more every 6 hours until the sale ends', async () => {
-    const asked = askOnChain(world, scene.trade);
-    const judgesAfter = async (seconds: bigint, state: 'sold' | 'paid' = 'sold') => {
-      const offerId = String(setOffer(scene.trade, dataset, asked, state, scene.trade.now + 7n * DAY - seconds));
-      const codes = await Promise.all(scene.companies.map(({ keys }) => codeOf(partFrom(a, keys, { offerId }))));
-      return codes.filter((code) => code === 'no error').length;
-    };
-    expect(await judgesAfter(3n * DAY)).toBe(0);
-    expect(await judgesAfter(3n * DAY + 1n)).toBe(3);
-    expect(await judgesAfter(3n * DAY + DAY / 4n + 1n)).toBe(4);
-    expect(await judgesAfter(7n * DAY + 1n)).toBe(0);
-    expect(await judgesAfter(5n * DAY, 'paid')).toBe(0);
-    expect(await codeOf(partFrom(a, b.keys))).toBe('PKG_IDENTITY_NOT_YOURS');
+  test('gives another authority no key part, even for a sale that nobody confirms', async () => {
+    const offerId = String(setOffer(scene.trade, dataset, askOnChain(world, scene.trade), 'sold', scene.trade.now + DAY));
+    expect(await codeOf(partFrom(a, b.keys, { offerId }))).toBe('REQUEST_KEY_UNKNOWN');
   });
 
   test('signs a verdict only if it equals the verdict that the authority itself has stored', async () => {
@@ -181,22 +171,6 @@ describe('an authority', () => {
     expect((await ask(paid)).signature).toBe(signCall(a.keys.account, { chainId: network.chainId, contract: scene.contract }, paid));
     for (const change of [verdictCall(offer, true), { value: '1' }, { until: paid.until + 1 }, { target: b.card.account }])
       expect(await codeOf(ask({ ...paid, ...change }))).toBe('CALL_REFUSED');
-  });
-
-  test('gives a key part for comparing two datasets only to a company that the operator approved', async () => {
-    const other = recordDataset(world, world.publicParameters);
-    const third = recordDataset(world, world.publicParameters);
-    const purpose = { offerId: null, comparison: [dataset.record.datasetId, other.record.datasetId] } as const;
-    expect(await codeOf(partFrom(a, other.owner, purpose))).toBe('PKG_COMPARISON_REFUSED');
-    expect(await codeOf(partFrom(a, b.keys, purpose))).toBe('AUTHORITIES_WAITING');
-    const operator = new AuthorityOperatorClient(a.card, world.operator);
-    const id = (await operator.approvals())[0]?.id as Hex;
-    await operator.decide(id, 'refused');
-    expect(await codeOf(partFrom(a, b.keys, purpose))).toBe('PKG_COMPARISON_REFUSED');
-    await operator.decide(id, 'approved');
-    expect(await codeOf(partFrom(a, b.keys, purpose))).toBe('no error');
-    expect(await codeOf(partFrom(a, c.keys, purpose))).toBe('AUTHORITIES_WAITING');
-    expect(await codeOf(partFrom(a, b.keys, purpose, third.context.ownerIdentity))).toBe('PKG_IDENTITY_NOT_YOURS');
   });
 });
 

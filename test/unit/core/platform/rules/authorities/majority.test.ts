@@ -1,14 +1,12 @@
 /**
- * Tests when each judge may check a sale. Tests how the authorities' separate decisions on a membership application combine into one
+ * Tests who judges a sale, and from when. Tests how the authorities' separate decisions on a membership application combine into one
  * result. Also tests which error the caller gets if no majority of the authorities gives a usable answer.
  */
-import { AbiCoder, keccak256 } from 'ethers';
 import { expect, test } from 'vitest';
 import { AppError } from '../../../../../../core/base/app-error.ts';
-import type { Hex } from '../../../../../../core/base/bytes.ts';
 import type { ErrorCode } from '../../../../../../core/base/error-codes/index.ts';
 import { jointStatus } from '../../../../../../core/platform/rules/authorities/joint-status.ts';
-import { judgesOf, judgingStartSeconds } from '../../../../../../core/platform/rules/authorities/judges.ts';
+import { complaintDeadline, judgesOf, soleJudgeOf } from '../../../../../../core/platform/rules/authorities/judges.ts';
 import { noMajority, panelOf } from '../../../../../../core/platform/rules/authorities/panel.ts';
 import type { TradeOffer } from '../../../../../../core/platform/rules/market/market.ts';
 import type { ApplicationState } from '../../../../../../core/platform/rules/messages/pkg-messages.ts';
@@ -26,25 +24,15 @@ const network = {
   authorities: { members: accounts.map((account, position) => ({ account, name: 'ABCDE'[position] })) },
 } as Network;
 
-test('judges take their turns in the order of hash(offer id, account of the judge)', () => {
-  const hashOf = (account: Hex) => keccak256(AbiCoder.defaultAbiCoder().encode(['uint256', 'address'], [offer.offerId, account]));
-  const order = accounts.toSorted((left, right) => (hashOf(left) < hashOf(right) ? -1 : 1));
-  expect(order.map((judge) => judgingStartSeconds(network, accounts, offer, judge))).toEqual(
-    [72n, 72n, 72n, 78n, 84n].map((hours) => hours * HOUR),
-  );
-  expect(judgingStartSeconds(network, accounts.slice(1), offer, pkg)).toBeNull();
+test('a buyer has three days to complain, with one judge and with five', () => {
+  expect(complaintDeadline(offer)).toBe(72n * HOUR);
   expect(judgesOf(network)).toEqual({ names: [...'ABCDE'], needed: 3, days: 3 });
-});
-
-test('a single authority judges after one day', () => {
-  expect([judgingStartSeconds(network, [pkg], offer, pkg), judgingStartSeconds(unsplit, [], offer, pkg)]).toEqual([24n * HOUR, 24n * HOUR]);
-  expect(judgesOf(unsplit)).toMatchObject({ needed: 1, days: 1 });
+  expect(judgesOf(unsplit)).toMatchObject({ needed: 1, days: 3 });
 });
 
 test('after a split, the original PKG remains the only judge of the markets that existed before the split', () => {
   const split = { ...network, earlier: { enrolmentAddress: pkg, markets: 1 } } as Network;
-  expect(accounts.map((judge) => judgingStartSeconds(split, accounts, offer, judge))).toEqual([24n * HOUR, null, null, null, null]);
-  expect(judgingStartSeconds(split, accounts, { ...offer, market: repeated('45', 20) }, pkg)).toBeGreaterThanOrEqual(72n * HOUR);
+  expect([soleJudgeOf(split, offer.market), soleJudgeOf(split, repeated('45', 20))]).toEqual([pkg, null]);
 });
 
 test.each<[ApplicationState[], ApplicationState]>([

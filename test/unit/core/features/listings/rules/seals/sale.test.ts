@@ -13,7 +13,7 @@ test.each([
   ['the price is higher', 11n, sealedClaim, sealedOffer, false],
   ['only the offer says sealed', 10n, claim, sealedOffer, false],
   ['only the request says sealed', 10n, sealedClaim, {}, false],
-])('decides whether a sale is sealed, so that the judge pays without checking the data: %s', async (_, price, share, offer, isPaid) => {
+])('decides whether a sale is sealed: %s', async (_, price, share, offer, isPaid) => {
   const trade = {
     request: async () => ({ price }) as TradeRequest,
     requestDescription: async () => JSON.stringify({ for: { listing: bytes(32), version: 1, share } }),
