@@ -20,11 +20,12 @@ import type { Watch } from '../../platform/rules/workflows/watch.ts';
 import { columnMappingOf } from '../../proofs/conditions/column-mapping.ts';
 import type { Requirement } from '../../proofs/conditions/requirement.ts';
 import { testsHash } from '../../proofs/quality/promise.ts';
+import { requireDataset } from '../datasets/datasets.ts';
 import { lineageOf } from '../datasets/lineage.ts';
 import { termsOfDataset } from '../datasets/terms-of-use.ts';
 import { claimOf } from '../market/previews/previews.ts';
-import { type DatasetWork, requirePlainDataset } from '../rules/datasets/dataset-record.ts';
-import { describedOffer } from '../rules/offer-description.ts';
+import { type DatasetWork, isReadableByOperator, requirePlainDataset } from '../rules/datasets/dataset-record.ts';
+import { describedOffer, SEAL_BYTES } from '../rules/offer-description.ts';
 import type { SaleKind, SaleWork } from '../rules/sale-record.ts';
 import { statedPrice } from '../rules/stated-price.ts';
 import { roundingOf } from '../rules/stated-rounding.ts';
@@ -96,14 +97,14 @@ export function plainSale({ listed }: SaleKind): SalePolicy {
   };
 }
 
-/** Returns the description of an offer whose data has no inner encryption, or null if it is too long for the market. */
+/** Returns the description of an offer without its seal, or null if it is too long for the market. */
 export async function describeOffer(
   openHome: TradingHome,
   { work: { datasetId, positions, preview }, request, columns }: DraftedOffer,
   { terms, tests, delivery, withheld }: { terms: Hex | null; tests?: Hex | null; delivery?: Delivery; withheld?: Withheld },
   options: TransferOptions,
 ): Promise<string | null> {
-  return describedOffer(columnMappingOf(columns, positions), {
+  const stated = {
     ...statedPrice(request),
     terms,
     ...(tests && { tests }),
@@ -113,5 +114,7 @@ export async function describeOffer(
     ...(preview && { preview: await claimOf(openHome, datasetId, preview, options.signal) }),
     ...(delivery && { delivery }),
     ...(withheld && { withheld }),
-  });
+  };
+  const reservedBytes = isReadableByOperator(await requireDataset(openHome, datasetId)) ? 0 : SEAL_BYTES;
+  return describedOffer(columnMappingOf(columns, positions), stated, reservedBytes);
 }

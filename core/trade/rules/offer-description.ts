@@ -42,24 +42,24 @@ interface Description extends Stated, Partial<StatedPrice> {
  * Writes an offer's JSON description. To make it fit, `withheld` is dropped first, and then the lists of columns are cut.
  * Returns null if the rest is too long for the market.
  */
-export function describedOffer(mapping: ColumnMapping, { rounding, ...stated }: Description): string | null {
+export function describedOffer(mapping: ColumnMapping, { rounding, ...stated }: Description, reservedBytes = SEAL_BYTES): string | null {
   const withColumns = (length: number) =>
-    serializeForPublishing({ ...mapping, ...stated, rounding: { ...rounding, columns: rounding.columns.slice(0, length) } }, SEAL_BYTES);
+    serializeForPublishing({ ...mapping, ...stated, rounding: { ...rounding, columns: rounding.columns.slice(0, length) } }, reservedBytes);
   if (stated.withheld !== undefined && withColumns(rounding.columns.length) === null) {
     const { withheld: _, ...rest } = stated;
-    return describedOffer(mapping, { ...rest, rounding });
+    return describedOffer(mapping, { ...rest, rounding }, reservedBytes);
   }
   const shortest = withColumns(0);
   if (shortest === null && stated.outliers?.columns.length) {
     const outliers = { ...stated.outliers, columns: stated.outliers.columns.slice(0, -1) };
-    return describedOffer(mapping, { ...stated, rounding, outliers });
+    return describedOffer(mapping, { ...stated, rounding, outliers }, reservedBytes);
   }
   if (shortest === null && stated.price !== undefined) {
     // Drop the price as a last resort. Data that is already on sale may leave no room for it, and must still be sellable.
     const { price: _, exclusiveUntil: __, ...rest } = stated;
-    return describedOffer(mapping, { ...rest, rounding });
+    return describedOffer(mapping, { ...rest, rounding }, reservedBytes);
   }
-  return shortest && withColumns(PUBLISHED_JSON_BYTES_MAX - SEAL_BYTES - utf8(shortest).length);
+  return shortest && withColumns(PUBLISHED_JSON_BYTES_MAX - reservedBytes - utf8(shortest).length);
 }
 
 /** Parses the unproved fields from an offer's JSON description. A missing or malformed field becomes null. */

@@ -80,7 +80,7 @@ function scene(refusing: string, records: { dataset?: object; sale?: object; del
   const chain = { dataRecord: async () => null };
   const none = async () => ({ items: [], total: 0 });
   const empty = { index: { requests: none, offers: none }, outbox: { pending: async () => [] }, records: async () => [] };
-  const openHome = { documents, keysOf, network, tables, chain, ...empty, tools: { documents, network } } as unknown as OpenHome;
+  const openHome = { documents, keysOf, network, tables, chain, ...empty, clock: { nowMs: () => 1 } } as unknown as OpenHome;
   const tools = {
     documents,
     keysOf,

@@ -8,7 +8,7 @@ import { termsHash } from '../../../../../core/platform/rules/market/terms-of-us
 import { sealedRounding } from '../../../../../core/program/history/trades/described-offer.ts';
 import { columnMappingOf } from '../../../../../core/proofs/conditions/column-mapping.ts';
 import { PUBLISHED_JSON_BYTES_MAX, type Requirement } from '../../../../../core/proofs/conditions/requirement.ts';
-import { describedOffer, statedIn } from '../../../../../core/trade/rules/offer-description.ts';
+import { describedOffer, SEAL_BYTES, statedIn } from '../../../../../core/trade/rules/offer-description.ts';
 import { offerNotes } from '../../../../../core/trade/rules/offer-notes.ts';
 import { statedPrice } from '../../../../../core/trade/rules/stated-price.ts';
 import { concealedIn, listedIn, roundingOf } from '../../../../../core/trade/rules/stated-rounding.ts';
@@ -102,13 +102,13 @@ test.each<[string, boolean, Column, Column, object[]]>([
   });
 });
 
-test('an offer of 1,024 rounded columns fits into the market, even with the longest titles and units', () => {
+test('an offer of 1,024 rounded columns fits into the market, even with long titles and units, and leaves room for its seal', () => {
   const wide = (title: string, unit: string) => Array.from({ length: 1024 }, () => number(title, -11, true, unit));
   const last = Array.from({ length: 8 }, (_, index) => 1016 + index);
   expect(offerOf(wide('Pressure', 'bar'), last).lines.at(-1)).toContain('the columns 1–1016, which');
-  const longest = wide('t'.repeat(298), 'u'.repeat(98));
+  const longest = wide('t'.repeat(265), 'u'.repeat(98));
   const { words, rounding, lines } = offerOf(longest, last);
-  expect(utf8(words).length).toBe(PUBLISHED_JSON_BYTES_MAX);
+  expect(utf8(words).length).toBe(PUBLISHED_JSON_BYTES_MAX - SEAL_BYTES);
   expect(lines.at(-1)).toContain(`more columns are rounded (${1016 - (rounding?.columns.length ?? 0)})`);
   expect(concealedIn(rounding, last, longest)).toEqual([]);
 });
@@ -116,7 +116,7 @@ test('an offer of 1,024 rounded columns fits into the market, even with the long
 test("an offer's description omits the price only if it cannot fit in any other way", () => {
   const wordsWith = (titleLength: number, price: { price?: string }) => {
     const all = [number('t'.repeat(titleLength), 2, false)];
-    return describedOffer(columnMappingOf(all, [0]), { ...price, terms: null, extent, rounding: roundingOf(all) }) as string;
+    return describedOffer(columnMappingOf(all, [0]), { ...price, terms: null, extent, rounding: roundingOf(all) }, 0) as string;
   };
   const room = PUBLISHED_JSON_BYTES_MAX - wordsWith(0, {}).length;
   expect(JSON.parse(wordsWith(room - '"price":"500",'.length, { price: '500' })).price).toBe('500');

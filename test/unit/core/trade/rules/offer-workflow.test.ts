@@ -100,6 +100,7 @@ function draft(behaviours: readonly ProxyBehaviour[] = ['honest', 'honest', 'hon
     prove: async () => ({ statement: { publicSignals: [] }, words: '{}' }),
     proveColumns: async () => calls.push('columns'),
     leaveTerms: async () => calls.push('terms'),
+    noteRecipient: async () => calls.push('recipient'),
     leavePreview: async () => calls.push('preview'),
     requireStillWanted: async () => calls.push('still wanted'),
   } as unknown as SalePorts;
@@ -115,7 +116,7 @@ test('stores the grant, sends the receipts in the order of their accounts, and f
   expect(await run()).toEqual({ ...work, state: 'offered' });
   expect(saved.map(({ state }) => state)).toEqual(['proved', 'granted', 'offered']);
   expect((saved[1] as GrantedWork).shareBoxes).toHaveLength(3);
-  expect(calls).toEqual(['columns', 'terms', 'preview', 'still wanted']);
+  expect(calls).toEqual(['columns', 'terms', 'recipient', 'preview', 'still wanted']);
   expect(sent).toMatchObject([{ method: 'offer', arguments: [{ receipts: [receipts[2], receipts[0], receipts[1]] }], value: 70n }]);
   setState('paid');
   expect(await run()).toEqual({ ...work, state: 'ended', outcome: 'paid' });

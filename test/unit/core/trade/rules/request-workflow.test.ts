@@ -1,14 +1,19 @@
 /** Tests the steps from the draft of a request to its transaction. */
+
 import { expect, test } from 'vitest';
+import { toHex } from '../../../../../core/base/bytes.ts';
+import { pseudonymKeys, storedSeed } from '../../../../../core/crypto/key-derivation.ts';
 import type { TradeTools } from '../../../../../core/platform/rules/market/tools.ts';
 import { advance } from '../../../../../core/platform/rules/workflows/workflow.ts';
 import type { Requirement } from '../../../../../core/proofs/conditions/requirement.ts';
+import { RECIPIENT_BYTES } from '../../../../../core/proofs/conditions/requirement.ts';
 import type { ProvedStatement } from '../../../../../core/proofs/proof.ts';
 import { draftRequest, requestMachine, requestWorkSchema } from '../../../../../core/trade/rules/request-workflow.ts';
+import { recipientOf } from '../../../../../core/trade/rules/seals/recipient.ts';
 import { seededRandom } from '../../../../kit/runner/seeded-random.ts';
 
 const address = `0x${'11'.repeat(20)}`;
-const keys = { account: { address }, index: 0 } as never;
+const keys = pseudonymKeys(storedSeed(new Uint8Array(64)), 0);
 const slot = { asks: 'heat', kind: 'number' as const, unit: '', claims: [{ fact: 'greatest', atMost: '50' }] };
 const requirement: Requirement = { version: 2, slots: [slot], keywords: [] };
 const terms = { price: '10', deadline: 1, exclusiveUntil: 0, everyReading: false };
@@ -45,6 +50,8 @@ test('stores the proof, and then publishes the request with its public signals',
   const work = await publish(async () => undefined);
   expect(work).toMatchObject({ state: 'published', publishedInBlock: 1 });
   expect(saved).toEqual(['proved', 'published']);
+  expect(recipientOf(work)).toBe(toHex(keys.messageKey.publicKey));
+  expect(work.words).toHaveLength(JSON.stringify(requirement).length + RECIPIENT_BYTES);
   expect(requestWorkSchema.parse({ ...work, isClosed: true })).toEqual({ ...work, isClosed: true });
   const proved = { answer: '5', summaries: ['6', '7', '8', '9', '10', '11', '12', '13'], proof: {} };
   expect(sent).toEqual([{ contract: 'tradeMarket', method: 'publish', arguments: [work.salt, '1', terms, '2', proved, work.words] }]);

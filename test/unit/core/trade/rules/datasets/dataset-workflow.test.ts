@@ -51,7 +51,7 @@ function publish(online: readonly boolean[], send: () => void = () => undefined,
   const ports = {
     documents: { save: async (_: unknown, work: DatasetWork) => saved.push(work) },
     files: {
-      commit: async () => ({ datasetRoot: 4n, payloadBytes: 800 }),
+      commit: async () => ({ datasetRoot: 4n, payloadBytes: 800, manifestHash: bytes(6, 32) }),
       encrypt: async () => ({ sha256: bytes(5, 32), bytes: 900 }),
       ciphertextPath: () => 'encrypted',
     },
@@ -78,8 +78,8 @@ test('stores each step, uploads to as many proxies as the threshold, and reports
   const { run, saved, progress, uploaded } = publish([true, true, true]);
   const ready = (await run()) as ReadyDataset;
   expect(saved.map(({ state }) => state)).toEqual(['committed', 'encrypted', 'uploaded', 'recorded', 'ready']);
-  expect(ready).toMatchObject({ recordedAt: START_MS / 1000, recordedInBlock: 12, ciphertextBytes: 900 });
-  expect(contextOfDataset(ready)).toMatchObject({ datasetRoot: bytes(4, 32), plaintextLength: 800n, chunkSize: 65_536 });
+  expect(ready).toMatchObject({ recordedAt: START_MS / 1000, recordedInBlock: 12, ciphertextBytes: 900, hasInnerKey: true });
+  expect(contextOfDataset(ready)).toMatchObject({ datasetRoot: bytes(4, 32), plaintextLength: 8258n, chunkSize: 65_536 });
   expect(uploaded).toEqual([0, 1]);
   expect(progress).toEqual([450, 900]);
 });
