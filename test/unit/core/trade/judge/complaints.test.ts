@@ -1,5 +1,7 @@
 /** Tests which complaints a judge accepts, how they reach the other judges, and when a sale without one is paid. */
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { AppError } from '../../../../../core/base/app-error.ts';
 import { type Hex, toHex } from '../../../../../core/base/bytes.ts';
 import { PRICE_MIN_WEI } from '../../../../../core/base/coins.ts';
 import { authorityConnection } from '../../../../../core/platform/clients/authority.ts';
@@ -7,6 +9,7 @@ import { keySigner, type RequestSigner } from '../../../../../core/platform/http
 import type { TradeOffer } from '../../../../../core/platform/rules/market/market.ts';
 import { complaintAnswerSchema, type Judgement } from '../../../../../core/platform/rules/market/messages.ts';
 import type { Network } from '../../../../../core/platform/rules/network/network-file.ts';
+import { Outbox } from '../../../../../core/platform/rules/workflows/outbox.ts';
 import { ServiceScheduler } from '../../../../../core/platform/scheduler/service-scheduler.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
 import { judgePolicy } from '../../../../../core/program/policies/judge.ts';
@@ -16,6 +19,7 @@ import { boxComplaint, type Complaint, openComplaint, signComplaint } from '../.
 import { readSaleFacts, withSeal } from '../../../../../core/trade/rules/seals/sale-facts.ts';
 import { paperNetwork } from '../../../../kit/networks/network-file.ts';
 import { startPanel } from '../../../../kit/services/panel-scene.ts';
+import { pkgNetwork } from '../../../../kit/services/pkg-network.ts';
 import { askOnChain, DAY, datasetKeyOf, MemoryTrade, marketOfOne, recordDataset, setOffer } from '../../../../kit/services/sale-scene.ts';
 import {
   codeOf,
@@ -264,4 +268,18 @@ describe('a sale without a complaint', () => {
     for (const { offerId } of await judge.complaints.dueSales()) await judge.judge.decide(offerId);
     expect([judge.questions, ...judge.verdicts.values()]).toEqual([2, unseen, unseen, unseen]);
   });
+});
+
+test('a sole PKG starts while the chain is down, and enrols its message key once the chain answers', async () => {
+  const perform = vi.spyOn(Outbox.prototype, 'perform').mockResolvedValue({ hash: '0x', blockNumber: 1, gasUsed: 0n });
+  onTestFinished(() => perform.mockRestore());
+  world.chain.failure = new AppError('CHAIN_UNREACHABLE', { what: 'No node answers.', consequence: 'None.', remedy: 'Wait.' });
+  const market = marketOfOne();
+  await world.startPkg({ ...pkgNetwork(world.folder, contracts, { pkg: world.pkg, markets: [market] }), trade: trade.readerOf(market) });
+  await expect.poll(() => world.events.map(({ event }) => event)).toContain('judge-not-enrolled');
+  world.chain.failure = null;
+  const enrolment = { pseudonym: world.pkg.enrolmentAddress, messageKey: expect.any(String) };
+  await expect
+    .poll(() => perform.mock.lastCall?.[2], { timeout: 30_000 })
+    .toMatchObject({ method: 'enrol', arguments: [enrolment, expect.any(String)] });
 });
