@@ -20,13 +20,14 @@ export async function chooseBuyerPolicy(openHome: LocalHome, purchase: Purchase,
   // An offer that the user has chosen to buy needs no bound.
   const bound = isChosen ? undefined : await agreedSize(openHome, work.requestId, requestDescription, offerDescription);
   return {
+    bound,
     requireAgreedSize: (fileBytes) => requireSize(bound, fileBytes, offerDescription),
     requirePayable: async () => seal?.requirePayable(),
     async open(soldDescription, owner) {
       const opening = seal === null ? { key: {}, expected: {} } : await seal.open(soldDescription, owner);
       if ('reason' in opening) return opening;
       const delivery = deliveredPeriod.safeParse(deliveryIn(soldDescription)).data;
-      return { key: opening.key, expected: { ...opening.expected, bound }, origin: delivery ? { delivery } : {} };
+      return { key: opening.key, expected: opening.expected, origin: delivery ? { delivery } : {} };
     },
     async checkAfterDelivery(soldDescription, origin) {
       const reason = seal === null ? null : await seal.checkAfterDelivery(soldDescription, origin);

@@ -8,18 +8,19 @@ import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import type { ReadingHome } from '../../platform/member/home/ports.ts';
+import type { LocalHome, ReadingHome } from '../../platform/member/home/ports.ts';
 import { loadPoseidon } from '../../platform/proving/poseidon.ts';
 import type { PublishedOfferData } from '../../platform/rules/market/market.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { qualityKeysAt } from '../../platform/rules/network/quality-keys.ts';
-import { readPublishedMapping } from '../../proofs/conditions/column-mapping.ts';
-import { hasTests, provedTests, SLOTS_MAX, testCheckOf } from '../../proofs/conditions/requirement.ts';
+import { type ColumnMapping, readPublishedMapping } from '../../proofs/conditions/column-mapping.ts';
+import { hasTests, provedTests, type Requirement, SLOTS_MAX, testCheckOf } from '../../proofs/conditions/requirement.ts';
 import { promisesTests } from '../../proofs/quality/promise.ts';
 import { testSubjects } from '../../proofs/quality/subjects.ts';
 import { firstFailed } from '../../proofs/quality/table-tests.ts';
 import type { RequestWithDescription } from '../market/requests/published-requests.ts';
 import { failedTestReason, falseColumnReason, nameTest, TESTS_WITHOUT_COLUMNS } from '../rules/failed-tests.ts';
+import type { SaleFacts } from '../rules/seals/sale-facts.ts';
 
 type Published = Pick<PublishedOfferData, 'words' | 'answer'>;
 
@@ -91,15 +92,14 @@ interface DeliveredTests {
 
 /** Checks the further columns and the tests of received data, in the same order as a judge. */
 export async function checkDeliveredTests(
-  openHome: ReadingHome,
-  { request, requirement }: RequestWithDescription,
-  offerId: string,
-  { words, answer }: Published,
+  openHome: LocalHome,
+  { offerId, requestText, offerText }: SaleFacts,
+  requirement: Requirement,
+  mapping: ColumnMapping | null,
   options: TransferOptions,
 ): Promise<DeliveredTests> {
   if (!hasTests(requirement)) return { findings: {}, reason: null };
-  const isPromised = promisesTests(requirement, request.words, words);
-  const mapping = readPublishedMapping(words, requirement, answer, await loadPoseidon());
+  const isPromised = promisesTests(requirement, requestText, offerText);
   if (mapping === null) return { findings: {}, reason: isPromised ? TESTS_WITHOUT_COLUMNS : null };
   const tables = await openHome.tables;
   const hasFurtherColumns = requirement.slots.length > SLOTS_MAX;

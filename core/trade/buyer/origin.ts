@@ -54,9 +54,9 @@ export async function provedPositions(
   return positions;
 }
 
-/** Drops the positions of an offer with a false column, because they can point at any column, or beyond the table. */
-export function discardPositions({ documents }: LocalHome, offerId: string): Promise<void> {
-  return documents.save(mappingDocument(offerId), { version: 1, positions: null });
+/** Stores the positions of the requested columns. Null means that they are unknown or false. */
+export function savePositions({ documents }: LocalHome, offerId: string, positions: number[] | null): Promise<void> {
+  return documents.save(mappingDocument(offerId), { version: 1, positions });
 }
 
 /** Returns what {@link provedPositions} has stored, without the chain. */

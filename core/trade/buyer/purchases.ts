@@ -9,11 +9,13 @@
 import { existsSync } from 'node:fs';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
-import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
 import { archivedDocuments } from '../../platform/home/home-store.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../platform/member/home/ports.ts';
 import { guarded, tradeTools } from '../../platform/member/home/trade-tools.ts';
+import { sha256OfFile } from '../../platform/proving/artifact-files.ts';
+import { whileOnline } from '../../platform/rules/chain/while-online.ts';
 import { loadPoseidon } from '../../platform/proving/poseidon.ts';
+import { isEarlierMarket } from '../../platform/rules/authorities/split.ts';
 import { describedHash } from '../../platform/rules/market/messages.ts';
 import { supervision, transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
 import { advance } from '../../platform/rules/workflows/workflow.ts';
@@ -23,26 +25,26 @@ import type { Offered } from '../../proofs/conditions/as-requested.ts';
 import { readPublishedMapping } from '../../proofs/conditions/column-mapping.ts';
 import { hasTests } from '../../proofs/conditions/requirement.ts';
 import { requireAgreed } from '../datasets/terms-of-use.ts';
-import { requireJudgesProtocol } from '../market/judge-check.ts';
-import { isAsPreviewed } from '../market/previews/previews.ts';
+import { requireJudgesToBuy } from '../market/judge-check.ts';
 import { requestOfPurchase, requirePublishedRequest } from '../market/requests/published-requests.ts';
 import { requireFreeElsewhere } from '../rules/exclusivity.ts';
-import { statedIn } from '../rules/offer-description.ts';
 import {
   type BoughtPorts,
   type BoughtWork,
   type BuyingRule,
   boughtDocument,
   boughtMachine,
+  type PublishedSale,
   unknownHere,
 } from '../rules/purchase-workflow.ts';
-import { openInnerKey } from '../rules/seals/inner-key.ts';
-import { hasTag } from '../rules/seals/sale-facts.ts';
+import { readSaleFacts, type SaleFacts } from '../rules/seals/sale-facts.ts';
 import { requireStatedPrice } from '../rules/stated-price.ts';
 import { dropCiphertexts, isFinished } from './bought-ciphertexts.ts';
-import { checkDeliveredTests, requireOfferedTests } from './offered-tests.ts';
+import { requireOfferedTests } from './offered-tests.ts';
 import { requireOfferAsRead } from './offers-read.ts';
-import { discardPositions, loadOrigin, provedPositions, saveOrigin } from './origin.ts';
+import { provedPositions } from './origin.ts';
+import { sendComplaint } from './complaints.ts';
+import { checkData, conditionsOf, requireSameData } from './data-check.ts';
 import { checkNameAtPayment } from './owner-names.ts';
 import type { ChooseBuyerPolicy } from './policy.ts';
 import { requireTestSupport } from './test-support.ts';
@@ -68,21 +70,20 @@ async function startPurchase(openHome: ReadingHome, offerId: bigint): Promise<Bo
   return work;
 }
 
-/** Starts or loads a purchase, and reads its request and its offer's description. @throws AppError `OFFER_WORDS_WRONG` */
-async function readPurchase(openHome: ReadingHome, offerId: bigint) {
-  const work = await startPurchase(openHome, offerId);
-  const { request, requirement } = await requirePublishedRequest(openHome, work.requestId);
-  const { words, answer: proved } = await openHome.trade.publishedOffer(offerId);
-  const mapping = readPublishedMapping(words, requirement, proved, await loadPoseidon());
+/** Reads a purchase's sale from the chain. @throws AppError `OFFER_WORDS_WRONG` */
+async function readSale(openHome: ReadingHome, work: BoughtWork) {
+  const offerId = BigInt(work.offerId);
+  const { request } = await requirePublishedRequest(openHome, work.requestId);
+  const facts = await readSaleFacts(openHome, { ...work, offerId });
   // While the offer is open, the owner can still change the offer's description. So check the description on every attempt.
   // Once the offer is bought, a wrong description must not block delivery.
-  if (mapping === null && (await openHome.trade.offer(offerId))?.state === 'open')
+  if ((await conditionsOf(facts)).mapping === null && (await openHome.trade.offer(offerId))?.state === 'open')
     throw new AppError('OFFER_WORDS_WRONG', {
       what: 'The columns that the owner describes differ from those that were proved.',
       consequence: 'Nothing was paid.',
       remedy: 'Do not buy this offer.',
     });
-  return { work, request, requirement, words, proved, mapping };
+  return { facts, market: request.market, price: String(request.price) };
 }
 
 /** Returns the user's purchase of an offer, or undefined if there is none. */
@@ -122,72 +123,63 @@ export async function advanceBoughtWork(
   watch: Watch = {},
 ): Promise<BoughtWork> {
   const tables = await openHome.tables;
-  const { work, request, requirement, words, proved, mapping } = await openHome.index.reading(() => readPurchase(openHome, offerId));
   const lookUp: BoughtPorts['lookUp'] = (read, isShared) => openHome.index.reading(read, { freshMs: isShared ? Infinity : 0 });
-  const requestedColumns = mapping === null ? null : { requirement, positions: mapping.columns.map(({ position }) => position) };
-  const described = describedHash(proved, words);
-  const policy = await choosePolicy(openHome, { work, requestDescription: request.words, offerDescription: words, isChosen: decided.buy });
-  const machine = boughtMachine(guarded(tradeTools(openHome, watch, request.market), 'buy', rule && (() => rule(described))), {
+  const policyFor = (work: BoughtWork, { requestText, offerText }: SaleFacts) =>
+    choosePolicy(openHome, { work, requestDescription: requestText, offerDescription: offerText, isChosen: decided.buy });
+  let published: Promise<PublishedSale> | undefined;
+  const publishedSale = (work: BoughtWork) => {
+    published ??= openHome.index
+      .reading(() => readSale(openHome, work))
+      .then(async (sale) => ({ ...sale, bound: (await policyFor(work, sale.facts)).bound ?? null }));
+    return published;
+  };
+  const { work, market } = await openHome.index.reading(async () => {
+    const work = await startPurchase(openHome, offerId);
+    // The check of the data must not wait for the chain. All other steps need its newest state.
+    if (work.sale !== undefined && work.state !== 'opened') await whileOnline(() => openHome.trade.offer(offerId), null);
+    return { work, market: (work.sale ?? (await publishedSale(work))).market };
+  });
+
+  const guard = async (buyingRule: BuyingRule) => {
+    const { facts } = await publishedSale(work);
+    return buyingRule(describedHash(BigInt(facts.answer), facts.offerText));
+  };
+  const ciphertextPath = tables.ciphertextPath(work.datasetId);
+  const machine = boughtMachine(guarded(tradeTools(openHome, watch, market), 'buy', rule && (() => guard(rule))), {
     decided: { ...decided, buy: decided.buy || rule !== undefined },
     onFaultyProxy: watch.onFaultyProxy,
+    parametersHash: openHome.network.pkg.parametersHash,
     lookUp,
-    requireAgreed: async ({ owner }) => {
-      await lookUp(() => requireStatedPrice(openHome.trade, { offerId, requestId: work.requestId }), true);
-      await policy.requirePayable();
+    readSale: () => publishedSale(work),
+    requireAgreed: async ({ owner }, { facts }) => {
+      const [words, answer] = [facts.offerText, BigInt(facts.answer)];
+      const known = await lookUp(async () => {
+        await requireStatedPrice(openHome.trade, { offerId, requestId: work.requestId });
+        return requirePublishedRequest(openHome, work.requestId);
+      }, true);
+      const { request, requirement } = known;
+      await (await policyFor(work, facts)).requirePayable();
       const unpaid = say`Nothing was paid.`;
-      if (hasTests(requirement)) await requireTestSupport(openHome, requirement, request.market, unpaid, watch);
-      else await requireJudgesProtocol(openHome.pkg.listed(), request.market, unpaid);
-      await requireOfferedTests(openHome, { request, requirement }, offerId, { words, answer: proved });
-      await requireSameData(openHome, work.offerId, watch);
+      if (hasTests(requirement)) await requireTestSupport(openHome, requirement, market, unpaid, watch);
+      else await requireJudgesToBuy(await lookUp(() => openHome.pkg.current(), true), market, unpaid);
+      // A market from before the key service was split has one judge, but its keys need a majority of the authorities.
+      const { tradeMarket = market } = openHome.network.contracts;
+      if (isEarlierMarket(openHome.network, market)) await requireJudgesToBuy(await openHome.pkg.current(), tradeMarket, unpaid);
+      await requireOfferedTests(openHome, known, offerId, { words, answer });
+      await requireSameData(openHome, facts, watch);
       await checkNameAtPayment(openHome, work.offerId, owner, requirement.named);
       await requireFreeElsewhere(openHome.trade, request, work.datasetId);
       // An automatic purchase skips the checks below, because its rule compares the description with the terms that the user has accepted.
-      if (rule !== undefined) return described;
+      if (rule !== undefined) return;
       await requireAgreed(openHome, work.offerId, words);
-      await requireOfferAsRead(openHome, work.offerId, described);
-      return described;
+      await requireOfferAsRead(openHome, work.offerId, describedHash(answer, words));
     },
-    requireAgreedSize: ({ ciphertextSize }) => policy.requireAgreedSize(ciphertextSize),
-    ciphertextPath: tables.ciphertextPath(work.datasetId),
-    hasCiphertext: () => existsSync(tables.ciphertextPath(work.datasetId)),
-    unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner: recorder, datasetRoot, ciphertextHash }) => {
-      // If the data is already stored, keep the owner's address that was used to check it.
-      // A forged chain must not be able to replace that owner.
-      const owner = (hasReceived(openHome, id) ? (await loadOrigin(openHome, id))?.owner : undefined) ?? recorder;
-      const sold = await openHome.trade.publishedOffer(offerId);
-      const soldDescription = sold.words;
-      const opening = await policy.open(soldDescription, owner);
-      if ('reason' in opening) return opening.reason;
-      const origin = { ...opening.origin, owner, requestId, datasetId, stated: statedIn(soldDescription) };
-      const checkClaims = async () => {
-        const reason = await policy.checkAfterDelivery(soldDescription, origin);
-        if (reason !== null) return reason;
-        const delivered = await checkDeliveredTests(openHome, { request, requirement }, id, sold, transferOf(openHome, watch));
-        if (delivered.findings.falseColumn !== undefined) await discardPositions(openHome, id);
-        const hasFalsePreview = !(await isAsPreviewed(openHome, id, soldDescription, watch.signal));
-        const findings = { ...delivered.findings, ...(hasFalsePreview && { hasFalsePreview }) };
-        if (Object.keys(findings).length > 0) await saveOrigin(openHome, id, { ...origin, ...findings });
-        return delivered.reason ?? (hasFalsePreview ? FALSE_PREVIEW : null);
-      };
-      // `tables.receive` creates the purchase's folder only after it has unpacked and checked the data.
-      // So if the folder exists, only the offer's claims are left to check.
-      if (hasReceived(openHome, id)) return checkClaims();
-
-      await saveOrigin(openHome, id, origin);
-      await provedPositions(openHome, id, requirement);
-      const { messageKey } = openHome.keysOf(work.pseudonymIndex);
-      const innerKey = (hasTag(soldDescription) && (await openInnerKey(messageKey, offerId, soldDescription))) || undefined;
-      const expected = {
-        origin: { owner, sealedFor: null },
-        ...opening.expected,
-        datasetId,
-        datasetRoot,
-        ciphertextHash,
-        asked: requestedColumns,
-      };
-      const verdict = await tables.receive(id, datasetId, { innerKey, ...opening.key, key, label }, expected, transferOf(openHome, watch));
-      return verdict.ok ? checkClaims() : verdict.reason;
-    },
+    requireAgreedSize: async (facts) => (await policyFor(work, facts)).requireAgreedSize(BigInt(facts.ciphertextSize)),
+    ciphertextPath,
+    hasCiphertext: async (sha256) =>
+      existsSync(ciphertextPath) && (sha256 === undefined || (await sha256OfFile(ciphertextPath, watch.signal)) === sha256),
+    unpack: async (sale, key, label) => checkData(openHome, await policyFor(work, sale.facts), work.requestId, sale, { key, label }, watch),
+    complain: (complaint) => sendComplaint(openHome, market, offerId, complaint, watch.signal),
   });
 
   const save = async (next: BoughtWork) => {
@@ -196,20 +188,6 @@ export async function advanceBoughtWork(
     await machine.save(next);
   };
   return advance({ ...machine, save }, work, supervision(watch));
-}
-
-/**
- * Throws if data was already received under this offer id, and the chain now records other data for it.
- * This can happen after the network is restored from a backup, and the old data would then be mistaken for the new.
- */
-async function requireSameData(openHome: ReadingHome, offerId: string, watch: Watch): Promise<void> {
-  if (!hasReceived(openHome, offerId)) return;
-  if ((await checkReceived(openHome, offerId, watch)).every(({ local, chain }) => local === chain)) return;
-  throw new AppError('OFFER_OTHER_DATA', {
-    what: 'The network was restored from a backup, and this offer now has different data from what you received for it earlier.',
-    consequence: 'Nothing was paid.',
-    remedy: 'Do not buy this offer.',
-  });
 }
 
 /**

@@ -2,28 +2,36 @@
  * The buyer's side of a trade, as a state machine that can resume after a crash.
  * It downloads the encrypted data and its header (the encrypted key), and locks the price.
  * It then gets the key from the fragments that the storage nodes (proxies) hand out, decrypts and checks the data, and confirms.
- * Invariants: before paying, the buyer has a ciphertext and a header whose hashes match the record on the chain. The buyer confirms only if
- * the decrypted data is on disk and matches that record. Without a confirmation, the network's judges decide the trade.
+ * Invariants (docs/spec/trade.md#complaints):
+ * - Before paying, the buyer has stored the facts that the owner has tagged, with their header, their file and the inner key.
+ * - The check of the data reads only these stored values. The buyer confirms only if the data is on disk and has passed.
+ * - A complaint shows the data to the judges, so only a failed check causes one. An error or a delay never does, because the network's
+ *   operator could force those.
  */
 
 import { z } from 'zod';
-import { AppError, isAppError } from '../../base/app-error.ts';
+import { AppError, isAppError, isCancelled } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import { isFree } from '../../base/coins.ts';
 import { decodedOrNothing } from '../../base/codec.ts';
 import type { ErrorCode } from '../../base/error-codes/index.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { decodeGrantContext, decodeSourceContext } from '../../crypto/context.ts';
 import { type FileLabel, fileLabelOf } from '../../crypto/file-stream.ts';
-import { decapsulate } from '../../crypto/identity-encryption.ts';
+import { parseIdentity } from '../../crypto/identity.ts';
+import { checkIdentityKey, decapsulate } from '../../crypto/identity-encryption.ts';
 import { open } from '../../crypto/re-encryption.ts';
 import type { Fragment, IdentityKey } from '../../crypto/scheme-algebra.ts';
-import { decodeFragment, decodeGrant, decodeHeader } from '../../crypto/scheme-encodings.ts';
+import { decodeFragment, decodeGrant, decodeHeader, encodeIdentityKey } from '../../crypto/scheme-encodings.ts';
 import { grantHash } from '../../crypto/scheme-hashes.ts';
 import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
+import { sizeBoundSchema } from '../../dataset/table/size-limit.ts';
 import type { ChainDataRecord } from '../../platform/rules/chain/chain-reader.ts';
+import { whileOnline } from '../../platform/rules/chain/while-online.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
-import { marketOutcomes, type TradeOffer, type TradeRequest } from '../../platform/rules/market/market.ts';
+import { type MarketOutcome, marketOutcomes, type TradeOffer } from '../../platform/rules/market/market.ts';
+import { describedHash } from '../../platform/rules/market/messages.ts';
 import type { SaleProxy } from '../../platform/rules/market/ports.ts';
 import { receiverOf, type TradeTools } from '../../platform/rules/market/tools.ts';
 import { hexOfLength, hexUpTo } from '../../platform/rules/membership/enrolment.ts';
@@ -36,11 +44,27 @@ import { isBrokenPromise } from './failed-tests.ts';
 import { fromBalance } from './from-balance.ts';
 import { readHeader } from './header-check.ts';
 import { endOf, readOffer, type SeenOffer } from './offer-end.ts';
+import { type Complaint, complaintSchema, signComplaint } from './seals/complaint.ts';
+import { openInnerKey } from './seals/inner-key.ts';
+import { fitsSeal, hasTag, type SaleFacts, saleFactsSchema } from './seals/sale-facts.ts';
 
 const proxyIndexes = z.array(z.int().min(1)).max(255);
 /** How the buyer got the data's key. `verified` lists the proxies whose fragments gave that key, by their number in the offer's market. */
 const keyDeliverySchema = z.strictObject({ by: z.enum(['proxies', 'authorities']), verified: proxyIndexes, faulty: proxyIndexes });
 export type KeyDelivery = z.infer<typeof keyDeliverySchema>;
+
+const storedSaleSchema = z.strictObject({
+  facts: saleFactsSchema,
+  market: hexOfLength(20),
+  price: z.string().regex(/^[0-9]{1,78}$/),
+  innerKey: complaintSchema.shape.innerKey,
+  /** The size to which the buyer agreed when it paid, or null for any size. Missing if the sale was stored after its payment. */
+  bound: sizeBoundSchema.nullable().exactOptional(),
+});
+/** All that the check of the data, and a complaint about it, need to know of a sale. */
+export type StoredSale = z.infer<typeof storedSaleSchema>;
+/** A sale as the chain shows it. Its seal is not checked. */
+export type PublishedSale = Required<Omit<StoredSale, 'innerKey'>>;
 
 const commonFields = z.strictObject({
   version: z.literal(2),
@@ -50,6 +74,8 @@ const commonFields = z.strictObject({
   pseudonymIndex: z.int().min(0),
   /** Missing until the key has arrived, and in the purchases of older versions. */
   keyDelivery: keyDeliverySchema.exactOptional(),
+  /** Stored just before the payment. A purchase that another program has paid takes it from the chain once. */
+  sale: storedSaleSchema.exactOptional(),
 });
 const fetched = commonFields.extend({ header: hexUpTo(2048), context: hexUpTo(2048) });
 /** `key` decrypts the data. Storing the key here is safe, because the purchase is encrypted on disk. */
@@ -62,8 +88,15 @@ export const boughtWorkSchema = z.discriminatedUnion('state', [
   fetched.extend({ state: z.literal('bought') }),
   opened.extend({ state: z.literal('opened') }),
   opened.extend({ state: z.literal('received') }),
-  /** The data differs from its record on the chain or from its preview, fails a test, or cannot be decrypted. The judge decides the trade. */
-  commonFields.extend({ state: z.literal('refused'), reason: z.string() }),
+  /** The data differs from its record on the chain or from its preview, fails a test, or cannot be decrypted. */
+  commonFields.extend({
+    state: z.literal('refused'),
+    reason: z.string(),
+    /** `stored` once a majority of the judges has stored the complaint. Missing if the purchase has no complaint. */
+    complaint: z.enum(['due', 'stored']).exactOptional(),
+    /** Kept for repeating the complaint, because a revoked buyer gets no key. */
+    datasetKey: complaintSchema.shape.datasetKey.exactOptional(),
+  }),
   commonFields.extend({ state: z.literal('ended'), outcome: z.enum(marketOutcomes), received: z.boolean() }),
 ]);
 export type BoughtWork = z.infer<typeof boughtWorkSchema>;
@@ -71,6 +104,13 @@ export type BoughtWork = z.infer<typeof boughtWorkSchema>;
 /** Whether the buyer has kept the data of a refused purchase. It has if only the preview, a quality test or a further column was false. */
 export function isKept(work: BoughtWork): boolean {
   return work.state === 'refused' && (work.reason === FALSE_PREVIEW || isBrokenPromise(work.reason));
+}
+
+/** Whether the owner could be paid for bad data if the program stopped now. */
+export function needsProgram(work: BoughtWork): boolean {
+  if (work.state === 'refused') return work.sale === undefined || work.complaint === 'due';
+  if (work.sale === undefined) return work.state === 'bought' || work.state === 'opened';
+  return work.state !== 'received' && work.state !== 'ended' && !isFree(work.sale.price);
 }
 
 /** Returns the name under which a purchase's record is stored. */
@@ -82,59 +122,114 @@ export const boughtDocument = documentFamily('bought-', boughtWorkSchema);
  */
 export type BuyingRule = (described: Hex) => ReturnType<Guard>;
 
+/** Why data has failed its check. */
+export interface Refusal {
+  readonly reason: string;
+  /** False if the reason depends on something besides the stored sale, which the operator may have forged. */
+  readonly mayComplain: boolean;
+}
+
 export interface BoughtPorts extends Pick<Watch, 'onFaultyProxy'> {
   readonly ciphertextPath: string;
-  /** Returns whether the encrypted file is on disk. The result can become false again, because a damaged file is deleted. */
-  hasCiphertext(): boolean;
-  /** Runs before each download. Throws if the recorded file is larger than the buyer has agreed to. */
-  requireAgreedSize(record: ChainDataRecord): void;
+  /** The hash of the PKG's parameters in the network file. */
+  readonly parametersHash: Hex;
+  /** Whether the encrypted file is on disk, with this hash if one is given. It can vanish, because a damaged file is deleted. */
+  hasCiphertext(sha256?: Hex): Promise<boolean>;
+  /** Reads the sale from the chain. All calls of one attempt return the same object. */
+  readSale(): Promise<PublishedSale>;
+  /** Throws if the file is larger than the buyer has agreed to. */
+  requireAgreedSize(facts: SaleFacts): Promise<void>;
   /**
-   * Decrypts the data and compares it with the record on the chain and the preview. Returns the problem, or null if the data matches.
+   * Decrypts the data and compares it with the sale, without the chain. Returns null if the data matches.
    * Data that fails only its preview or a quality test is kept.
    */
-  unpack(work: BoughtWork, key: Uint8Array, label: FileLabel, record: ChainDataRecord): Promise<string | null>;
+  unpack(sale: StoredSale, key: Uint8Array, label: FileLabel): Promise<Refusal | null>;
   /**
-   * Returns the hash of the offer's description (`describedHash`).
    * Throws if the offer has changed since the buyer read it, or if the buyer has not agreed to the offer's terms of use.
-   * Also throws if the owner lacks a name that the buyer demands.
+   * Also throws if the owner lacks a name that the buyer demands, or if too few authorities answer.
    */
-  requireAgreed(offer: TradeOffer): Promise<Hex>;
+  requireAgreed(offer: TradeOffer, sale: StoredSale): Promise<void>;
+  /** Sends a complaint to each judge of the sale. Throws unless a majority has stored it. */
+  complain(complaint: Complaint): Promise<void>;
   /** Runs lookups together. With `isShared`, they use the newest blocks that the home has read, which include its own transactions. */
   lookUp<Result>(read: () => Promise<Result>, isShared: boolean): Promise<Result>;
   /** The user's choices: whether to buy, and whether to confirm the purchase once the data is checked. */
   readonly decided: { readonly buy: boolean; readonly confirm: boolean };
 }
 
-/** What the chain says about a purchase. */
-interface SeenTrade extends SeenOffer {
-  readonly request: TradeRequest | null;
-  readonly record: ChainDataRecord | null;
-}
+type WorkIn<State extends BoughtWork['state']> = Extract<BoughtWork, { state: State }>;
+type EncodedHeader = Pick<WorkIn<'fetched'>, 'header' | 'context'>;
 
 /**
- * Creates the state machine for one attempt at a purchase. The caller must have read the chain just before.
- * The steps share that read, except that a step reads the chain again before it buys or confirms, if another step came in between.
+ * Creates the state machine for one attempt at a purchase. The steps share one read of the chain, except that a step reads the chain again
+ * before it buys or confirms, if another step came in between.
  */
 export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<BoughtWork['state'], BoughtWork> {
-  const { documents } = tools;
   const { decided } = ports;
+  const save = (work: BoughtWork) => tools.documents.save(boughtDocument(work.offerId), work);
   let isFirstStep = true;
   const look = (work: BoughtWork, mayPay = false) => {
     const isShared = isFirstStep || !mayPay;
     isFirstStep = false;
-    return ports.lookUp(() => readTrade(tools, work), isShared);
+    return ports.lookUp(() => readOffer(tools, BigInt(work.offerId)), isShared);
   };
+
+  let downloaded: SaleFacts | undefined;
+  /** Returns the header of `facts`, and ensures that their file is on disk. A file that this attempt has downloaded is not hashed again. */
+  const hold = async ({ header, context, ...work }: BoughtWork & EncodedHeader, facts: SaleFacts): Promise<EncodedHeader> => {
+    if (facts === downloaded) return { header, context };
+    await ports.requireAgreedSize(facts);
+    const isRecorded = readHeader(tools.engine, tools.deployment, recordOf(facts), { header, context }).kind === 'recorded';
+    return isRecorded && (await ports.hasCiphertext(facts.ciphertextHash)) ? { header, context } : fetchFile(tools, ports, work, facts);
+  };
+
+  /** Stores the sale of a purchase that was paid without it, by an older release or on another computer. */
+  const adopt = async (work: BoughtWork & EncodedHeader): Promise<BoughtWork> => {
+    const { bound: _, ...published } = await ports.readSale();
+    const sale = { ...published, innerKey: await innerKeyOfSale(tools, work, published.facts) };
+    const held = await hold(work, sale.facts);
+    const isSame = held.header === work.header && held.context === work.context;
+    return work.state === 'opened' && isSame ? { ...work, sale } : { ...pickCommonFields(work), ...held, state: 'bought', sale };
+  };
+
+  const check = async (work: WorkIn<'opened'>): Promise<BoughtWork> => {
+    const { sale } = work;
+    if (sale === undefined) return adopt(work);
+    if (!(await ports.hasCiphertext())) await fetchFile(tools, ports, work, sale.facts);
+    const refusal = await ports.unpack(sale, fromHex(work.key), fileLabelOf(decodeSourceContext(fromHex(work.context))));
+    return refusal === null ? { ...work, state: 'received' } : refuse(work, sale, refusal);
+  };
+
+  let hasComplained = false;
+  const complain = async (work: WorkIn<'refused'>): Promise<BoughtWork | undefined> => {
+    const { sale, datasetKey, reason } = work;
+    if (sale === undefined) {
+      // The older release that refused this data has used no inner key, so its check justifies giving none away.
+      const { bound: _, ...published } = await ports.readSale();
+      return refuse(work, { ...published, innerKey: null }, { reason, mayComplain: true });
+    }
+    if (work.complaint === undefined || hasComplained) return undefined;
+    if (datasetKey === undefined)
+      return { ...work, datasetKey: toHex(encodeIdentityKey(tools.engine, await fetchDatasetKey(tools, work, sale.facts))) };
+    hasComplained = true;
+    const { account } = tools.keysOf(work.pseudonymIndex);
+    await ports.complain(signComplaint(account, BigInt(work.offerId), { datasetKey, innerKey: sale.innerKey }));
+    return work.complaint === 'due' ? { ...work, complaint: 'stored' } : undefined;
+  };
+
   return {
-    save: (work) => documents.save(boughtDocument(work.offerId), work),
+    save,
     stages: {
       found: {
         waitsFor: 'proxies',
         step: async (work) => {
-          const seen = await look(work);
-          const end = await endIfUnpaid(tools, work, seen);
+          const end = await endIfUnpaid(tools, work, await look(work));
           if (end !== undefined) return end;
-          const { record } = offerAndRecord(seen);
-          return { ...pickCommonFields(work), state: 'fetched', ...(await fetchFile(tools, ports, work, record)) };
+          const { facts } = work.sale ?? (await ports.readSale());
+          await ports.requireAgreedSize(facts);
+          const header = await fetchFile(tools, ports, work, facts);
+          downloaded = facts;
+          return { ...pickCommonFields(work), state: 'fetched', ...header };
         },
       },
       fetched: {
@@ -142,43 +237,47 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
         step: async (work) => {
           if (work.state !== 'fetched') return undefined;
           const seen = await look(work, decided.buy);
-          const { offer } = offerAndRecord(seen);
+          const { offer } = seen;
+          assert(offer !== null, 'a purchase must begin with an offer on chain');
           if (offer.state === 'sold' || offer.state === 'paid') return { ...work, state: 'bought' };
           const end = await ended(tools, work, seen, false);
           if (end !== undefined) return end;
           if (!decided.buy) return undefined;
-          const described = await ports.requireAgreed(offer);
+
+          const published = await ports.readSale();
+          const sale = { ...published, innerKey: await innerKeyOfSale(tools, work, published.facts) };
+          // An earlier payment may still be on its way, and a complaint about it needs its key. An honest owner never changes the key.
+          if (work.sale !== undefined && work.sale.innerKey !== sale.innerKey) throw sealInvalid();
+          await ports.requireAgreed(offer, sale);
           await requireStillStored(tools, work);
-          await buy(tools, work, offer, seen.request, described);
-          return { ...work, state: 'bought' };
+          const ready = { ...work, ...(await hold(work, sale.facts)), sale };
+          await save(ready);
+          await buy(tools, work, offer, sale);
+          return { ...ready, state: 'bought' };
         },
       },
       bought: {
         waitsFor: 'proxies',
         step: async (work) => {
           if (work.state !== 'bought') return undefined;
-          const seen = await look(work);
-          const end = await endIfUnpaid(tools, work, seen);
+          const end = await endIfUnpaid(tools, work, await look(work));
           if (end !== undefined) return end;
-          const { offer, record } = offerAndRecord(seen);
-          const { key, keyDelivery } = await openHeader(tools, ports, work, offer, record);
-          if (key === null) return { ...pickCommonFields(work), keyDelivery, state: 'refused', reason: 'the header cannot be decrypted' };
-          return { ...work, state: 'opened', key: toHex(key), keyDelivery };
+          if (work.sale === undefined) return adopt(work);
+          const { key, keyDelivery } = await openHeader(tools, ports, work, work.sale.facts);
+          if (key !== null) return { ...work, state: 'opened', key: toHex(key), keyDelivery };
+          return refuse({ ...work, keyDelivery }, work.sale, { reason: 'the header cannot be decrypted', mayComplain: true });
         },
       },
       opened: {
         waitsFor: 'me',
         step: async (work) => {
           if (work.state !== 'opened') return undefined;
-          const seen = await look(work);
-          const end = await endIfUnpaid(tools, work, seen);
-          if (end !== undefined) return end;
-          const { record } = offerAndRecord(seen);
-          if (!ports.hasCiphertext()) await fetchFile(tools, ports, work, record);
-          const label = fileLabelOf(decodeSourceContext(fromHex(work.context)));
-          // The data is checked against a sold offer, which cannot change.
-          const reason = await ports.lookUp(() => ports.unpack(work, fromHex(work.key), label, record), true);
-          return reason === null ? { ...work, state: 'received' } : { ...pickCommonFields(work), state: 'refused', reason };
+          isFirstStep = false;
+          return check(work).catch(async (error: unknown) => {
+            const end = isAppError(error) ? await whileOnline(async () => endIfUnpaid(tools, work, await look(work)), undefined) : undefined;
+            if (end === undefined) throw error;
+            return end;
+          });
         },
       },
       received: {
@@ -188,39 +287,90 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
           if (end !== undefined) return end;
           if (!decided.confirm) return undefined;
           await confirm(tools, work);
-          return { ...pickCommonFields(work), state: 'ended', outcome: 'paid', received: true };
+          return endedAs(work, 'paid', true);
         },
       },
-      refused: { waitsFor: 'pkg', step: async (work) => ended(tools, work, await look(work), isKept(work)) },
+      refused: {
+        waitsFor: 'pkg',
+        step: async (work) => {
+          if (work.state !== 'refused') return undefined;
+          // The judges can store a complaint while the chain does not answer.
+          const end = await whileOnline(async () => ended(tools, work, await look(work), isKept(work)), undefined);
+          if (end !== undefined) return end;
+          return complain(work).catch((error: unknown) => {
+            if (!isAppError(error) || isCancelled(error)) throw error;
+            // A stored complaint is repeated only as a precaution, so that may fail until the next attempt.
+            if (work.complaint === 'stored') return undefined;
+            throw complaintNotStored(error);
+          });
+        },
+      },
       ended: { waitsFor: 'nobody' },
     },
   };
 }
 
-async function readTrade(tools: TradeTools, { offerId, requestId, datasetId }: BoughtWork): Promise<SeenTrade> {
-  const seen = await readOffer(tools, BigInt(offerId));
-  return { ...seen, request: await tools.trade.request(requestId), record: await tools.chain.dataRecord(datasetId) };
+function pickCommonFields({ version, offerId, requestId, datasetId, pseudonymIndex, keyDelivery, sale }: BoughtWork) {
+  return { version, offerId, requestId, datasetId, pseudonymIndex, ...(keyDelivery && { keyDelivery }), ...(sale && { sale }) };
 }
 
-function offerAndRecord({ offer, record }: SeenTrade): { offer: TradeOffer; record: ChainDataRecord } {
-  assert(offer !== null, 'a purchase must begin with an offer on chain');
-  assert(record !== null, 'an offered dataset must be recorded');
-  return { offer, record };
+function recordOf({ datasetId, owner, identity, datasetRoot, headerHash, ciphertextHash, ciphertextSize }: SaleFacts): ChainDataRecord {
+  const holder = parseIdentity(identity).contract;
+  return { datasetId, owner, holder, datasetRoot: BigInt(datasetRoot), headerHash, ciphertextHash, ciphertextSize: BigInt(ciphertextSize) };
 }
 
-function pickCommonFields({ version, offerId, requestId, datasetId, pseudonymIndex, keyDelivery }: BoughtWork) {
-  return { version, offerId, requestId, datasetId, pseudonymIndex, ...(keyDelivery && { keyDelivery }) };
+/** Returns the inner key of an offer, or null if the offer has no tag. @throws AppError `OFFER_NOT_SEALED` unless the tag fits `facts` */
+async function innerKeyOfSale({ keysOf }: TradeTools, work: BoughtWork, facts: SaleFacts): Promise<Hex | null> {
+  if (!hasTag(facts.offerText)) return null;
+  const innerKey = await openInnerKey(keysOf(work.pseudonymIndex).messageKey, BigInt(work.offerId), facts.offerText);
+  if (innerKey === null || !fitsSeal(innerKey, facts)) throw sealInvalid();
+  return toHex(innerKey);
+}
+
+function sealInvalid(): AppError {
+  return new AppError('OFFER_NOT_SEALED', {
+    what: 'The seal of this offer does not open for you, or does not match what the network shows about the offer.',
+    consequence: 'This step has paid nothing, and the data was not opened.',
+    remedy: 'Do not buy or confirm this offer. Tell its owner and the operator of the network.',
+  });
+}
+
+function refuse(work: BoughtWork, sale: StoredSale, { reason, mayComplain }: Refusal): BoughtWork {
+  const refused = { ...pickCommonFields(work), sale, state: 'refused', reason } as const;
+  return mayComplain && !isFree(sale.price) ? { ...refused, complaint: 'due' } : refused;
+}
+
+function complaintNotStored(cause: AppError): AppError {
+  const sentences = {
+    what: say`The data fails its check, and the judges have not stored your complaint yet. ${cause.sentences.what}`,
+    consequence: say`Without a complaint, the owner is paid three days after the purchase.`,
+    remedy: say`Keep Vouchsafe running and unlocked, so that it can try again. On the command line, run \`vouchsafe purchase receive\` again.`,
+  };
+  return new AppError(cause.code, sentences, { cause, data: cause.data });
+}
+
+/** Only a paid purchase that still lacks its data keeps the sale, because it may fetch the data again. */
+function endedAs(work: BoughtWork, outcome: MarketOutcome, received: boolean): BoughtWork {
+  const { sale, ...common } = pickCommonFields(work);
+  return { ...common, state: 'ended', outcome, received, ...(sale && outcome === 'paid' && !received && { sale }) };
+}
+
+/** Returns a paid purchase at its first step. It forgets the agreed size, because the buyer may have agreed to more since. */
+export function restarted(work: BoughtWork): BoughtWork {
+  if (work.sale === undefined) return { ...pickCommonFields(work), state: 'found' };
+  const { bound: _, ...sale } = work.sale;
+  return { ...pickCommonFields(work), state: 'found', sale };
 }
 
 async function ended(tools: TradeTools, work: BoughtWork, seen: SeenOffer, received: boolean): Promise<BoughtWork | undefined> {
   const outcome = await endOf(tools, BigInt(work.offerId), tools.keysOf(work.pseudonymIndex).account, seen);
-  return outcome && { ...pickCommonFields(work), state: 'ended', outcome, received };
+  return outcome && endedAs(work, outcome, received);
 }
 
 /**
  * Returns the purchase in state `ended` if the offer has ended and the owner was not paid. Otherwise returns undefined.
  * This function also ends an expired offer on the chain, which refunds the buyer.
- * A step calls this function before it does its own work. That way, a step that keeps failing cannot block the refund.
+ * A step calls this function before its own work, or after that has failed. That way, a step that keeps failing cannot block the refund.
  */
 async function endIfUnpaid(tools: TradeTools, work: BoughtWork, seen: SeenOffer): Promise<BoughtWork | undefined> {
   const end = await ended(tools, work, seen, false);
@@ -229,15 +379,15 @@ async function endIfUnpaid(tools: TradeTools, work: BoughtWork, seen: SeenOffer)
 
 /**
  * Downloads the ciphertext from the first proxy that has it, and returns the dataset's header.
- * @throws AppError `OFFER_TOO_LARGE`, `HEADER_MISLEADING`, `HEADER_NOT_RECORDED` or a proxy's error
+ * @throws AppError `HEADER_MISLEADING`, `HEADER_NOT_RECORDED` or a proxy's error
  */
 async function fetchFile(
   { engine, deployment, holders, keysOf, transfer }: TradeTools,
-  { ciphertextPath: destination, onFaultyProxy, requireAgreedSize }: BoughtPorts,
-  work: BoughtWork,
-  record: ChainDataRecord,
-): Promise<{ readonly header: Hex; readonly context: Hex }> {
-  requireAgreedSize(record);
+  { ciphertextPath: destination, onFaultyProxy }: BoughtPorts,
+  work: Pick<BoughtWork, 'pseudonymIndex'>,
+  facts: SaleFacts,
+): Promise<EncodedHeader> {
+  const record = recordOf(facts);
   const file = { ...transfer, sha256: record.ciphertextHash, bytes: Number(record.ciphertextSize), destination };
   const candidateProxies = holders(keysOf(work.pseudonymIndex));
   const reportFaulty = (position: number) => {
@@ -310,14 +460,13 @@ async function buy(
   { trade, outbox, keysOf, transfer }: TradeTools,
   work: BoughtWork,
   offer: TradeOffer,
-  request: TradeRequest | null,
-  described: Hex,
+  { facts, price }: StoredSale,
 ): Promise<void> {
-  assert(request !== null, 'an offer must answer a request');
+  const described = describedHash(BigInt(facts.answer), facts.offerText);
   const { account } = keysOf(work.pseudonymIndex);
   const call = { contract: 'tradeMarket', method: 'buy', arguments: [work.offerId, described] } as const;
   const send = (value: bigint) => outbox.perform(`buy-${work.offerId}-${offer.dueAt}`, account, { ...call, value }, transfer.signal);
-  await fromBalance(request.price, () => trade.balanceOf(account.address), send).catch((cause: unknown) => {
+  await fromBalance(BigInt(price), () => trade.balanceOf(account.address), send).catch((cause: unknown) => {
     if (!isAppError(cause, 'CHAIN_TRANSACTION_REJECTED') || !String(cause.data.reason).startsWith('OfferChanged')) throw cause;
     throw offerChanged(cause);
   });
@@ -343,47 +492,64 @@ export function offerChanged(cause?: unknown): AppError {
 /**
  * Recovers the key that decrypts the data. First tries to combine the fragments of enough proxies.
  * If that fails, asks the key service (`pkg`, which the authorities run) for the dataset's own private key, and decrypts the header
- * directly. The key is null if both ways fail.
+ * directly. The key is null if the header does not open even with that key.
  */
 async function openHeader(
   tools: TradeTools,
-  { onFaultyProxy, lookUp }: BoughtPorts,
-  work: Extract<BoughtWork, { state: 'bought' }>,
-  offer: TradeOffer,
-  record: ChainDataRecord,
+  { onFaultyProxy, lookUp, parametersHash }: BoughtPorts,
+  work: WorkIn<'bought'>,
+  facts: SaleFacts,
 ): Promise<{ readonly key: Uint8Array | null; readonly keyDelivery: KeyDelivery }> {
   const { engine, parameters, deployment, pkg, keysOf } = tools;
+  // Under other parameters, a false key would pass every check.
+  if (parametersHash !== facts.parametersHash) throw falseKey();
   const keys = keysOf(work.pseudonymIndex);
-  const receiverIdentity = receiverOf(deployment, offer.buyer, offer.offerId);
+  const offerId = BigInt(work.offerId);
+  const receiverIdentity = receiverOf(deployment, keys.account.address, offerId);
   const key = await pkg.identityKey(keys, receiverIdentity);
   const faulty = new Set<number>();
-  const { grantHash: offeredGrantHash } = await lookUp(() => tools.trade.publishedOffer(offer.offerId), true);
-  const opened = await openWithFragments(tools, work, { key, receiverIdentity, record, offeredGrantHash }, faulty);
+  const { grantHash: offeredGrantHash } = await lookUp(() => tools.trade.publishedOffer(offerId), true);
+  const opened = await openWithFragments(tools, work, { key, receiverIdentity, facts, offeredGrantHash }, faulty);
   for (const index of faulty) onFaultyProxy?.(index);
   if (opened !== null) return { key: opened.key, keyDelivery: { by: 'proxies', verified: opened.verified, faulty: [...faulty] } };
   const context = decodeSourceContext(fromHex(work.context));
-  const datasetKey = await pkg.datasetKey(keys, context.ownerIdentity, offer.offerId);
+  const datasetKey = await fetchDatasetKey(tools, work, facts);
   return {
     key: decapsulate(engine, parameters, datasetKey, decodeHeader(engine, fromHex(work.header)), context),
     keyDelivery: { by: 'authorities', verified: [], faulty: [...faulty] },
   };
 }
 
+/** @throws AppError `PKG_KEY_INVALID`, because a false key would make a good header look bad */
+async function fetchDatasetKey({ engine, parameters, pkg, keysOf }: TradeTools, work: BoughtWork, { identity }: SaleFacts) {
+  const key = await pkg.datasetKey(keysOf(work.pseudonymIndex), identity, BigInt(work.offerId));
+  if (!checkIdentityKey(engine, parameters, identity, key)) throw falseKey();
+  return key;
+}
+
+function falseKey(): AppError {
+  return new AppError('PKG_KEY_INVALID', {
+    what: "The key from the network's authorities does not belong to this dataset.",
+    consequence: 'The key was not used. Your price stays locked.',
+    remedy: 'Try again. If the error repeats, tell the operator of the network.',
+  });
+}
+
 async function openWithFragments(
   { engine, parameters, deployment, proxies, keysOf }: TradeTools,
-  work: Extract<BoughtWork, { state: 'bought' }>,
+  work: WorkIn<'bought'>,
   {
     key,
     receiverIdentity,
-    record,
+    facts,
     offeredGrantHash,
-  }: { readonly key: IdentityKey; readonly receiverIdentity: string; readonly record: ChainDataRecord; readonly offeredGrantHash: Hex },
+  }: { readonly key: IdentityKey; readonly receiverIdentity: string; readonly facts: SaleFacts; readonly offeredGrantHash: Hex },
   faulty: Set<number>,
 ): Promise<{ readonly key: Uint8Array; readonly verified: number[] } | null> {
   const offerId = BigInt(work.offerId);
   const { threshold, proxies: marketProxies } = deployment.market;
   const recorded = {
-    headerHash: record.headerHash,
+    headerHash: facts.headerHash,
     grantHash: offeredGrantHash,
     threshold,
     proxies: marketProxies.length,

@@ -14,7 +14,7 @@ import { isServed } from '../../../platform/rules/market/market.ts';
 import type { Guard } from '../../../platform/rules/workflows/outbox.ts';
 import { hasReceived } from '../../../platform/tables/received-files.ts';
 import { loadPurchase } from '../../../trade/buyer/purchases.ts';
-import { type BoughtWork, type BuyingRule, boughtDocument } from '../../../trade/rules/purchase-workflow.ts';
+import { type BoughtWork, type BuyingRule, boughtDocument, restarted } from '../../../trade/rules/purchase-workflow.ts';
 import { isKept } from '../purchases/lost-payments.ts';
 import { isReceivedFor } from '../purchases/sealed-purchase.ts';
 import { emptiedByCorrection, findMessage } from '../purchases/stored-messages.ts';
@@ -70,7 +70,7 @@ export async function isStillServed({ trade }: ReadingHome, offerId: string): Pr
 
 /**
  * Fetches the data of a paid purchase that this home lacks. This happens if another computer bought it, or if it failed the check here but
- * the judges, who decide unconfirmed sales, found it correct (rule B12).
+ * the judges paid its owner (rule B12).
  */
 export async function fetchPaid(member: MemberContext, offerId: string, caller: Caller): Promise<void> {
   const { openHome } = member;
@@ -80,8 +80,7 @@ export async function fetchPaid(member: MemberContext, offerId: string, caller: 
     await saveUsedNonces(member, offerId, caller.signal);
     if ((await stored())?.state === 'refused') await runPurchase(member, offerId, caller);
     const work = await stored();
-    // Remove the purchase's record to restart it. Its other documents, such as the owner's name at payment, must stay.
-    if (work?.state === 'ended' && !work.received) await openHome.documents.remove(boughtDocument(offerId));
+    if (work?.state === 'ended' && !work.received) await openHome.documents.save(boughtDocument(offerId), restarted(work));
     await runPurchase(member, offerId, caller);
   });
 }
