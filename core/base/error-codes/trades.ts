@@ -11,7 +11,7 @@ export const tradeCodes = {
   OFFER_MARKET_CLOSED: 'The request is on a market that closed when the network changed to several authorities.',
   OFFER_NOT_MET: "The data does not meet the request's conditions, or Vouchsafe cannot prove that it does.",
   OFFER_TOO_LARGE: 'The offered data has more rows or bytes than your order, subscription or fleet allows.',
-  OFFER_NOT_SEALED: 'The share is sealed, but this offer is not sealed for its partner.',
+  OFFER_NOT_SEALED: 'The offer lacks a seal that its buyer needs, or its seal is invalid.',
   OFFER_NOT_YOURS: 'The offer belongs to a trade between other members.',
   OFFER_ON_FIRST_MARKET: "The trade is on the network's first market, so it cannot be continued or checked again, and has no evidence.",
   OFFER_OTHER_DATA: 'The offer has different data than you received for it before the network was restored.',

@@ -115,7 +115,13 @@ export const offerView = z.strictObject({
    * What this profile has stored about the trade besides `workState`. `reason` says why the buyer refused the data.
    */
   record: z
-    .strictObject({ outcome: z.enum(saleStates).nullable(), reason: z.string().overwrite(visibleText).nullable(), received: z.boolean() })
+    .strictObject({
+      outcome: z.enum(saleStates).nullable(),
+      reason: z.string().overwrite(visibleText).nullable(),
+      /** `stored` once a majority of the judges has stored the buyer's complaint. */
+      complaint: z.enum(['due', 'stored']).exactOptional(),
+      received: z.boolean(),
+    })
     .exactOptional(),
 });
 export type OfferView = z.infer<typeof offerView>;

@@ -10,11 +10,11 @@
  */
 
 import { z } from 'zod';
-import { AppError, isAppError, isCancelled } from '../../base/app-error.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
-import { isFree } from '../../base/coins.ts';
 import { decodedOrNothing } from '../../base/codec.ts';
+import { isFree } from '../../base/coins.ts';
 import type { ErrorCode } from '../../base/error-codes/index.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { decodeGrantContext, decodeSourceContext } from '../../crypto/context.ts';
@@ -274,7 +274,9 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
           if (work.state !== 'opened') return undefined;
           isFirstStep = false;
           return check(work).catch(async (error: unknown) => {
-            const end = isAppError(error) ? await whileOnline(async () => endIfUnpaid(tools, work, await look(work)), undefined) : undefined;
+            const end = isAppError(error)
+              ? await whileOnline(async () => endIfUnpaid(tools, work, await look(work)), undefined)
+              : undefined;
             if (end === undefined) throw error;
             return end;
           });
@@ -298,7 +300,7 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
           const end = await whileOnline(async () => ended(tools, work, await look(work), isKept(work)), undefined);
           if (end !== undefined) return end;
           return complain(work).catch((error: unknown) => {
-            if (!isAppError(error) || isCancelled(error)) throw error;
+            if (!isAppError(error)) throw error;
             // A stored complaint is repeated only as a precaution, so that may fail until the next attempt.
             if (work.complaint === 'stored') return undefined;
             throw complaintNotStored(error);

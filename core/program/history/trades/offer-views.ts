@@ -86,6 +86,7 @@ export function briefView(member: MemberContext, trade: OwnTrade, now: bigint, r
       record: {
         outcome,
         reason: work.state === 'refused' ? work.reason : null,
+        ...(work.state === 'refused' && work.complaint && { complaint: work.complaint }),
         received: work.state === 'received' || ('received' in work && work.received),
       },
     }),

@@ -121,7 +121,10 @@ const verificationCache = new Map<string, Requirement | null>();
 const CHECKED_MAX = 5000;
 
 /** Returns the conditions of a request, or null if its description does not match its hash. */
-export async function verifiedRequirement({ requirementHash, words }: Pick<PublishedRequest, 'requirementHash' | 'words'>): Promise<Requirement | null> {
+export async function verifiedRequirement({
+  requirementHash,
+  words,
+}: Pick<PublishedRequest, 'requirementHash' | 'words'>): Promise<Requirement | null> {
   const key = `${requirementHash} ${words}`;
   const known = verificationCache.get(key);
   if (known !== undefined) return known;
