@@ -40,7 +40,7 @@ test("bounds the size of a subscription's data, unless the user has chosen the o
   const subscribed = { ...order, subscription: { id: hex(32), first: 0, last: 1 } };
   const automatic = await policyFor(subscribed, subscribed);
   expect(() => automatic.requireAgreedSize(2n ** 40n)).toThrow(expect.objectContaining({ code: 'OFFER_TOO_LARGE' }));
-  expect(await automatic.open('{}', hex(20))).toMatchObject({ expected: { bound: { rowsMax: expect.any(Number) } } });
+  expect(automatic.bound).toMatchObject({ rowsMax: expect.any(Number) });
   const chosen = await policyFor(subscribed, subscribed, true);
   expect(() => chosen.requireAgreedSize(2n ** 40n)).not.toThrow();
 });

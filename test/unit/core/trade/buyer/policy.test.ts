@@ -5,17 +5,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
 import { type Hex, toHex } from '../../../../../core/base/bytes.ts';
+import { PRICE_MIN_WEI } from '../../../../../core/base/coins.ts';
 import { encodeSourceContext } from '../../../../../core/crypto/context.ts';
 import { formatIdentity } from '../../../../../core/crypto/identity.ts';
+import { TOO_LARGE } from '../../../../../core/dataset/table/size-limit.ts';
 import type { TradingHome } from '../../../../../core/platform/member/home/ports.ts';
 import type { BuyerPolicy, ChooseBuyerPolicy, Opening } from '../../../../../core/trade/buyer/policy.ts';
 import { advanceBoughtWork } from '../../../../../core/trade/buyer/purchases.ts';
-import { type BoughtWork, boughtDocument } from '../../../../../core/trade/rules/purchase-workflow.ts';
+import { type BoughtWork, boughtDocument, type StoredSale } from '../../../../../core/trade/rules/purchase-workflow.ts';
 
 vi.mock('../../../../../core/platform/proving/poseidon.ts', () => ({ loadPoseidon: async () => undefined }));
 vi.mock('../../../../../core/proofs/conditions/column-mapping.ts', () => ({ readPublishedMapping: () => ({ columns: [] }) }));
 vi.mock('../../../../../core/trade/market/requests/published-requests.ts', () => ({
-  requirePublishedRequest: async () => ({ request: { words: 'request', market: address }, requirement: { slots: [] } }),
+  requirePublishedRequest: async () => ({ request: { words: 'request', market: address, price: 1n }, requirement: { slots: [] } }),
+  verifiedRequirement: async () => ({ slots: [] }),
 }));
 
 const root = mkdtempSync(join(tmpdir(), 'vouchsafe-buyer-policy-'));
@@ -28,15 +31,20 @@ const ownerIdentity = formatIdentity({ kind: 'dataset', ...dataset, pseudonym: a
 const context = encodeSourceContext({ ...dataset, owner: address, ownerIdentity, datasetRoot: id, plaintextLength: 1n, chunkSize: 65_536 });
 const found = { version: 2, state: 'found', offerId: '1', requestId: id, datasetId: id, pseudonymIndex: 0 } as const;
 const fetched = { ...found, state: 'fetched', header: '0x00', context: toHex(context) } as const;
-const opened = { ...fetched, state: 'opened', key: id } as const;
+const hashes = { headerHash: id, ciphertextHash: id, parametersHash: id, datasetRoot: '1', requirementHash: '1', answer: '0' };
+const texts = { offerText: 'offer', requestText: 'request', identity: ownerIdentity };
+const facts = { ...hashes, ...texts, offerId: '1', owner: address, datasetId: id, ciphertextSize: '1000' };
+const sale = { facts, market: address, price: String(PRICE_MIN_WEI), innerKey: id };
+const opened = { ...fetched, state: 'opened', key: id, sale } as const;
 
 const refusal = new Error('the policy refuses');
+const keyAsked = new Error('a complaint asks for the key');
 const refuse = () => {
   throw refusal;
 };
 
 /** Returns a purchase that continues from `work`. Its policy allows everything, except for `change`. */
-function purchaseAt(work: BoughtWork, change: Partial<BuyerPolicy>, { isStored = false } = {}) {
+function purchaseAt(work: BoughtWork, change: Partial<BuyerPolicy>, { isStored = false, reason = '' } = {}) {
   const folder = mkdtempSync(join(root, 'home-'));
   writeFileSync(join(folder, 'ciphertext'), '');
   if (isStored) mkdirSync(join(folder, 'data'));
@@ -45,24 +53,26 @@ function purchaseAt(work: BoughtWork, change: Partial<BuyerPolicy>, { isStored =
   const trade = {
     offer: async () => ({ offerId: 1n, state: work.state === 'opened' ? 'sold' : 'open', owner: address, dueAt: 100n }),
     publishedOffer: async () => ({ words: 'offer', answer: 0n }),
-    request: async () => ({ price: 1n, exclusiveUntil: 0n }),
+    request: async () => ({ price: 1n, exclusiveUntil: 0n, requirementHash: 1n }),
+    requestDescription: async () => 'request',
     timeSeconds: async () => 0n,
     at: () => trade,
   };
-  const receive = vi.fn(async (..._: unknown[]) => ({ ok: true }));
+  const receive = vi.fn(async (..._: unknown[]) => (reason === '' ? { ok: true } : { ok: false, reason }));
   const perform = vi.fn();
   const openHome = {
     documents: { load, save: async ({ name }: { name: string }, value: unknown) => stored.set(name, value) },
     record: load,
     records: async () => [],
-    network: { chain: { chainId: 1 }, contracts: {}, markets: [{ address }] },
+    network: { chain: { chainId: 1 }, contracts: { dataRecords: address }, pkg: {}, markets: [{ address }] },
     chain: { dataRecord: async () => ({ owner: address, ciphertextSize: 1000n }) },
     trade,
     index: { reading: (read: () => unknown) => read() },
     outbox: { perform },
+    pkg: { datasetKey: () => Promise.reject(keyAsked) },
     clock: { nowMs: () => 0 },
     keysOf: () => ({}),
-    tables: { ciphertextPath: () => join(folder, 'ciphertext'), receive },
+    tables: { ciphertextPath: () => join(folder, 'ciphertext'), receive, recompute: async () => ({ root: 1n }) },
     receivedFolder: () => join(folder, 'data'),
   } as unknown as TradingHome;
   const choosePolicy = vi.fn<ChooseBuyerPolicy>(async () => ({
@@ -103,7 +113,7 @@ test('does not decrypt data that the policy cannot open', async () => {
 test("opens the data with the policy's key and expectations, and stores the policy's part of the origin", async () => {
   const opening: Opening = {
     key: { innerKey: Uint8Array.of(7) },
-    expected: { bound: { rowsMax: 1, bytesMax: 2 } },
+    expected: { origin: { owner: address, sealedFor: { listingId: id, period: 3 } } },
     origin: { delivery: { listing: id, period: 3, from: 4, to: 5 } },
   };
   const { run, receive, stored } = purchaseAt(opened, { open: async () => opening, checkAfterDelivery: async () => 'stop here' });
@@ -116,4 +126,29 @@ test.each([false, true])('does not confirm data that fails the check after deliv
   const { run, perform } = purchaseAt(opened, { checkAfterDelivery: async () => 'other data' }, { isStored });
   expect(await run()).toMatchObject({ state: 'refused', reason: 'other data' });
   expect(perform).not.toHaveBeenCalled();
+});
+
+const bound = { rowsMax: 1, bytesMax: 2 };
+const priced = { ...sale, price: '1000000000000000000' };
+
+test('checks the size that was stored with the payment, and complains about larger data', async () => {
+  const work = { ...opened, sale: { ...priced, bound } };
+  const { run, receive } = purchaseAt(work, { bound: { rowsMax: 0, bytesMax: 0 } }, { reason: TOO_LARGE });
+  await expect(run()).rejects.toBe(keyAsked);
+  expect(receive.mock.calls[0]?.[3]).toMatchObject({ bound });
+});
+
+test.each<[string, StoredSale, Partial<BuyerPolicy>, { isStored?: boolean; reason?: string }]>([
+  ['a size that was not stored with the payment', priced, { bound }, { reason: TOO_LARGE }],
+  ['a policy that cannot open the data', priced, { open: async () => ({ reason: 'no key' }) }, {}],
+  [
+    'other data that was stored under the same offer',
+    { ...priced, facts: { ...facts, datasetRoot: '2' } },
+    { checkAfterDelivery: async () => 'other data' },
+    { isStored: true },
+  ],
+])('does not complain because of %s', async (_, stored, change, options) => {
+  const refused = await purchaseAt({ ...opened, sale: stored }, change, options).run();
+  expect(refused.state).toBe('refused');
+  expect(refused).not.toHaveProperty('complaint');
 });

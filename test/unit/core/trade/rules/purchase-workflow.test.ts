@@ -1,23 +1,37 @@
-/** A buyer must get the data or a refund, even if the PKG is offline and proxies lie, hang or lose their data. */
+/** A buyer must get the data or a refund, even if the PKG is offline and proxies lie, hang or lose their data. It never complains about good data. */
 
 import { setImmediate } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { AppError } from '../../../../../core/base/app-error.ts';
-import { toHex } from '../../../../../core/base/bytes.ts';
+import { fromHex, type Hex, toHex } from '../../../../../core/base/bytes.ts';
+import { PRICE_MIN_WEI } from '../../../../../core/base/coins.ts';
 import type { ErrorCode } from '../../../../../core/base/error-codes/index.ts';
 import { encodeGrantContext, type GrantContext } from '../../../../../core/crypto/context.ts';
-import { decapsulate } from '../../../../../core/crypto/identity-encryption.ts';
+import { checkIdentityKey, decapsulate } from '../../../../../core/crypto/identity-encryption.ts';
 import { createFragment, generateReEncryptionKey, shareReEncryptionKey } from '../../../../../core/crypto/re-encryption.ts';
-import { encodeFragment, encodeGrant } from '../../../../../core/crypto/scheme-encodings.ts';
+import { decodeIdentityKey, encodeFragment, encodeGrant } from '../../../../../core/crypto/scheme-encodings.ts';
 import { grantHash } from '../../../../../core/crypto/scheme-hashes.ts';
 import { FALSE_PREVIEW } from '../../../../../core/dataset/table/preview-shape.ts';
 import type { SaleState } from '../../../../../core/platform/rules/market/market.ts';
 import { describedHash } from '../../../../../core/platform/rules/market/messages.ts';
 import type { SaleProxy } from '../../../../../core/platform/rules/market/ports.ts';
 import { receiverOf, type TradeTools } from '../../../../../core/platform/rules/market/tools.ts';
+import type { Network } from '../../../../../core/platform/rules/network/network-file.ts';
 import { advance } from '../../../../../core/platform/rules/workflows/workflow.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
-import { type BoughtPorts, type BoughtWork, boughtMachine, isKept } from '../../../../../core/trade/rules/purchase-workflow.ts';
+import {
+  type BoughtPorts,
+  type BoughtWork,
+  boughtDocument,
+  boughtMachine,
+  isKept,
+  needsProgram,
+  restarted,
+  type StoredSale,
+} from '../../../../../core/trade/rules/purchase-workflow.ts';
+import type { Complaint } from '../../../../../core/trade/rules/seals/complaint.ts';
+import { type SaleFacts, saleFactsOf, saleFactsSchema, withSeal } from '../../../../../core/trade/rules/seals/sale-facts.ts';
 import { generateIdentityKey } from '../../../../kit/released/first-identity-key.ts';
 import { askOnChain, DAY, MemoryTrade, marketOfOne, recordDataset, setOffer } from '../../../../kit/services/sale-scene.ts';
 import { createWorld, freshPseudonym, MemoryDocuments, network, type World } from '../../../../kit/services/services-scene.ts';
@@ -61,6 +75,21 @@ async function sold(behaviours: readonly ProxyBehaviour[]) {
   const pkgAsked: string[] = [];
   const pkg = { isOffline: false };
   const calls: string[] = [];
+  const payments: unknown[] = [];
+
+  const parametersHash = toHex(systemRandom.bytes(32));
+  const networkFile = { chain: network, contracts: network, pkg: { parametersHash } } as unknown as Network;
+  const request = { words: '{"title":"heat"}', requirementHash: 1n };
+  const untagged = saleFactsOf(networkFile, dataset.record, request, { offerId, answer: 1n, words: '{"price":"1000"}' });
+  const innerKey = toHex(systemRandom.bytes(32));
+  const seal = async (facts: SaleFacts, key = innerKey, recipient = asked.buyer) => ({
+    ...facts,
+    offerText: await withSeal(systemRandom, toHex(recipient.messageKey.publicKey), fromHex(key), facts),
+  });
+  const facts = await seal(untagged);
+  /** What the chain shows. */
+  const published = { facts, market: market.address, price: '1000', bound: null };
+  const sale: StoredSale = { ...published, innerKey };
 
   const proxies = behaviours.map((behaviour, position): SaleProxy => {
     const respond = async <Value>(value: () => Value): Promise<Value> => {
@@ -84,16 +113,20 @@ async function sold(behaviours: readonly ProxyBehaviour[]) {
       saleGrant: () => respond(() => ({ grant: encodeGrant(engine, grant), context: encodeGrantContext(context) })),
     } as unknown as SaleProxy;
   });
+  const documents = new MemoryDocuments();
+  const stored = () => documents.load(boughtDocument(String(offerId)));
   const tools = {
-    documents: new MemoryDocuments(),
+    documents,
     deployment,
     engine,
     parameters,
     chain,
     trade: Object.assign(trade, { publishedOffer: async () => ({ grantHash: hash, answer: 0n, words: '' }) }),
     outbox: {
-      perform: async (_: string, __: unknown, { method }: { method: keyof typeof stateAfter }) => {
+      perform: async (_: string, __: unknown, call: { method: keyof typeof stateAfter }) => {
+        const { method } = call;
         calls.push(method);
+        if (method === 'buy') payments.push({ call, stored: await stored() });
         setOffer(trade, dataset, asked, stateAfter[method], trade.now);
       },
     },
@@ -115,17 +148,23 @@ async function sold(behaviours: readonly ProxyBehaviour[]) {
   } as unknown as TradeTools;
   const unpacked: Uint8Array[] = [];
   const faulty: number[] = [];
+  const complaints: Complaint[] = [];
   const ports = {
     onFaultyProxy: (index: number) => faulty.push(index),
     decided: { buy: true, confirm: true },
-    requireAgreed: async () => describedHash(1n, ''),
-    requireAgreedSize: () => undefined,
+    parametersHash,
+    readSale: async () => published,
+    requireAgreed: async () => undefined,
+    requireAgreedSize: async () => undefined,
     lookUp: (read: () => Promise<unknown>) => read(),
-    hasCiphertext: () => true,
-    unpack: async (_: unknown, opened: Uint8Array) => {
+    hasCiphertext: async () => true,
+    // The data is good, so the check fails only if one of its inputs is false.
+    unpack: async (checked: StoredSale, opened: Uint8Array) => {
       unpacked.push(opened);
-      return null;
+      const isTrue = isDeepStrictEqual([checked.facts, checked.innerKey, opened], [facts, innerKey, expectedKey]);
+      return isTrue ? null : { reason: 'an input is false', mayComplain: true };
     },
+    complain: async (complaint: Complaint) => void complaints.push(complaint),
   } as unknown as BoughtPorts;
   const work: BoughtWork = {
     version: 2,
@@ -136,17 +175,26 @@ async function sold(behaviours: readonly ProxyBehaviour[]) {
     pseudonymIndex: 0,
     header: toHex(dataset.encoded.header),
     context: toHex(dataset.encoded.context),
+    sale,
   };
-  const expectedKey = decapsulate(engine, parameters, ownerKey, dataset.header, dataset.context);
-  const run = (change: object = {}) => advance(boughtMachine(tools, ports), { ...work, ...change });
+  const expectedKey = decapsulate(engine, parameters, ownerKey, dataset.header, dataset.context) as Uint8Array;
+  /** A field of `change` that is undefined is removed, as in a stored document. */
+  const run = (change: object = {}) =>
+    advance(boughtMachine(tools, ports), JSON.parse(JSON.stringify({ ...work, ...change })) as BoughtWork);
   /** Starts from another step, with the offer in another state. */
-  const runFrom = (state: BoughtWork['state'], offerState: SaleState) => {
+  const runFrom = (state: BoughtWork['state'], offerState: SaleState, change: object = {}) => {
     setOffer(trade, dataset, asked, offerState, trade.now + DAY);
-    return run({ state, ...(state === 'opened' && { key: dataset.record.headerHash }) });
+    const isPaid = state !== 'found' && state !== 'fetched';
+    return run({ state, ...(state === 'opened' && { key: toHex(expectedKey) }), ...(!isPaid && { sale: undefined }), ...change });
   };
   const buy = () => runFrom('fetched', 'open');
-  return { buy, run, runFrom, tools, ports, proxies, dataset, trade, pkg, pkgAsked, calls, unpacked, expectedKey, faulty };
+  const restart = async () => advance(boughtMachine(tools, ports), (await stored()) as BoughtWork);
+  const steps = { buy, run, runFrom, restart, stored, seal };
+  const seen = { pkgAsked, calls, payments, unpacked, faulty, complaints };
+  return { ...steps, ...seen, tools, ports, proxies, dataset, trade, pkg, expectedKey, published, untagged, sale };
 }
+
+const refusing = (reason: string) => async () => ({ reason, mayComplain: true });
 
 test.each<[readonly ProxyBehaviour[], 'proxies' | 'PKG']>([
   [['honest', 'honest', 'honest', 'honest'], 'proxies'],
@@ -252,8 +300,8 @@ test('does not report a node that only keeps copies', async () => {
 });
 
 test('blames the owner for a misleading header, even if a proxy is offline, and downloads only an agreed size', async () => {
-  const { runFrom, ports, dataset, calls } = await sold(['lost its disk', 'honest']);
-  Object.assign(dataset.record, { ciphertextSize: 1n });
+  const { runFrom, ports, published, calls } = await sold(['lost its disk', 'honest']);
+  published.facts = { ...published.facts, ciphertextSize: '1' };
   await expect(runFrom('found', 'open')).rejects.toMatchObject({ code: 'HEADER_MISLEADING' });
   ports.requireAgreedSize = () => {
     throw failure('OFFER_TOO_LARGE');
@@ -262,7 +310,7 @@ test('blames the owner for a misleading header, even if a proxy is offline, and 
   expect(calls).toEqual([]);
 });
 
-test.each(['found', 'fetched', 'bought', 'opened'] as const)('a purchase that is %s ends if the owner is not paid', async (state) => {
+test.each(['found', 'fetched', 'bought'] as const)('a purchase that is %s ends if the owner is not paid', async (state) => {
   const { runFrom, calls, unpacked } = await sold(['honest', 'honest']);
   expect(await runFrom(state, 'no-verdict')).toMatchObject({ state: 'ended', outcome: 'no-verdict', received: false });
   expect([calls, unpacked]).toEqual([[], []]);
@@ -322,7 +370,7 @@ test.each<[ErrorCode, string, ErrorCode]>([
 
 test('downloads a missing file again, and waits for the decision to confirm', async () => {
   const { runFrom, ports, calls } = await sold(['honest', 'honest']);
-  ports.hasCiphertext = () => false;
+  ports.hasCiphertext = async () => false;
   Object.assign(ports.decided, { confirm: false });
   expect(await runFrom('opened', 'sold')).toMatchObject({ state: 'received' });
   expect(calls).toEqual(['download from 1']);
@@ -334,7 +382,7 @@ test.each([
   ['the table fails the quality test "flat"', true],
 ])('does not confirm if %s (the data is kept: %s)', async (reason, received) => {
   const { run, runFrom, ports, calls, trade } = await sold(['honest', 'honest']);
-  ports.unpack = async () => reason;
+  ports.unpack = refusing(reason);
   const refused = await runFrom('opened', 'sold');
   expect(refused).toMatchObject({ state: 'refused', reason });
   trade.now += 2n * DAY;
@@ -354,9 +402,162 @@ test.each([
   expect(isKept({ state: 'refused', reason } as BoughtWork)).toBe(expected);
 });
 
-test('refuses a purchase whose header opens neither with fragments nor with the key of the dataset', async () => {
-  const { run, tools, calls } = await sold(['lost its disk', 'lost its disk']);
-  tools.pkg.datasetKey = async () => generateIdentityKey(world.engine, world.masterSecret, 'another dataset', systemRandom);
-  expect(await run()).toMatchObject({ state: 'refused', reason: 'the header cannot be decrypted' });
+test('complains about a header that does not open even with the checked key of the dataset', async () => {
+  const { run, calls, complaints } = await sold(['lost its disk', 'lost its disk']);
+  const header = toHex(recordDataset(world, world.publicParameters).encoded.header);
+  expect(await run({ header })).toMatchObject({ state: 'refused', reason: 'the header cannot be decrypted', complaint: 'stored' });
+  expect([calls.length, complaints.length]).toEqual([0, 1]);
+});
+
+test('stores the sale before it pays, pays for exactly that description, and drops the sale at the end', async () => {
+  const { buy, payments, sale, pkgAsked } = await sold(['honest', 'honest']);
+  expect(await buy()).not.toHaveProperty('sale');
+  const call = { arguments: [sale.facts.offerId, describedHash(1n, sale.facts.offerText)], value: 1000n };
+  expect(payments).toMatchObject([{ call, stored: { state: 'fetched', sale } }]);
+  expect(pkgAsked).toEqual([]);
+});
+
+test.each([
+  ['found', true, ['download from 1', 'buy', 'confirm']],
+  ['fetched', true, ['hash', 'buy', 'confirm']],
+  ['fetched', false, ['hash', 'download from 1', 'buy', 'confirm']],
+] as const)('from the state %s, pays only with the tagged file (on disk: %s)', async (state, isOnDisk, expected) => {
+  const { runFrom, ports, calls } = await sold(['honest', 'honest']);
+  ports.hasCiphertext = async (sha256) => sha256 === undefined || (calls.push('hash') > 0 && isOnDisk);
+  await runFrom(state, 'open');
+  expect(calls).toEqual(expected);
+});
+
+test('replaces a header that was fetched for a forged record before it pays', async () => {
+  const { runFrom } = await sold(['honest', 'honest']);
+  const header = toHex(recordDataset(world, world.publicParameters).encoded.header);
+  expect(await runFrom('fetched', 'open', { header })).toMatchObject({ state: 'ended', received: true });
+});
+
+test('never buys an offer whose box is for another key, or holds another key than that of the tag', async () => {
+  const { buy, seal, published, untagged, calls } = await sold(['honest', 'honest']);
+  const boxOf = ({ offerText }: SaleFacts): Hex => JSON.parse(offerText).seal.box;
+  const { facts } = published;
+  for (const other of [await seal(untagged, undefined, freshPseudonym()), await seal(untagged, toHex(systemRandom.bytes(32)))]) {
+    published.facts = { ...facts, offerText: facts.offerText.replace(boxOf(facts), boxOf(other)) };
+    await expect(buy()).rejects.toMatchObject({ code: 'OFFER_NOT_SEALED' });
+  }
   expect(calls).toEqual([]);
+});
+
+test('keeps the inner key of a payment that may be on its way', async () => {
+  const { runFrom, published, untagged, sale, calls } = await sold(['honest', 'honest']);
+  published.facts = untagged;
+  await expect(runFrom('fetched', 'open', { sale })).rejects.toMatchObject({ code: 'OFFER_NOT_SEALED' });
+  expect(calls).toEqual([]);
+});
+
+test('buys an offer without a tag, and has no inner key for it', async () => {
+  const { buy, published, untagged, complaints } = await sold(['honest', 'honest']);
+  published.facts = untagged;
+  await buy();
+  expect(complaints).toMatchObject([{ innerKey: null }]);
+});
+
+test.each(saleFactsSchema.keyof().options)('a forged %s causes no payment and no complaint', async (name) => {
+  const { buy, runFrom, published, sale, calls, complaints } = await sold(['honest', 'honest']);
+  const lastDigitChanged = sale.facts[name].replace(/[0-9a-f](?=[^0-9a-f]*$)/, (digit) => (digit === '1' ? '2' : '1'));
+  published.facts = { ...sale.facts, [name]: name === 'offerText' ? sale.facts.offerText.replace('1000', '1001') : lastDigitChanged };
+  await expect(buy()).rejects.toMatchObject({ code: 'OFFER_NOT_SEALED' });
+  await expect(runFrom('bought', 'sold', { sale: undefined })).rejects.toMatchObject({ code: 'OFFER_NOT_SEALED' });
+  expect(calls).toEqual([]);
+  for (const state of ['fetched', 'bought', 'opened'] as const)
+    expect(await runFrom(state, 'sold', { sale })).toMatchObject({ state: 'ended', outcome: 'paid', received: true });
+  expect(complaints).toEqual([]);
+});
+
+type Scene = Awaited<ReturnType<typeof sold>>;
+const failing = (code: ErrorCode) => () => Promise.reject(failure(code));
+const falseKey = async () => generateIdentityKey(world.engine, world.masterSecret, 'another dataset', systemRandom);
+
+test.each<[string, ErrorCode, (scene: Scene) => unknown]>([
+  ['withheld keys', 'SERVICE_UNREACHABLE', ({ pkg }) => Object.assign(pkg, { isOffline: true })],
+  ['false keys', 'PKG_KEY_INVALID', ({ tools }) => Object.assign(tools.pkg, { identityKey: falseKey, datasetKey: falseKey })],
+  ['other parameters', 'PKG_KEY_INVALID', ({ ports }) => Object.assign(ports, { parametersHash: '0x00' })],
+  ['a full disk', 'DISK_FULL', ({ ports }) => Object.assign(ports, { unpack: failing('DISK_FULL') })],
+  ['a lock', 'LOCKED', ({ ports }) => Object.assign(ports, { unpack: failing('LOCKED') })],
+  [
+    'a lost file that is served only damaged',
+    'DOWNLOAD_HASH_MISMATCH',
+    ({ ports, proxies }) => {
+      ports.hasCiphertext = async () => false;
+      for (const proxy of proxies) Object.assign(proxy, { downloadCiphertext: failing('DOWNLOAD_HASH_MISMATCH') });
+    },
+  ],
+])('%s for a week cause no complaint, and do not block the refund', async (_, code, cause) => {
+  const scene = await sold(['honest', 'honest']);
+  const { run, trade, stored, complaints } = scene;
+  cause(scene);
+  for (const days of [4n, 4n]) {
+    await expect(run(await stored())).rejects.toMatchObject({ code });
+    trade.now += days * DAY;
+  }
+  expect(await run(await stored())).toMatchObject({ state: 'ended', outcome: 'no-verdict', received: false });
+  expect(complaints).toEqual([]);
+});
+
+test('checks the data and complains while the chain does not answer', async () => {
+  const { runFrom, ports, complaints } = await sold(['honest', 'honest']);
+  Object.assign(ports, { lookUp: failing('CHAIN_UNREACHABLE'), readSale: failing('CHAIN_UNREACHABLE'), unpack: refusing('bad') });
+  expect(await runFrom('opened', 'sold')).toMatchObject({ state: 'refused', complaint: 'stored' });
+  expect(complaints).toHaveLength(1);
+});
+
+test('a complaint has both keys, fails until a majority has it, and is repeated after restarts and a revocation until the sale ends', async () => {
+  const { run, restart, stored, tools, ports, trade, sale, complaints } = await sold(['honest', 'honest']);
+  const { complain } = ports;
+  Object.assign(ports, { unpack: refusing('bad'), complain: failing('SERVICE_UNREACHABLE') });
+  await expect(run()).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE', text: { what: expect.stringContaining('complaint') } });
+  expect(needsProgram((await stored()) as BoughtWork)).toBe(true);
+
+  tools.pkg.datasetKey = failing('PKG_OFFER_NOT_YOURS');
+  ports.complain = complain;
+  expect(needsProgram(await restart())).toBe(false);
+  await restart();
+  expect(complaints).toMatchObject([{ innerKey: sale.innerKey }, { innerKey: sale.innerKey }]);
+  const key = decodeIdentityKey(world.engine, fromHex((complaints[0] as Complaint).datasetKey));
+  expect(checkIdentityKey(world.engine, world.publicParameters, sale.facts.identity, key)).toBe(true);
+
+  trade.now += 8n * DAY;
+  expect(await restart()).toMatchObject({ state: 'ended' });
+  expect(complaints).toHaveLength(2);
+});
+
+test('sends no complaint with a false key of the dataset', async () => {
+  const { run, tools, ports, complaints } = await sold(['honest', 'honest']);
+  ports.unpack = refusing('bad');
+  tools.pkg.datasetKey = falseKey;
+  await expect(run()).rejects.toMatchObject({ code: 'PKG_KEY_INVALID' });
+  expect(complaints).toEqual([]);
+});
+
+test.each([
+  ['at the least price', String(PRICE_MIN_WEI), true],
+  ['for a reason that may be forged', '1000', false],
+])('a purchase that is refused %s has no complaint', async (_, price, mayComplain) => {
+  const { run, ports, sale, complaints } = await sold(['honest', 'honest']);
+  ports.unpack = async () => ({ reason: 'bad', mayComplain });
+  expect(needsProgram(await run({ sale: { ...sale, price } }))).toBe(false);
+  expect(complaints).toEqual([]);
+});
+
+test('a purchase that an older release has refused complains, without an inner key', async () => {
+  const { run, complaints } = await sold(['honest', 'honest']);
+  expect(await run({ state: 'refused', reason: 'bad', sale: undefined })).toMatchObject({ reason: 'bad', complaint: 'stored' });
+  expect(complaints).toMatchObject([{ innerKey: null }]);
+});
+
+test('a paid purchase that lacks its data keeps its sale, and fetches the data again for that sale', async () => {
+  const { run, runFrom, ports, published, untagged } = await sold(['honest', 'honest']);
+  const { unpack } = ports;
+  ports.unpack = refusing('bad');
+  const ended = await runFrom('opened', 'paid');
+  ports.unpack = unpack;
+  published.facts = untagged;
+  expect(await run(restarted(ended))).toMatchObject({ state: 'ended', received: true });
 });
