@@ -14,14 +14,14 @@ export const requestSteps: Sentences = {
 
 export const datasetSteps: Sentences = {
   committed: 'She computes the root of that part: one hash that commits her to every reading, and reveals none.',
-  encrypted: 'She encrypts the part on her own computer.',
+  encrypted: 'She seals the part with a key of her own, and encrypts it again, on her own computer.',
   uploaded: 'The storage nodes get the encrypted file. They see its size, but cannot read it.',
 };
 
 export const offerSteps: Sentences = {
   proved: "She proves that the part meets Carl's conditions. The proof shows no reading.",
   granted: 'She splits a re-encryption key for Carl among the storage nodes. None of them can use its key share alone.',
-  offered: 'She sends the offer with a deposit, and can now go offline.',
+  offered: "She sends the offer with a deposit, and with the seal's key for Carl. She can now go offline.",
 };
 
 export const purchaseSteps: Sentences = {

@@ -1,6 +1,7 @@
 /**
  * The sale of `vouchsafe demo`, in the eight steps that the app and the README show. The owner offers a *part*, a dataset with only the
- * requested columns and rows, and the buyer sees a preview before paying. A second sale then fails, because the first was exclusive.
+ * requested columns and rows, and the buyer sees a preview before paying. The operator then fails to read the data, and a second
+ * sale fails, because the first was exclusive.
  * Each step checks the existing state first, so the demo can resume after it is killed.
  */
 
@@ -34,6 +35,7 @@ import { offeredData } from '../trade/owner/offered-data.ts';
 import { sales, type Trial, tryRequest } from '../trade/owner/offers.ts';
 import type { RequestWork } from '../trade/rules/request-workflow.ts';
 import { datasetSteps, formatCount, narrator, offerSteps, purchaseSteps, requestSentence, requestSteps } from './narration.ts';
+import { playOperator } from './operator-attempt.ts';
 import { abbreviateHex, digestOf, digestOfSent, isInBlockOrder, type StoryListener, type StoryPlan } from './story-parts.ts';
 import { whenVisible } from './when-visible.ts';
 
@@ -128,7 +130,8 @@ export async function playSale(plan: StoryPlan, owner: OpenHome, buyer: OpenHome
     const timeline = await owner.trade.timeline(ended);
     listener.check(`${timeline.length} events of this trade are final on chain, in order`, isInBlockOrder(timeline));
   }
-  listener.done('Other members see the pseudonyms, the times and the price, but no reading. Only the key service could decrypt the data.');
+  listener.done('Other members see the pseudonyms, the times and the price, but no reading.');
+  await playOperator(plan, datasetId, owner, listener);
   await playSecondSale(requirement, datasetId, owner, buyer, listener);
   return { requestId, datasetId };
 }

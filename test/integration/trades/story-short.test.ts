@@ -31,10 +31,11 @@ describe('the demo', () => {
     expect(output).toContain('every reading is proved, and three storage nodes promised to deliver');
     expect(output).toContain('checked: the contract refuses the offer: ExclusivelyTaken');
     expect(output).toContain('checked: the received file equals the sent one');
+    expect(output).toContain('checked: the operator fails to decrypt the data');
     expect(output).toContain('Ada imports her file: 22,695 rows of 2 columns.');
     expect(output).toContain('8,385 rows of 2 columns, without the original file');
     expect(output).toContain('a chart of 100 points and 20 sample rows');
-    expect(output).toContain('All 14 checks passed.');
+    expect(output).toContain('All 15 checks passed.');
     expect(code).toBe(0);
     expect(readdirSync(temporary)).toEqual([]);
   });
@@ -47,7 +48,7 @@ describe('the demo', () => {
     expect(output).toContain("checked: the owner's program finds 300 flat readings in a row");
     expect(output).toMatch(/checked: the circuit refuses: .*PROOF_WITNESS_REFUSED/);
     expect(output).toContain('checked: the contract refuses a true proof of the live sensor for the stuck one: ProofInvalid');
-    expect(output).toContain('All 18 checks passed.');
+    expect(output).toContain('All 19 checks passed.');
     expect(code).toBe(0);
   });
 
