@@ -31,6 +31,7 @@ import { operatorPath, screenOf, screensFor } from './routes.tsx';
 import { SandboxWarning } from './sandbox-warning.tsx';
 import styles from './shell.module.css';
 import { useApp } from './state.tsx';
+import { StoppedProofs } from './stopped-proofs.tsx';
 import { SeveralAuthorities, UsesCoins, useTexts, useUsesCoins } from './texts.ts';
 import { TitleBar } from './title-bar.tsx';
 import { TraderState, useTrader, useTraderAt } from './trader.ts';
@@ -125,6 +126,7 @@ function Frame() {
         {trader !== null && <OldData />}
         {trader !== null && <UnfinishedRestore />}
         {trader !== null && <MembershipProblem key={trader.id} />}
+        {trader !== null && <StoppedProofs />}
         {trader !== null && <AddressConsent key={`addresses ${trader.id}`} />}
         <PendingLinks />
         <Guide>

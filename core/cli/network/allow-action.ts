@@ -1,4 +1,4 @@
-/** Implements `vouchsafe network allow`, with which a member lets its program call private addresses that the network lists. */
+/** Implements `vouchsafe network allow` and `resume-proofs`, with which a member allows private addresses, or proofs after an invalid one. */
 import { isHostAndPort } from '../../base/hosts.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid } from '../input/arguments.ts';
@@ -9,4 +9,10 @@ export async function allow(addresses: string[], options: HomeOptions): Promise<
   await withMember(options, (call) => call('network.allowAddresses', { addresses }));
   addResult('network allow', { addresses });
   print(`This home may now connect to ${addresses.join(', ')}.`);
+}
+
+export async function resumeProofs(options: HomeOptions): Promise<void> {
+  const result = await withMember(options, (call) => call('network.resumeProofs', {}));
+  addResult('network resume-proofs', result);
+  print(result.wasStopped ? 'This home makes proofs again. Repeat the command that failed.' : 'This home has not stopped making proofs.');
 }

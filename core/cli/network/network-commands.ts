@@ -112,6 +112,11 @@ export function networkCommand(): Command {
     .action(async (addresses, options) => (await import('./allow-action.ts')).allow(addresses, options));
   homeCommand(
     network,
+    'resume-proofs',
+    'make proofs again after an invalid one; a manipulated proving key can learn about your data from each attempt',
+  ).action(async (options) => (await import('./allow-action.ts')).resumeProofs(options));
+  homeCommand(
+    network,
     'reconcile',
     'after the network was restored from a backup: resend the records that it has lost, and list unpaid data',
   )

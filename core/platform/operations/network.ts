@@ -165,6 +165,10 @@ export const networkOperations = {
   'network.addressesToAllow': vault.query(whichHome, addressList, ['network'], inChosenHome),
   /** Stores that consent, and looks again for a network file that has waited for it. Safe to repeat. */
   'network.allowAddresses': vault.action(whichHome.extend({ addresses: addressList }), done, inChosenHome),
+  /** Whether the home has stopped making proofs, because a proving key gave an invalid one. */
+  'network.proofsStopped': vault.query(whichHome, z.boolean(), ['network'], inChosenHome),
+  /** Stores the member's agreement to make proofs again. Safe to repeat. */
+  'network.resumeProofs': vault.action(whichHome, z.strictObject({ wasStopped: z.boolean() }), inChosenHome),
   'network.dismissWarning': vault.action(z.strictObject({ company: line(80) }), done),
   /** Verifies the contributions to the proving keys. The first call for new keys can take minutes. */
   'network.checkKeys': vault.action(nothing, done),

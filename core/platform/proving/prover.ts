@@ -222,15 +222,15 @@ function programUnknown(circuit: string, sha256: Hex): AppError<'PROOF_PROGRAM_U
   );
 }
 
-function keyFaulty(circuit: string, reason: string): AppError<'PROOF_KEY_FAULTY'> {
+export function keyFaulty(circuit: string, reason: string): AppError<'PROOF_KEY_FAULTY'> {
   return new AppError(
     'PROOF_KEY_FAULTY',
     {
       what: say`The network's proving key for the circuit ${circuit} gave a proof that is invalid or would not hide your data.`,
       consequence:
-        "The proof was not sent. A manipulated key can be made to fail only for certain data, so even the missing proof may tell the key's creator something about your data.",
+        "The proof was not sent, and Vouchsafe makes no further proofs, offers or requests until you agree. A manipulated key can fail only for certain data, so each attempt may tell the key's creator something about your data.",
       remedy:
-        'Pause your feeds, and offer no other data. Ask the operator for new proving keys from a ceremony, in which several members make the keys together.',
+        'Ask the operator for new proving keys from a ceremony, in which several members make the keys together. Then choose "Resume proofs" in the app, or run `vouchsafe network resume-proofs`.',
     },
     { data: { circuit, reason } },
   );

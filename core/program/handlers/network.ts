@@ -71,6 +71,13 @@ export function networkHandlers(member: MemberContext): Handlers<'network.' | 'c
       changed('network');
       return {};
     },
+    'network.proofsStopped': () => openHome.proofStop.isStopped(),
+    'network.resumeProofs': async () => {
+      const wasStopped = await openHome.proofStop.isStopped();
+      await openHome.proofStop.resume();
+      changed('network');
+      return { wasStopped };
+    },
     'network.dismissWarning': ({ company }) => {
       warnings.delete(company);
       changed('network');

@@ -67,6 +67,7 @@ export class Responder {
       'dataset.similar': ({ more = [] }) => [[], ...more.map(() => [])],
       'dataset.findings': ({ datasetIds }) => datasetIds.map((datasetId) => ({ datasetId, state: 'checked', columns: 0 })),
       'received.overlaps': [],
+      'network.proofsStopped': false,
       'listing.suggestTests': () => ({
         columns: [],
         conditions: { version: 2, slots: [{ asks: '', kind: 'time', claims: [] }], keywords: [] },

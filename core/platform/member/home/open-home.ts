@@ -50,6 +50,7 @@ import { type HeldNetwork, renewNetworkFile } from '../../network-file/renewal.t
 import { storeFailover } from '../../network-file/stored-failover.ts';
 import type { ProvingFiles } from '../../proving/artifact-files.ts';
 import { ArtifactStore, defaultArtifactFolder } from '../../proving/artifact-store.ts';
+import { ProofStop } from '../../proving/proof-stop.ts';
 import type { FilesOfCircuit } from '../../proving/prover.ts';
 import type { FinalTransaction } from '../../rules/chain/chain.ts';
 import { noContract } from '../../rules/chain/chain.ts';
@@ -147,6 +148,7 @@ export class OpenHome {
   readonly blockClock!: BlockClock;
   readonly outbox!: Outbox;
   readonly prover!: Prover;
+  readonly proofStop: ProofStop;
   /** Creates a client for each proxy in `listed`. By default, `listed` is the proxies of the newest market. */
   readonly proxies!: (keys: PseudonymKeys, listed?: readonly NetworkProxy[]) => readonly (ProxyPort & SaleProxy & CatalogueProxy)[];
   readonly pkg!: MemberAuthorities;
@@ -186,6 +188,7 @@ export class OpenHome {
     this.clock = world.clock;
     this.random = world.random;
     this.documents = documents;
+    this.proofStop = new ProofStop(documents);
     this.transfer = config.transfer ?? {};
     this.folders = new HomeFolders(store.folder, store.folderKey);
     ({ record: this.record, records: this.records } = recordReader(documents, config.onUnreadable ?? (() => undefined)));
@@ -225,7 +228,7 @@ export class OpenHome {
 
     const artifacts = new ArtifactStore(this.#artifactFolder, network, keySources(network));
     this.#filesOf = (circuit, options) => artifacts.filesOf(circuit, { ...this.transfer, ...options });
-    this.prover = world.prover(this.#filesOf);
+    this.prover = this.proofStop.guard(world.prover(this.#filesOf));
 
     this.proxies = (keys, listed = network.proxies) => world.storageNodes(network, listed, keys);
     this.pkg = new MemberAuthorities({
@@ -356,8 +359,9 @@ export class OpenHome {
     return pendingDownload(this.network.markets.at(-1), this.#artifactFolder);
   }
 
-  /** Returns the files needed to prove with the circuit `readings`. Returns undefined if they are not available within a second. */
+  /** Returns the files needed to prove with the circuit `readings`. Returns undefined if they are not available within a second, or proofs are stopped. */
   async filesForReadings(): Promise<ProvingFiles | undefined> {
+    if (await this.proofStop.isStopped()) return undefined;
     const signal = AbortSignal.timeout(1000);
     return this.#filesOf('readings', { signal }).catch((error: unknown) => {
       // Missing files are not an error here. They are downloaded when a dataset is recorded.

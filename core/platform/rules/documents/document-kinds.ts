@@ -98,6 +98,8 @@ export const memberKinds = {
   'first-keys-': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
   /** Marks a market whose keys follow from its ceremony. Operators and authorities have them too. */
   'keys-checked-': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
+  /** The invalid proof after which the home makes no proofs until the member agrees. */
+  'faulty-key': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** The proving keys for which the datasets were last prepared. */
   'keys-seen': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
 
