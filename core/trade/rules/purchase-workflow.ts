@@ -97,7 +97,14 @@ export const boughtWorkSchema = z.discriminatedUnion('state', [
     /** Kept for repeating the complaint, because a revoked buyer gets no key. */
     datasetKey: complaintSchema.shape.datasetKey.exactOptional(),
   }),
-  commonFields.extend({ state: z.literal('ended'), outcome: z.enum(marketOutcomes), received: z.boolean() }),
+  commonFields.extend({
+    state: z.literal('ended'),
+    outcome: z.enum(marketOutcomes),
+    received: z.boolean(),
+    /** These two outlast the keys, so that the buyer can still see who could read the data. */
+    hadSeal: z.literal(true).exactOptional(),
+    hadComplaint: z.literal(true).exactOptional(),
+  }),
 ]);
 export type BoughtWork = z.infer<typeof boughtWorkSchema>;
 
@@ -354,7 +361,9 @@ function complaintNotStored(cause: AppError): AppError {
 /** Only a paid purchase that still lacks its data keeps the sale, because it may fetch the data again. */
 function endedAs(work: BoughtWork, outcome: MarketOutcome, received: boolean): BoughtWork {
   const { sale, ...common } = pickCommonFields(work);
-  return { ...common, state: 'ended', outcome, received, ...(sale && outcome === 'paid' && !received && { sale }) };
+  const hadComplaint = work.state === 'refused' && work.complaint !== undefined;
+  const readers = { ...(sale?.innerKey && { hadSeal: true as const }), ...(hadComplaint && { hadComplaint }) };
+  return { ...common, state: 'ended', outcome, received, ...readers, ...(sale && outcome === 'paid' && !received && { sale }) };
 }
 
 /** Returns a paid purchase at its first step. It forgets the agreed size, because the buyer may have agreed to more since. */

@@ -4,9 +4,18 @@
  * tests, and a feed. The network has the proving keys of test/kit/runner/quick-proofs.ts. The tests build on each other.
  */
 import { readFileSync } from 'node:fs';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import type { Hex } from '../../../core/base/bytes.ts';
+import { openOuterLayer, tryToRead } from '../../../core/demo/operator-attempt.ts';
+import { unlockMemberHome } from '../../../core/program/home/home-opening.ts';
 import { jsonCli } from '../../kit/commands/cli-member.ts';
-import { type ReleasedHomes, type ShownCommand, startNodeNamed, startReleasedHomes } from '../../kit/released/released-homes.ts';
+import {
+  passphrase,
+  type ReleasedHomes,
+  type ShownCommand,
+  startNodeNamed,
+  startReleasedHomes,
+} from '../../kit/released/released-homes.ts';
 import { type InfluxSource, sendLines } from '../../kit/sources/line-protocol.ts';
 import { rowsInTable } from '../../kit/tables/delivered-tables.ts';
 
@@ -14,7 +23,7 @@ interface Contents {
   readonly request: string;
   readonly offers: Readonly<Record<'paid' | 'bought' | 'open', string>>;
   /** The dataset that is uploaded, and was never offered. */
-  readonly unsold: string;
+  readonly unsold: Hex;
   readonly listing: string;
   readonly subscription: string;
   readonly source: InfluxSource;
@@ -63,6 +72,21 @@ test('the backups restore the corrected dataset, the preset, the request, the pu
   await Promise.all(['ada', 'carl'].map(homes.restore));
   await homes.expectSameResults(homes.contents.commands.map((shown) => ({ ...shown, home: `restored-${shown.home}` })));
   await expectSameExports('restored-carl');
+});
+
+test("the operator's attempt, which fails in the demo, reads a file that was uploaded without a seal", async () => {
+  const member = await unlockMemberHome({ home: homes.at('carl'), lock: { passphrase } });
+  onTestFinished(() => member.close());
+  const file = await openOuterLayer(homes.at('server'), { passphrase }, member, homes.contents.unsold);
+  expect(await tryToRead(file)).toContain('time');
+});
+
+test('both sides see that the operator could read a trade without a seal', async () => {
+  for (const [home, noun] of [
+    ['ada', 'offer'],
+    ['carl', 'purchase'],
+  ] as const)
+    expect(await homes.run(home, noun, 'protection', homes.contents.offers.paid)).toMatch(/uploaded\s+without\s+a\s+seal/);
 });
 
 test('the purchase whose price is locked ends', () => confirm(homes.contents.offers.bought, 'bought.csv'));

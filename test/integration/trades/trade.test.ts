@@ -419,7 +419,7 @@ describe('a sale', () => {
     expect((await protectionOf(buyer, bad)).sale).toEqual(['done', 'failed', 'skipped']);
     const unseen = await protectionOf(owner, good);
     expect(unseen.sale).toEqual(['unknown', 'unknown', 'done']);
-    expect(unseen.text).toMatch(/single readings are only checked on delivery/);
+    expect(unseen.text).toMatch(/check the data only if the buyer complains.*single readings are only checked on delivery/);
   });
 
   test('is delivered by two proxies, or by the PKG if only one proxy is left', async () => {

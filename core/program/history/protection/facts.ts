@@ -14,9 +14,13 @@ import { claimIn } from '../../../platform/rules/market/preview-claim.ts';
 import type { Network, TradeMarket } from '../../../platform/rules/network/network-file.ts';
 import type { ContractProof } from '../../../proofs/proof.ts';
 import { loadPurchase } from '../../../trade/buyer/purchases.ts';
+import { datasets } from '../../../trade/datasets/datasets.ts';
+import { readableDatasetFinder } from '../../../trade/datasets/unsealed-uploads.ts';
 import type { OfferView } from '../../../trade/operations/offers.ts';
-import type { KeyDelivery } from '../../../trade/rules/purchase-workflow.ts';
+import { type DatasetWork, datasetDocument, isReadableByOperator } from '../../../trade/rules/datasets/dataset-record.ts';
+import type { BoughtWork, KeyDelivery } from '../../../trade/rules/purchase-workflow.ts';
 import { saleDocument } from '../../../trade/rules/sale-record.ts';
+import { hasTag } from '../../../trade/rules/seals/sale-facts.ts';
 import { withSeal } from '../trades/offer-views.ts';
 import { eventsOfSteps, readTimeline, type TradeEvents } from './events.ts';
 import { readTradeTests, type TradeTests, withTestRecords } from './tests.ts';
@@ -33,6 +37,10 @@ export interface TradeFacts {
    * Only the home's own records can be trusted, because the operator can forge the chain.
    */
   readonly sealedBy: 'home' | 'chain' | null;
+  /** Whether the owner's home knows an upload of these readings without a seal, which may be another file. */
+  readonly isMarkedReadable: boolean;
+  /** Whether a complaint has given the judges the keys. An owner sees that only through a verdict against the owner. */
+  readonly hasComplaint: boolean;
   readonly hasPreview: boolean;
   /** The public inputs with which the market verified the offer's proof. */
   readonly signals: readonly bigint[] | null;
@@ -62,6 +70,7 @@ export async function collectFacts(member: MemberContext, offer: OfferView): Pro
   const call = offerData === undefined ? null : decodeOfferCall(offerData);
   const signers = call && market && receiptSigners(call, network.chain.chainId, market);
   const purchase = offer.side === 'consumer' ? await loadPurchase(openHome, offer.offerId) : undefined;
+  const dataset = offer.side === 'owner' ? await openHome.record(datasetDocument(offer.datasetId)) : undefined;
   const tests = await readTradeTests(events, network);
   return {
     offer,
@@ -69,7 +78,14 @@ export async function collectFacts(member: MemberContext, offer: OfferView): Pro
     isOffline: calls === null,
     events,
     market,
-    sealedBy: await sealedBy(member, offer),
+    sealedBy: await sealedBy(member, offer, { dataset, purchase }, offered?.args.words ?? ''),
+    isMarkedReadable:
+      dataset !== undefined &&
+      (await readableDatasetFinder(openHome.documents, await datasets(openHome)).then((isReadable) => isReadable(dataset))),
+    hasComplaint:
+      offer.outcome === 'at-fault' ||
+      offer.record?.complaint !== undefined ||
+      (purchase?.state === 'ended' && purchase.hadComplaint === true),
     hasPreview: offered !== undefined && claimIn(offered.args.words) !== null,
     signals: publicSignals(events),
     proof: call?.statement.proof ?? null,
@@ -103,8 +119,17 @@ function payerOf(data: string): TradeFacts['paidBy'] {
   return decodeCall('tradeMarket', 'confirm', data) === null ? 'judge' : 'buyer';
 }
 
-async function sealedBy(member: MemberContext, { sealed, ...offer }: OfferView): Promise<TradeFacts['sealedBy']> {
-  if (!sealed) return null;
-  const sale = await member.openHome.documents.load(saleDocument(offer.offerId));
-  return sale?.listed?.seal || (await withSeal(member, offer)).sealed ? 'home' : 'chain';
+async function sealedBy(
+  member: MemberContext,
+  { sealed, ...offer }: OfferView,
+  { dataset, purchase }: { readonly dataset: DatasetWork | undefined; readonly purchase: BoughtWork | undefined },
+  offerText: string,
+): Promise<TradeFacts['sealedBy']> {
+  if (sealed) {
+    const sale = await member.openHome.documents.load(saleDocument(offer.offerId));
+    return sale?.listed?.seal || (await withSeal(member, offer)).sealed ? 'home' : 'chain';
+  }
+  if (dataset !== undefined) return isReadableByOperator(dataset) ? null : 'home';
+  if (purchase?.sale?.innerKey || (purchase?.state === 'ended' && purchase.hadSeal)) return 'home';
+  return hasTag(offerText) ? 'chain' : null;
 }

@@ -39,7 +39,7 @@ export function describeEncryption(facts: TradeFacts): StepReport {
   if (record === undefined) return notRecorded(facts);
   const summary =
     facts.sealedBy === 'home'
-      ? say`The owner sealed the data for its partners and encrypted it, so neither storage nodes nor authorities can read it.`
+      ? say`The owner sealed the data and encrypted it again, on its own computer. The key to the seal comes only with an offer, so the keys of storage nodes and authorities do not open the file.`
       : say`The owner encrypted the data on its own computer, so the storage nodes got a file that they cannot read.`;
   const details = [
     textDetail(say`Method`, say`AES-256-GCM encrypts the file. Its key is encrypted for an identity that belongs only to this dataset.`),
@@ -91,8 +91,8 @@ export function describeProof(facts: TradeFacts): StepReport {
   return { state: 'done', summary, details: [...details, ...describeInputs(signals)] };
 }
 
-function describeDisclosure({ sealedBy }: TradeFacts): Sentence {
-  return sealedBy === null
+function describeDisclosure({ offer }: TradeFacts): Sentence {
+  return !offer.sealed
     ? say`Members see the titles, units and precision of the proved columns, and what the owner states, such as rows and time range.`
     : say`Members see the titles, units and precision of the proved columns, and the period of a feed's delivery.`;
 }

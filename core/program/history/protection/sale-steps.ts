@@ -130,11 +130,13 @@ export function describePayment(facts: TradeFacts): StepReport {
   return { state: 'done', summary: describePaid(facts), event: ended, details };
 }
 
-function describePaid({ offer, paidBy, sealedBy }: TradeFacts): Sentence {
+function describePaid({ offer, paidBy, hasComplaint }: TradeFacts): Sentence {
+  if (paidBy === 'judge' && offer.sealed)
+    return say`The buyer did not confirm, so the authorities closed this free trade without checking the sealed data.`;
   if (paidBy === 'judge')
-    return sealedBy === null
-      ? say`The buyer did not confirm, so the authorities decrypted and checked the data, and decided for the owner.`
-      : say`The buyer did not confirm, so the authorities closed this free trade without checking the sealed data.`;
+    return hasComplaint
+      ? say`The buyer complained, but the authorities decided for the owner.`
+      : say`The buyer did not confirm, so the authorities decided for the owner. They check the data only if the buyer complains.`;
   if (isFree(offer.price)) return say`The data was free, so the contract only recorded the end of the trade, which all members can see.`;
   return paidBy === 'buyer'
     ? say`The contract held the price until the buyer confirmed, and then paid the owner, as all members can see.`

@@ -66,7 +66,7 @@ function testSteps(facts: TradeFacts): ProtectionStep[] {
   return [stepView('tests', say`Proof of the quality tests`, say`Zero-knowledge proof (Groth16)`, describeTestProofs(facts, facts.tests))];
 }
 
-function describeParties({ sealedBy, hasPreview }: TradeFacts): ProtectionView['parties'] {
+function describeParties({ sealedBy, hasComplaint, hasPreview }: TradeFacts): ProtectionView['parties'] {
   const buyerSees = hasPreview ? say`Sees only a preview until it accepts the offer` : say`Sees no reading until it accepts the offer`;
   const authoritiesSee = {
     home: say`Issue keys, but cannot open the seal`,
@@ -77,13 +77,17 @@ function describeParties({ sealedBy, hasPreview }: TradeFacts): ProtectionView['
     { id: 'owner', title: say`Owner`, sees: say`Has the readings` },
     { id: 'contract', title: say`Contract on the blockchain`, sees: say`Sees hashes and proofs, but no reading` },
     { id: 'storage', title: say`Storage nodes`, sees: say`See only encrypted data` },
-    { id: 'authorities', title: say`Authorities`, sees: authoritiesSee[sealedBy ?? 'nobody'] },
+    {
+      id: 'authorities',
+      title: say`Authorities`,
+      sees: hasComplaint ? say`Issue keys, and could decrypt the data to judge this sale` : authoritiesSee[sealedBy ?? 'nobody'],
+    },
     { id: 'buyer', title: say`Buyer`, sees: buyerSees },
   ];
 }
 
 function limitsOfProof(facts: TradeFacts): Sentence[] {
-  const { offer, market, network, sealedBy } = facts;
+  const { offer, market, network } = facts;
   const limits = [say`A proof cannot show that readings are genuine.`];
   if (offer.checkOnDelivery)
     limits.push(
@@ -91,7 +95,7 @@ function limitsOfProof(facts: TradeFacts): Sentence[] {
     );
   else if (hasUnprovedConditions(facts))
     limits.push(say`Some of the conditions are only checked against the readings on delivery, because the proofs do not cover them.`);
-  if (sealedBy !== null)
+  if (offer.sealed)
     limits.push(say`The proof covers only the public conditions. By default, a sealed share proves only that the data has timestamps.`);
   const possibleMarkets = market === undefined ? network.markets : [market];
   if (possibleMarkets.every(({ ceremony }) => ceremony === undefined))
@@ -112,7 +116,7 @@ function limitsOfTests({ offer, tests }: TradeFacts): Sentence[] {
 
 function limitsOfNetwork(facts: TradeFacts): Sentence[] {
   const { chain, closed } = facts.network;
-  const limits = [describeReaders(facts)];
+  const limits = describeReaders(facts);
   if (!closed) limits.push(say`Anybody who reaches the blockchain can see as much of this trade as the other members.`);
   if (chain.genesisHash === null)
     limits.push(say`This network uses an external blockchain. Vouchsafe trusts its nodes, and cannot show who signed a block.`);
@@ -121,12 +125,25 @@ function limitsOfNetwork(facts: TradeFacts): Sentence[] {
 
 export const sealLimit = say`The seal keeps the operator out only if the owner confirmed each partner with the code from that partner's screen, and not just by name.`;
 
-function describeReaders({ network, market, sealedBy }: TradeFacts): Sentence {
-  if (sealedBy === 'home') return sealLimit;
-  if (sealedBy === 'chain') return say`The offer says that the data is sealed, but this computer has no record of its own to confirm that.`;
+function describeReaders({ offer, network, market, sealedBy, isMarkedReadable, hasComplaint }: TradeFacts): Sentence[] {
+  const readers: Sentence[] = [];
+  if (isMarkedReadable) readers.push(say`The operator could read some of these readings, because they were also uploaded without a seal.`);
+  if (hasComplaint) readers.push(say`The authorities could read this data, because they need its keys to judge a complaint.`);
+  if (sealedBy === 'chain')
+    readers.push(say`The offer says that the data is sealed, but this computer has no record of its own to confirm that.`);
+  if (offer.sealed) return sealedBy === 'home' ? [...readers, sealLimit] : readers;
+  if (sealedBy !== null) {
+    readers.push(
+      say`Everybody who got an offer of this data has the key to its seal, and could pass that key to the operator. The operator can also pose as a buyer, and read what it is offered without paying.`,
+    );
+    if (!hasComplaint) readers.push(say`A buyer who complains lets the authorities read the data. The owner is not told of a complaint.`);
+    return readers;
+  }
   const { names, needed } = judgesOf(network);
   const hasSingleAuthority = needed === 1 || (market !== undefined && soleJudgeOf(network, market.address) !== null);
-  return hasSingleAuthority
-    ? say`The operator could read this data, because it runs the service that issues the keys.`
-    : say`${needed} of the ${names.length} authorities together could read this data.`;
+  return [
+    hasSingleAuthority
+      ? say`This data was uploaded without a seal. The operator could read it, because it runs the service that issues the keys.`
+      : say`This data was uploaded without a seal, so ${needed} of the ${names.length} authorities together could read it.`,
+  ];
 }
