@@ -5,14 +5,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Hex, toHex } from '../../../core/base/bytes.ts';
-import { type MessageKey, messageKeyFrom } from '../../../core/crypto/message-box.ts';
+import { messageKeyFrom } from '../../../core/crypto/message-box.ts';
 import { columnsHash } from '../../../core/features/listings/rules/delivery.ts';
 import { orderIn } from '../../../core/features/listings/rules/order.ts';
 import { partnerKeyOf } from '../../../core/features/listings/rules/seals/partner-key.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { deliveryIn } from '../../../core/platform/rules/market/delivery-claim.ts';
 import { unlockMemberHome } from '../../../core/program/home/home-opening.ts';
-import { innerKeyOf, openInnerKey } from '../../../core/trade/rules/seals/inner-key.ts';
+import { innerKeyOf } from '../../../core/trade/rules/seals/inner-key.ts';
 import { lock, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
 import { curiousOperator, recordTraffic } from '../../kit/networks/curious-operator.ts';
 import { paySilentSale } from '../../kit/networks/judges.ts';
@@ -96,25 +96,11 @@ async function offersOf(listingId: string) {
   return items.filter(({ requestId }) => requests.some((request) => request.requestId === requestId)).reverse();
 }
 
-/** Tries the operator's secrets as inner keys, and as keys of the boxes of `offers`. */
-async function readWith(datasetId: Hex, offers: Awaited<ReturnType<typeof offersOf>>, ...more: MessageKey[]) {
-  const innerKeys = [...operator.secrets];
-  for (const key of [...operator.secrets.map(messageKeyFrom), ...more])
-    for (const { offerId, words } of offers) innerKeys.push((await openInnerKey(key, offerId, words)) ?? key.privateKey);
-  return operator.read(datasetId, [...new Set(innerKeys)]);
-}
-
-function isInTraffic(secret: Uint8Array | string): boolean {
-  const bytes = Buffer.from(secret);
-  const all = traffic.bytes();
-  return [bytes, bytes.toString('hex')].some((form) => all.includes(form));
-}
-
 const send = (hour: number) => sendLines(source, `press spindleheat=${hour} ${3600 * (firstHour + hour)}`);
 
 test('the operator cannot read a share with a price, and both sides are told who can', async () => {
   const { offer, shareId } = await shareDataset('coolant', 'Priced', '--price', '1');
-  expect(await readWith(offer.datasetId, [offer])).toBeNull();
+  expect(await operator.readWithOffers(offer.datasetId, [offer])).toBeNull();
   expect(await operator.read(offer.datasetId, [innerKeyOf(owner.account, offer.datasetId)])).toEqual(['time', 'coolant (kPa)']);
   expect(JSON.parse(offer.words)).toMatchObject({ extent: { rows: 2 }, rounding: { count: 1 } });
   for (const side of [plant, maker])
@@ -131,14 +117,14 @@ test('the operator cannot read a share with a price, and both sides are told who
 test('the operator cannot read a sealed dataset, whose offer and size say nothing about its table', async () => {
   const { offer, shareId } = await shareDataset('hydraulics', 'Maker');
   const innerKey = innerKeyOf(owner.account, offer.datasetId);
-  expect(await readWith(offer.datasetId, [offer])).toBeNull();
+  expect(await operator.readWithOffers(offer.datasetId, [offer])).toBeNull();
   expect(await operator.read(offer.datasetId, [innerKey])).toEqual(['time', 'hydraulics (kPa)']);
 
   expect(Object.keys(JSON.parse(offer.words)).sort()).toEqual(['columns', 'price', 'seal', 'terms', 'version']);
   expect(JSON.parse(offer.words).columns).toMatchObject([{ title: 'time' }]);
   expect((await spy.chain.dataRecord(offer.datasetId))?.ciphertextSize).toBe(8288n);
-  expect(isInTraffic(JSON.parse(offer.words).seal.box)).toBe(true);
-  expect([innerKey, 'hydraulics', '"kPa"'].filter(isInTraffic)).toEqual([]);
+  expect(traffic.includes(JSON.parse(offer.words).seal.box)).toBe(true);
+  expect([innerKey, 'hydraulics', '"kPa"'].filter(traffic.includes)).toEqual([]);
 
   expect((await plant.share(shareId)).readers).toEqual({ level: 'partners', text: 'Only you and Maker can read this.' });
   expect(await maker.share(shareId)).toMatchObject({ sealed: true, readers: { level: 'partners' } });
@@ -172,7 +158,7 @@ test('if a partner is confirmed by name, all sides see that this relies on the a
 
   for (const { table } of [forMaker, forLab]) await expect.poll(() => rowsIn(table), patiently).toHaveLength(2);
   for (const { words } of await offersOf(feedId)) expect(deliveryIn(words)).toMatchObject({ units: [], columns: columnsHash([]) });
-  expect(isInTraffic('pindleheat')).toBe(false);
+  expect(traffic.includes('pindleheat')).toBe(false);
   expect(await plant.tries('feed', 'change', 'press', '--price', '1')).toMatchObject({ error: { code: 'LISTING_INVALID' } });
   const promise = ['feed', 'change', 'press', '--between', `${(await plant.cli('feed', 'show', 'press')).columns[0].title}=0..9`];
   expect(await plant.tries(...promise)).toMatchObject({ error: { code: 'SHARE_NEEDS_CONSENT' } });
@@ -194,9 +180,9 @@ test("a replaced enrolment key or an ended partner's keys decrypt no later perio
   const offers = await offersOf(feedId);
   const { datasetId, offerId } = offers.at(-1) as (typeof offers)[number];
   const ended = [partnerKeyOf(labKeys.account, feedId), labKeys.messageKey];
-  expect(await readWith(datasetId, offers, replaced, ...ended)).toBeNull();
-  expect(await readWith(earlier[0]?.datasetId as Hex, offers, ...ended)).toHaveLength(2);
-  expect(isInTraffic(innerKeyOf(owner.account, datasetId))).toBe(false);
+  expect(await operator.readWithOffers(datasetId, offers, replaced, ...ended)).toBeNull();
+  expect(await operator.readWithOffers(earlier[0]?.datasetId as Hex, offers, ...ended)).toHaveLength(2);
+  expect(traffic.includes(innerKeyOf(owner.account, datasetId))).toBe(false);
 
   await scene.stopStorageNodes();
   await paySilentSale({ ...scene, wait: (seconds) => skip(1000 * seconds) }, offerId);

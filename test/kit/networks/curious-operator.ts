@@ -6,22 +6,16 @@ import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { Wallet } from 'ethers';
 import { assert } from '../../../core/base/assert.ts';
-import { ByteSource } from '../../../core/base/byte-source.ts';
 import { fromHex, type Hex, toHex } from '../../../core/base/bytes.ts';
-import { decodeTwins } from '../../../core/crypto/authority-encodings.ts';
-import { decodeSourceContext } from '../../../core/crypto/context.ts';
-import { fileLabelOf } from '../../../core/crypto/file-stream.ts';
-import { decapsulate } from '../../../core/crypto/identity-encryption.ts';
-import { makeKeyPart } from '../../../core/crypto/key-parts.ts';
-import { decodeHeader } from '../../../core/crypto/scheme-encodings.ts';
+import { type MessageKey, messageKeyFrom } from '../../../core/crypto/message-box.ts';
 import { type DocumentLock, openDocument } from '../../../core/crypto/sealed-document.ts';
-import { readManifest } from '../../../core/dataset/table/payload.ts';
+import { openOuterLayer, tryToRead } from '../../../core/demo/operator-attempt.ts';
 import { systemSealing } from '../../../core/platform/home/argon2id.ts';
 import { HomeStore } from '../../../core/platform/home/home-store.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { contractDomain, enrolmentTypes } from '../../../core/platform/rules/membership/enrolment.ts';
-import type { TableKey } from '../../../core/platform/tables/payload-file.ts';
 import { readPayload } from '../../../core/platform/tables/payload-file.ts';
+import { openInnerKey } from '../../../core/trade/rules/seals/inner-key.ts';
 
 /** Records every byte that a server of this process receives or sends. */
 export function recordTraffic() {
@@ -38,7 +32,11 @@ export function recordTraffic() {
     all.push(streams.received, streams.sent);
   };
   subscribe('net.server.socket', onSocket);
-  return { bytes: () => Buffer.concat(all.flat()), stop: () => unsubscribe('net.server.socket', onSocket) };
+  const bytes = () => Buffer.concat(all.flat());
+  /** Whether a secret was sent, as it is or in hexadecimal. */
+  const includes = (secret: Uint8Array | string) =>
+    [Buffer.from(secret), Buffer.from(secret).toString('hex')].some((form) => bytes().includes(form));
+  return { bytes, includes, stop: () => unsubscribe('net.server.socket', onSocket) };
 }
 
 /** `spy` is an ordinary membership of the operator, through which it reads the chain. */
@@ -50,55 +48,35 @@ export async function curiousOperator(networkHome: string, lock: DocumentLock, s
     for (const [name, sealed] of snapshot.documents)
       documents.set(`${home}/${name}`, Object(await openDocument(systemSealing, name, { key: snapshot.key }, sealed)));
   }
-  const { engine, parameters, random, chain, network } = spy;
+  const { chain, network } = spy;
   const accountKey = documents.get('pkg/pkg-authority')?.enrolmentKey as Hex;
-  const [held] = (documents.get('pkg/authority-shares')?.shares ?? []) as { published: Hex; share: Hex }[];
-  assert(held !== undefined, 'the authority holds the whole secret');
-  const share = { twins: decodeTwins(engine, fromHex(held.published).subarray(0, 192)), share: engine.decodeG2(fromHex(held.share)) };
+  const outerLayer = (datasetId: Hex) => openOuterLayer(networkHome, lock, spy, datasetId);
 
-  /** Removes the paper's encryption, as a judge does. */
-  const outerLayer = async (datasetId: Hex): Promise<TableKey & { readonly path: string }> => {
-    const record = await chain.dataRecord(datasetId);
-    const [proxy] = spy.proxies(spy.keysOf(0));
-    assert(record !== null && proxy !== undefined, 'the dataset is recorded');
-    const stored = await proxy.getHeader(record.headerHash);
-    const context = decodeSourceContext(stored.context);
-    const key = decapsulate(
-      engine,
-      parameters,
-      makeKeyPart(engine, share, context.ownerIdentity, random),
-      decodeHeader(engine, stored.header),
-      context,
-    );
-    assert(key !== null, 'the operator can make the key of every identity');
-    return { key, label: fileLabelOf(context), path: join(networkHome, 'proxy-1', 'ciphertexts', record.ciphertextHash.slice(2)) };
-  };
+  /** Every value of 32 bytes in the documents of the authority, the storage nodes and the operator. */
+  const secrets = [...new Set(JSON.stringify([...documents.values()]).match(/\b0x[0-9a-f]{64}\b/g))].map((hex) => fromHex(hex as Hex));
+
+  /** Returns the column titles of a dataset, or null if it is sealed and none of `innerKeys` opens it. */
+  async function read(datasetId: Hex, innerKeys: readonly Uint8Array[]): Promise<string[] | null> {
+    const outer = await outerLayer(datasetId);
+    return tryToRead({ ...outer, guesses: [...outer.guesses, ...innerKeys] });
+  }
 
   return {
-    /** Every value of 32 bytes in the documents of the authority, the storage nodes and the operator. */
-    secrets: [...new Set(JSON.stringify([...documents.values()]).match(/\b0x[0-9a-f]{64}\b/g))].map((hex) => fromHex(hex as Hex)),
+    secrets,
+    read,
+
+    /** Tries the operator's secrets as inner keys. Also tries them, and `more`, as keys of the boxes in `offers`. */
+    async readWithOffers(datasetId: Hex, offers: readonly { offerId: bigint; words: string }[], ...more: MessageKey[]) {
+      const innerKeys = [...secrets];
+      for (const key of [...secrets.map(messageKeyFrom), ...more])
+        for (const { offerId, words } of offers) innerKeys.push((await openInnerKey(key, offerId, words)) ?? key.privateKey);
+      return read(datasetId, [...new Set(innerKeys)]);
+    },
 
     /** Returns the whole decrypted content of a dataset. `innerKey` is used only if the dataset is sealed. */
     async payload(datasetId: Hex, innerKey: Uint8Array): Promise<Buffer> {
       const { path, ...outer } = await outerLayer(datasetId);
       return readPayload(path, { ...outer, innerKey }, undefined, ({ pieces }) => buffer(pieces));
-    },
-
-    /** Returns the column titles of a dataset, or null if it is sealed and none of `innerKeys` opens it. */
-    async read(datasetId: Hex, innerKeys: readonly Uint8Array[]): Promise<string[] | null> {
-      const { path, ...outer } = await outerLayer(datasetId);
-      const titles = (innerKey: Uint8Array) =>
-        readPayload(path, { ...outer, innerKey }, undefined, async ({ pieces }) => {
-          const { columns } = await readManifest(new ByteSource(pieces, () => new Error('the payload is truncated')));
-          return columns.map(({ title }) => title);
-        });
-      for (const innerKey of innerKeys)
-        try {
-          return await titles(innerKey);
-        } catch (error) {
-          if ((error as { code?: string }).code !== 'FILE_CHANGED') throw error;
-        }
-      return null;
     },
 
     /** Enrols a member's pseudonym again, with a message key of the operator. */
