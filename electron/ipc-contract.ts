@@ -43,7 +43,7 @@ import {
 } from '../core/platform/operations/shapes.ts';
 import { backupRhythm, daySpans, scheduleView } from '../core/platform/operations/unattended.ts';
 import { statedName } from '../core/platform/rules/membership/admission.ts';
-import { evidenceView } from '../core/program/operations/evidence.ts';
+import { comparisonView, evidenceView } from '../core/program/operations/evidence.ts';
 import { operations } from '../core/program/operations/table.ts';
 import { dryRunView, requirementDescriptionView } from '../core/trade/operations/requests.ts';
 import {
@@ -361,6 +361,7 @@ export const contract = {
     inspectionView,
   ),
   'evidence.verify': mainAtFirstStart.task(evidenceFiles, evidenceView),
+  'evidence.compare': mainAtFirstStart.task(evidenceFiles.extend({ otherFile: fileToken }), comparisonView),
   /** Shows a save dialog, verifies the evidence again, and writes its table. */
   'evidence.export': mainAtFirstStart.task(evidenceFiles.extend({ format: z.enum(exportFormats) }), savedFile),
 

@@ -4,6 +4,7 @@ export const exportCodes = {
   EVIDENCE_FALSE: 'The evidence fails one of its checks.',
   EVIDENCE_NEWER_VERSION: 'The evidence was saved by a newer version of Vouchsafe.',
   EVIDENCE_NOT_AVAILABLE: 'Vouchsafe cannot save the requested evidence for this trade.',
+  EVIDENCE_NOT_COMPARABLE: 'Two evidence files cannot be compared, because one has no data, or both prove the same trade.',
   EVIDENCE_OTHER_NETWORK: 'The trade belongs to another network, or your network file is older than the trade.',
   EVIDENCE_TABLE_LARGE: 'The table in the evidence is so large that Vouchsafe asks before it checks the table.',
   EVIDENCE_UNREADABLE: 'The file is not an evidence file, or is damaged.',

@@ -21,6 +21,7 @@ type Dependency = { readonly flags: readonly string[] } & ({ readonly needs: str
 
 export const dependencies: Readonly<Record<string, readonly Dependency[]>> = {
   demo: [{ flags: ['--feed'], notWith: '--companies' }],
+  'evidence compare': [{ flags: ['--home'], notWith: '--network' }],
   'evidence verify': [{ flags: ['--home'], notWith: '--network' }],
   'feed add': [{ flags: ['--listed', '--yes'], needs: '--template' }],
   'fleet acknowledge': [{ flags: ['--all'], notWith: '--machine' }],

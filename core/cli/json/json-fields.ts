@@ -65,7 +65,7 @@ import { viewerOutline, viewerStatistics } from '../../platform/operations/viewe
 import { webhookView } from '../../platform/operations/webhook.ts';
 import { auditorSchema } from '../../platform/rules/chain/auditors.ts';
 import { confirmationsSchema } from '../../platform/rules/network/confirmations.ts';
-import { evidenceView } from '../../program/operations/evidence.ts';
+import { comparisonView as evidenceComparison, evidenceView } from '../../program/operations/evidence.ts';
 import { activityView, outboxView, personView } from '../../program/operations/history.ts';
 import { holderView } from '../../program/operations/holders.ts';
 import { checkResult, protectionStep, protectionView } from '../../program/operations/protection.ts';
@@ -453,6 +453,7 @@ const declarations = {
     '`anchor` is the newest verified block. `conflict` has the blocks of a fork with their votes; save it before `--reset`.',
   ),
   'network use': object(usedFileView.shape, '`addresses` are the hosts and ports of the chain.'),
+  'network resume-proofs': object({ wasStopped: flag }),
   'network allow': object({ addresses: z.array(z.string()) }),
   'network reconcile': object(
     {
@@ -838,6 +839,10 @@ const declarations = {
   'evidence verify': object(
     { ...evidenceView.shape, savedData: textOrNull },
     'The exit status is 1 if a check fails, and 2 if the rest must be looked up on an external chain.',
+  ),
+  'evidence compare': object(
+    evidenceComparison.shape,
+    '`exclusiveUntil` is null unless the trade was exclusive. The exit status is that of `evidence verify`, also if the tables are equal.',
   ),
   'offer protection': protection,
   'purchase protection': protection,

@@ -1,7 +1,7 @@
 /**
  * Implements `vouchsafe evidence verify`, which checks a file with the proofs of one finished trade. It needs no home and no connection,
  * only the user's own copy of the signed network file. It prints the trade, the checks that passed, and what the file does not prove. The
- * exit status is 2 if some facts must still be looked up on an external chain.
+ * exit status is 2 if some facts must still be looked up on an external chain. `evidence compare` checks two such files, and compares their tables.
  */
 import { join, resolve } from 'node:path';
 import { isAppError } from '../../base/app-error.ts';
@@ -10,8 +10,9 @@ import { english, say } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { textFile } from '../../platform/system/text-file.ts';
 import { exportFormatOf } from '../../platform/tables/export/export-table.ts';
+import { compareEvidence } from '../../program/evidence/compare.ts';
 import { describeConditions } from '../../program/evidence/rules/report.ts';
-import { type Verification, verifyEvidence } from '../../program/evidence/verify.ts';
+import { verifyEvidence } from '../../program/evidence/verify.ts';
 import type { EvidenceView } from '../../program/operations/evidence.ts';
 import { argumentInvalid } from '../input/arguments.ts';
 import { announce } from '../input/questions.ts';
@@ -29,9 +30,7 @@ interface VerifyOptions {
 export async function verify(file: string, options: VerifyOptions): Promise<void> {
   const savedData = options.saveData ?? null;
   const saveData = savedData === null ? undefined : { path: resolve(savedData), format: exportFormatOf(savedData, false), replaces: false };
-  const networkFile = await textFile(networkPath(options), say`the network file`);
-  printToTerminal('Verifying ...');
-  const view = await verifyAfterAsking({ path: file, networkFile, saveData, acceptLarge: options.yes });
+  const view = await verifyAfterAsking(options, (common, signal) => verifyEvidence({ ...common, path: file, saveData }, { signal }));
   addResult('evidence verify', { ...view, savedData });
 
   printTrade(view);
@@ -42,6 +41,25 @@ export async function verify(file: string, options: VerifyOptions): Promise<void
   if (view.verdict === 'needs-chain') setExitCode(2);
 }
 
+export async function compare(path: string, otherPath: string, options: VerifyOptions): Promise<void> {
+  const view = await verifyAfterAsking(options, (common, signal) => compareEvidence({ ...common, path, otherPath }, { signal }));
+  addResult('evidence compare', view);
+  for (const { file, offerId, owner, buyer, boughtAt, exclusiveUntil, summary } of view.trades) {
+    printFields({
+      File: visibleLine(file),
+      Offer: offerId,
+      Owner: owner,
+      Buyer: buyer,
+      Bought: boughtAt === null ? 'see the external chain' : formatSeconds(boughtAt),
+      Exclusive: exclusiveUntil === null ? 'no' : `until ${formatSeconds(exclusiveUntil)}`,
+      Outcome: visibleLine(english(summary)),
+    });
+    print('');
+  }
+  print(...view.findings.map((finding) => visibleLine(english(finding))));
+  if (view.trades.some(({ verdict }) => verdict === 'needs-chain')) setExitCode(2);
+}
+
 function networkPath({ network, home }: VerifyOptions): string {
   if (network !== undefined) return network;
   if (home !== undefined) return join(home, 'network.json');
@@ -49,18 +67,23 @@ function networkPath({ network, home }: VerifyOptions): string {
 }
 
 /** Asks a user at a terminal before it checks a very large table. A script gets a warning, and the check continues. */
-async function verifyAfterAsking(verification: Verification): Promise<EvidenceView> {
+async function verifyAfterAsking<View>(
+  options: VerifyOptions,
+  check: (common: { networkFile: string; acceptLarge: boolean }, signal: AbortSignal) => Promise<View>,
+): Promise<View> {
+  const networkFile = await textFile(networkPath(options), say`the network file`);
+  printToTerminal('Verifying ...');
   // A stop signal must wait until the temporary table and a half-written export are removed.
-  const attempt = (asked: Verification) => abortingOnStop((signal) => verifyEvidence(asked, { signal }));
+  const attempt = (acceptLarge: boolean) => abortingOnStop((signal) => check({ networkFile, acceptLarge }, signal));
   try {
-    return await attempt(verification);
+    return await attempt(options.yes ?? false);
   } catch (error) {
     if (!isAppError(error, 'EVIDENCE_TABLE_LARGE')) throw error;
     const warning = `${english(error.sentences.what)} Ctrl-C stops the check.`;
     // A script can have a terminal too, for example in a container.
     if (invocation().isJson) warn(warning);
     else await announce(warning, 'Check it now?');
-    return attempt({ ...verification, acceptLarge: true });
+    return attempt(true);
   }
 }
 

@@ -7,6 +7,7 @@ import { setImmediate } from 'node:timers/promises';
 import { bn254 } from '@noble/curves/bn254.js';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
+import type { Table } from '../../dataset/table/table.ts';
 import { readJoiningFile } from '../../features/fleets/rules/joining-file.ts';
 import { VerificationError } from '../../ledger/chain-verifier.ts';
 import { verifyProof } from '../../platform/proving/snarkjs-prover.ts';
@@ -45,7 +46,23 @@ export interface Verification {
  * @throws AppError `EVIDENCE_FALSE`, `EVIDENCE_UNREADABLE`, `EVIDENCE_OTHER_NETWORK`, `EVIDENCE_NEWER_VERSION`, `EVIDENCE_WITHOUT_DATA`,
  * and `EVIDENCE_TABLE_LARGE` before any long check
  */
-export async function verifyEvidence(verification: Verification, options: TransferOptions = {}): Promise<EvidenceView> {
+export function verifyEvidence(verification: Verification, options: TransferOptions = {}): Promise<EvidenceView> {
+  return withVerified(verification, options, async ({ view }) => view);
+}
+
+export interface Verified {
+  readonly view: EvidenceView;
+  readonly trade: RecordedTrade;
+  /** Null if the file has no data. */
+  readonly table: Table | null;
+}
+
+/** Calls `use` once every check has passed. The table can be read only during that call. @throws the errors of {@link verifyEvidence} */
+export async function withVerified<Result>(
+  verification: Verification,
+  options: TransferOptions,
+  use: (verified: Verified) => Promise<Result>,
+): Promise<Result> {
   const { path, networkFile, saveData, acceptLarge = false } = verification;
   const signed = readNetworkFile(readJoiningFile(networkFile).network);
   const file = await KeyedFile.open({ path, key: null }).catch((cause: unknown) => {
@@ -59,18 +76,17 @@ export async function verifyEvidence(verification: Verification, options: Transf
     await archive.compare(evidenceFiles(evidence, trade), evidence.table !== null);
     if (evidence.table === null) {
       await verifyProofs(trade, options);
-      return describeEvidence(evidence, trade, signed, null);
+      return await use({ view: describeEvidence(evidence, trade, signed, null), trade, table: null });
     }
     const expected = { trade, ...evidence.table };
     // The table is unpacked before the proofs are checked, because thousands of proofs would delay the question about its size.
-    const checked = await withUnpackedTable(archive.table(), { acceptLarge, signal: options.signal }, async (table, seed) => {
+    return await withUnpackedTable(archive.table(), { acceptLarge, signal: options.signal }, async (table, seed) => {
       await verifyProofs(trade, options);
       await requireTraded(table, seed, expected, options);
       const failed = await findFailedTests(table, trade, evidence.quality);
       if (saveData !== undefined) await exportTable(table, saveData, `Offer ${trade.offerId}, from its evidence`, options);
-      return { rows: table.rows, failed };
+      return use({ view: describeEvidence(evidence, trade, signed, { rows: table.rows, failed }), trade, table });
     });
-    return describeEvidence(evidence, trade, signed, checked);
   } catch (error) {
     throw error instanceof VerificationError ? falseEvidence(error.reason) : error;
   } finally {

@@ -49,6 +49,24 @@ export const evidenceView = z.strictObject({
 });
 export type EvidenceView = z.infer<typeof evidenceView>;
 
+/** The result of comparing the tables of two evidence files. dataset/table/compare.ts explains the counts. */
+export const comparisonView = z.strictObject({
+  trades: z.array(
+    evidenceView.pick({ verdict: true, offerId: true, owner: true, buyer: true, outcome: true, summary: true }).extend({
+      file: line(300),
+      /** Null on an external chain. */
+      boughtAt: seconds.nullable(),
+      exclusiveUntil: seconds.nullable(),
+    }),
+  ),
+  rows: z.array(z.int()),
+  common: z.int(),
+  columns: z.array(z.strictObject({ titles: z.array(line(300)), compared: z.int(), equal: z.int() })),
+  /** What the tables have in common, and what to do next. */
+  findings: z.array(localizedText),
+});
+export type ComparisonView = z.infer<typeof comparisonView>;
+
 export const evidenceOperations = {
   /** Lists what the evidence would reveal, without and with the traded data. `revealsWithData` is null if this home lacks the data. */
   'evidence.plan': holder.query(

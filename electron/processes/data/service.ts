@@ -27,6 +27,7 @@ import { SAMPLES_MAX } from '../../views.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
 
 const folder = z.strictObject({ path, key: hexOfLength(32) });
+const evidenceShape = z.strictObject({ path, networkFile: z.string(), acceptLarge: z.boolean().optional() });
 const viewShape = z.strictObject({ folder, method: z.enum(viewerMethods), request: z.unknown() });
 
 /**
@@ -39,12 +40,8 @@ const windowShapes = {
   'file.try': contract['file.try'].request.omit({ file: true }).extend({ path }),
   'file.advise': contract['file.advise'].request.omit({ file: true }).extend({ path }),
   'file.readInvitees': z.strictObject({ path }),
-  'evidence.verify': z.strictObject({
-    path,
-    networkFile: z.string(),
-    saveData: exportFile.optional(),
-    acceptLarge: z.boolean().optional(),
-  }),
+  'evidence.verify': evidenceShape.extend({ saveData: exportFile.optional() }),
+  'evidence.compare': evidenceShape.extend({ otherPath: path }),
 } as const;
 
 export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'peer' | 'log'>): Promise<StartedService> {
@@ -87,6 +84,13 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
     'evidence.verify': async (value: unknown, context: CallContext) => {
       const { verifyEvidence } = await import('../../../core/program/evidence/verify.ts');
       return verifyEvidence(windowShapes['evidence.verify'].parse(value), {
+        signal: context.signal,
+        onProgress: progressForStep('check', context).report,
+      });
+    },
+    'evidence.compare': async (value: unknown, context: CallContext) => {
+      const { compareEvidence } = await import('../../../core/program/evidence/compare.ts');
+      return compareEvidence(windowShapes['evidence.compare'].parse(value), {
         signal: context.signal,
         onProgress: progressForStep('check', context).report,
       });

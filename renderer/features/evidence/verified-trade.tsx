@@ -1,4 +1,5 @@
 /** Shows what verified evidence says about a trade: the facts, the checks that passed, and what is not proved. */
+import type { ReactNode } from 'react';
 import { nameForPeople } from '../../../core/dataset/table/exported.ts';
 import type { EvidenceView } from '../../../core/program/operations/evidence.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
@@ -9,7 +10,7 @@ import { SentenceList } from './sentence-list.tsx';
 /**
  * Shows the result of verifying a trade's evidence file: the outcome, the parties, the conditions, what was checked and what is not proved.
  */
-export function VerifiedTrade({ view }: { readonly view: EvidenceView }) {
+export function VerifiedTrade({ view, children }: { readonly view: EvidenceView; readonly children: ReactNode }) {
   const t = useTexts('evidence');
   const localize = useLocalizedText();
   const { price, rows, terms, licence, columns } = view;
@@ -49,6 +50,7 @@ export function VerifiedTrade({ view }: { readonly view: EvidenceView }) {
         </Notice>
       )}
       <KeyValueList items={facts} />
+      {children}
       <Section title={t('conditions')}>
         <ConditionRows words={view.conditions} belowName={ownersColumn} />
       </Section>

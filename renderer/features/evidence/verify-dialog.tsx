@@ -1,6 +1,7 @@
 /**
  * The dialog in which an auditor verifies a trade offline. The user chooses the trade's evidence file, and the signed file of the network
- * in which the trade took place, unless that is the user's own network. If the evidence includes the data, the user can save it as a table.
+ * in which the trade took place, unless that is the user's own network. If the evidence includes the data, the user can save it as a table,
+ * or compare it with that of other evidence.
  */
 import { FileDown } from 'lucide-react';
 import { useState } from 'react';
@@ -9,6 +10,7 @@ import { errorViewOf, useCall, useTask } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, Dialog, FileChoice, KeyValueList, Menu, Notice, Row, Stack, TaskProgress } from '../../ui/index.ts';
 import { useFormatItems } from '../received/saving.tsx';
+import { Comparison } from './comparison.tsx';
 import { VerifiedTrade } from './verified-trade.tsx';
 
 export default function VerifyDialog({ onClose }: { readonly onClose: () => void }) {
@@ -98,7 +100,9 @@ export default function VerifyDialog({ onClose }: { readonly onClose: () => void
         )}
         <TaskProgress task={exporting} />
         {savedPath && <Notice kind="success">{t('table.saved', { path: savedPath })}</Notice>}
-        {result !== undefined && <VerifiedTrade view={result} />}
+        {result !== undefined && (
+          <VerifiedTrade view={result}>{chosen && result.rows !== null && <Comparison first={chosen} />}</VerifiedTrade>
+        )}
       </Stack>
     </Dialog>
   );

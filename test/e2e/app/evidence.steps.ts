@@ -39,6 +39,9 @@ test('shows the trade and what is not proved, and saves the table', async () => 
   await running.window.getByRole('menuitem', { name: /^CSV/ }).first().click();
   await see('Its times are in UTC');
   expect(readFileSync(join(folder, 'table.csv'), 'utf8').trim().split('\n')).toHaveLength(3101);
+  await choose('Compare with other evidence', vector('paid.zip'), 'Both files prove the same trade');
+  await choose('Compare with other evidence', vector('refunded.zip'), 'Neither trade was exclusive');
+  expect(await checkWindow(running, 'evidence-compared')).toEqual([]);
   expect((await ask(running.window, 'app.get', {})).lock).toBe('first-start');
 });
 

@@ -79,7 +79,14 @@ beforeAll(async () => {
   // 3,100 rows need two proofs of readings.
   paid = await makeOffer(await publishDataset(3100), '--price', '5');
   await replaceValidator(net.validator.rpcUrl, net.treasury);
-  refunded = await makeOffer(await publishDataset(40), '--price', '2', '--check-on-delivery');
+  refunded = await makeOffer(
+    await publishDataset(40),
+    '--price',
+    '2',
+    '--check-on-delivery',
+    '--exclusive-until',
+    new Date(Date.now() + 90 * DAY_MS).toISOString().slice(0, 10),
+  );
 });
 afterAll(() => net.end());
 
@@ -148,7 +155,8 @@ test('covers quality tests that were proved for an earlier request', async () =>
     expect(view).toMatchObject({ code: 0, testAssurance: 'proved', results: [{}, {}, { subject: 'tests', outcome: 'passed' }] });
     expect(view.steps[5]).toMatchObject({ id: 'tests', state: 'done', certificate: expect.any(Object) });
     expect(view.steps[5].block.number).toBeLessThan(view.steps[0].block.number);
-    expect(view.limits.join()).toContain('quality tests is a development key');
+    expect(view.limits.join()).toMatch(/quality tests is a development key.*pose as a buyer.*A buyer who complains/);
+    expect(view.parties[3].sees).toBe('Issue keys, but cannot open the seal');
   }
 });
 
@@ -172,6 +180,7 @@ test('shows the failed test of a refunded trade', async () => {
       text: expect.stringMatching(/: temperature: a standard deviation of at least 5\.$/),
     };
     expect(view).toMatchObject({ code: 1, testAssurance: 'on-delivery', results: [{}, { outcome: 'passed' }, failure] });
+    expect(view.limits.join()).toContain('The authorities could read this data');
     expect(view.steps.slice(5).map(({ state }: { state: string }) => state)).toEqual(['skipped', expect.any(String), 'failed', 'skipped']);
   }
 });
@@ -207,11 +216,36 @@ test('a stranger verifies the trade without asking the network, and saves the ta
   expect(calls).toEqual([]);
   expect(result).toMatchObject({ verdict: 'verified', offerId: paid, outcome: 'paid', price: '5', rows: 3100 });
   expect(result.checks.join()).toMatch(/changes of the validators since then: 1\..*Valid proofs: 2\./);
-  expect(result.notProved.join()).toMatch(/One company hosts.*replaced.*no ceremony/);
+  expect(result.notProved.join()).toMatch(/One company hosts.*replaced.*no ceremony.*offer carried a seal/);
   await carl.cli('purchase', 'export', paid, at('bought.csv'));
   expect(readFileSync(at('audited.csv'), 'utf8')).toBe(readFileSync(at('bought.csv'), 'utf8'));
   const withoutData = await errorOf('evidence', 'verify', at('plain.zip'), ...withNetwork(), '--save-data', at('none.csv'));
   expect(withoutData.code).toBe('EVIDENCE_WITHOUT_DATA');
+});
+
+test('compares the tables of two trades, and says what to do if one was exclusive', async () => {
+  const compare = (...files: string[]) => ['evidence', 'compare', ...files.map(at), ...withNetwork()];
+  const trades = [
+    { file: 'paid.zip', offerId: paid, outcome: 'paid', exclusiveUntil: null },
+    { file: 'refunded.zip', offerId: refunded, outcome: 'no-verdict', exclusiveUntil: expect.any(String) },
+  ];
+  const result = await jsonCli({})(...compare('paid.zip', 'refunded.zip'));
+  expect(result).toMatchObject({ trades, rows: [3100, 40], common: 40 });
+  expect(result.columns).toContainEqual({ titles: Array(2).fill(expect.stringContaining('temperature')), compared: 40, equal: 40 });
+  const { output } = await vouchsafe(compare('paid.zip', 'refunded.zip'), {});
+  expect(output).toContain(result.trades[0].owner);
+  expect(output).toMatch(/Exclusive:? +no\n.*Exclusive:? +until .*40 of 40 readings are equal.*operator can name the owner/s);
+  expect((await jsonCli({})(...compare('paid.zip', 'failed.zip'))).findings.at(-1)).toContain('Neither trade was exclusive');
+
+  const refusal = (code: string, what: RegExp) => ({ code, what: expect.stringMatching(what) });
+  expect(await errorOf(...compare('paid.zip', 'owner.zip'))).toMatchObject(refusal('EVIDENCE_NOT_COMPARABLE', /same trade/));
+  for (const files of [
+    ['plain.zip', 'failed.zip'],
+    ['failed.zip', 'plain.zip'],
+  ])
+    expect(await errorOf(...compare(...files))).toMatchObject(refusal('EVIDENCE_NOT_COMPARABLE', /^plain.zip: .*not include the data/));
+  const ofOtherNetwork = await errorOf('evidence', 'compare', at('failed.zip'), withRealProofs, ...withNetwork());
+  expect(ofOtherNetwork).toMatchObject(refusal('EVIDENCE_OTHER_NETWORK', /^proved.zip: /));
 });
 
 /** The files of this run have proofs for keys without constraints. The proofs of this file are for the real keys. */

@@ -19,6 +19,7 @@ test('only the calls about the app and its lock work while it is locked', () => 
 
 test('before the installation has its key, a window can only inspect files that the user chooses', () => {
   expect(channelsWith('atFirstStart').toSorted()).toEqual([
+    'evidence.compare',
     'evidence.export',
     'evidence.verify',
     'file.choose',

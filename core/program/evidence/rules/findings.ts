@@ -1,7 +1,7 @@
 /**
  * An evidence file lets an auditor verify a finished trade offline. This file writes the sentences that the auditor sees afterwards: how
  * the trade ended, what was checked, and what the evidence does not prove. The sentences assume success, so call these functions only after
- * every check has passed. Sealed data is end-to-end encrypted, so the authorities that decide unconfirmed sales cannot read it.
+ * every check has passed. The authorities check a sale only after a complaint, and the chain does not record complaints.
  */
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { roundingNote } from '../../../dataset/table/rounding.ts';
@@ -12,6 +12,7 @@ import { type RequirementSlot, SLOTS_MAX, testCheckOf } from '../../../proofs/co
 import { unitDoubt } from '../../../proofs/conditions/unit-doubt.ts';
 import { falseColumnWarning } from '../../../trade/rules/failed-tests.ts';
 import { statedIn } from '../../../trade/rules/offer-description.ts';
+import { hasTag } from '../../../trade/rules/seals/sale-facts.ts';
 import type { Evidence } from './document.ts';
 import { assuranceSentences, breaksPromise, developmentKeyLimit, unknownTestsLimit } from './tests.ts';
 import type { RecordedTrade } from './trade.ts';
@@ -32,7 +33,7 @@ function describeEnding({ outcome, isConfirmedByBuyer, isSealed }: RecordedTrade
     return say`The trade was refunded, because neither the buyer nor the authorities confirmed the delivery in time.`;
   if (isConfirmedByBuyer) return say`The trade was completed, and the buyer confirmed the delivery.`;
   if (isSealed) return say`The buyer did not confirm the delivery. The authorities ended the trade, but they cannot check sealed data.`;
-  return say`The buyer did not confirm the delivery. The authorities decided for the owner.`;
+  return say`The buyer did not confirm the delivery. The authorities decided for the owner, which does not show that they checked the data.`;
 }
 
 export function describeChecks({ chain, readings, table, quality }: Evidence, trade: RecordedTrade, failed: readonly number[]): Sentence[] {
@@ -84,6 +85,7 @@ export function describeLimits(evidence: Evidence, trade: RecordedTrade): Senten
     ...furtherColumnLimits(trade.requirement),
     ...testLimits(evidence, trade),
     ...columnLimits(trade),
+    ...(hasTag(trade.offerDescription) ? [say`The offer carried a seal. This file does not show who could read the data.`] : []),
     say`No proof shows that a sensor measured correctly, or which company is behind a pseudonym.`,
   ];
 }
