@@ -137,6 +137,12 @@ class Sale {
     return judges.filter((judge) => judge.isOnline).length + (withLiars ? this.#liars : 0) >= this.#majority;
   }
 
+  /** A majority's answers count only once the time for complaints is over. */
+  #isAnswered(state: State): boolean {
+    const isTime = state.day >= COMPLAINT_DAYS || !this.#follows('a judge waits three days');
+    return isTime && this.#isMajorityOnline(state, state.liarsAnswer);
+  }
+
   #describeDay(state: State): Day {
     const complaints = state.judges.filter((judge) => judge.complaint !== 'none').length;
     return {
@@ -199,12 +205,11 @@ class Sale {
         return ['checks', { ...judge, verdict: data === 'good' && judge.complaint === 'true keys' ? 'Paid' : 'AtFault' }];
       if (this.#follows('a judge never pays unseen after a complaint')) return null;
     }
-    if (state.day < COMPLAINT_DAYS && this.#follows('a judge waits three days')) return null;
     if (judge.complaint === 'none' && this.#follows('a judge asks the others')) {
       const informed = state.judges.find((other) => other.isOnline && other.complaint !== 'none');
       if (informed !== undefined) return ['learns of the complaint', { ...judge, complaint: informed.complaint }];
     }
-    if (!this.#isMajorityOnline(state, state.liarsAnswer)) return null;
+    if (!this.#isAnswered(state)) return null;
     return judge.wasAnswered || !this.#follows('a judge asks twice') ? ['pays unseen', { ...judge, verdict: 'Paid' }] : null;
   }
 
@@ -226,7 +231,7 @@ class Sale {
   }
 
   #endPhase(state: State): Step<State>[] {
-    const isAnswered = this.#isMajorityOnline(state, state.liarsAnswer);
+    const isAnswered = this.#isAnswered(state);
     const judges = state.judges.map((judge) => ({ ...judge, wasAnswered: isAnswered && judge.isOnline && judge.verdict === null }));
     if (state.phase === 'first hour') return [['an hour passes', { ...state, phase: 'rest', judges }]];
     const hadTheDay = state.hadTheDay || this.#claim.someDay?.(this.#describeDay(state)) === true;
