@@ -1,5 +1,5 @@
 /**
- * Compares a payload (the decrypted content of a dataset's file) with the dataset's record on the chain (docs/spec/trade.md, "The judge").
+ * Compares a payload (the decrypted content of a dataset's file) with the dataset's record on the chain (docs/spec/trade.md#the-check).
  * A buyer runs this check before confirming a sale.
  * If the buyer complains, the judges run the same check, so both reach the same result.
  */
