@@ -18,6 +18,7 @@ import { type Candidate, Matcher } from '../../../core/trade/owner/matcher.ts';
 import { advanceSale as advanceSaleUnder } from '../../../core/trade/owner/offers.ts';
 import { plainSale, type SalePolicy } from '../../../core/trade/owner/policy.ts';
 import { saleDocument } from '../../../core/trade/rules/sale-record.ts';
+import { recipientOf, requestHashOf } from '../../../core/trade/rules/seals/recipient.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { complain } from '../../kit/networks/judges.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
@@ -91,6 +92,7 @@ async function checkColumns(member: MemberProgram, offerId: string) {
 async function draftUnchecked(requestId: Hex, position: number): Promise<string> {
   const offerId = String(tradeOfferId(requestId, datasetId));
   const positions = [1, 2, 3, 4, 5, 6, 7, 8, position];
+  const { request } = await requirePublishedRequest(net.owner, requestId);
   await net.owner.documents.save(saleDocument(offerId), {
     version: 2,
     state: 'drafted',
@@ -99,6 +101,7 @@ async function draftUnchecked(requestId: Hex, position: number): Promise<string>
     datasetId,
     pseudonymIndex: 0,
     positions,
+    recipient: { buyer: request.buyer, key: recipientOf(request), requestHash: requestHashOf(request) },
   });
   return offerId;
 }

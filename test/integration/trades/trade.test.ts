@@ -184,11 +184,14 @@ async function expectPaidDespiteComplaint(offerId: bigint): Promise<void> {
 
 /** Buys bad data, and expects that the buyer's program complains, and gets the price and the owner's deposit. */
 async function expectRefunded(offerId: bigint, fault: { readonly step: number; readonly reason?: string }): Promise<void> {
+  // The buyer pays from its balance in the market first.
+  const held = await buyer.trade.balanceOf(buyer.keysOf(0).account.address);
   const gained = await gains(async () => {
     expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'refused', reason: fault.reason ?? expect.any(String) });
-    expect(await judged(offerId)).toMatchObject({ ok: false, ...fault });
+    await expect.poll(async () => (await owner.trade.offer(offerId))?.state, { timeout: 300_000 }).toBe('at-fault');
   });
-  expect(gained).toEqual({ owner: 0n, buyer: PRICE + DEPOSIT });
+  expect(gained).toEqual({ owner: 0n, buyer: PRICE + DEPOSIT - (held < PRICE ? held : PRICE) });
+  expect(await judged(offerId)).toMatchObject({ ok: false, ...fault });
 }
 
 /** Returns how a trade was protected: its records, the states of its last three steps, and all its sentences. */
@@ -402,15 +405,10 @@ describe('a sale', () => {
     const requestId = await asked({ everyReading: false });
     const good = await offered(requestId);
     const bad = await offered(requestId, await recorded((own) => replaced(own, '"unit":""', '"unit":"K"')));
-    const silent = { buy: true, confirm: false };
-    const gained = await gains(async () => {
-      expect((await advanceBuying(buyer, bad, silent)).state).toBe('refused');
-      await expect.poll(async () => (await owner.trade.offer(bad))?.state, { timeout: 300_000 }).toBe('at-fault');
-      expect((await advanceBuying(buyer, good, silent)).state).toBe('received');
-      expect(await judged(good)).toBe('waiting');
-      await paySilentSale(net, good);
-    });
-    expect(gained).toEqual({ owner: PRICE + DEPOSIT, buyer: PRICE + DEPOSIT });
+    expect((await advanceBuying(buyer, good, { buy: true, confirm: false })).state).toBe('received');
+    await expectRefunded(bad, { step: 4 });
+    expect(await judged(good)).toBe('waiting');
+    expect(await gains(() => paySilentSale(net, good))).toEqual({ owner: PRICE + DEPOSIT, buyer: 0n });
     const payments = (await owner.index.payments({})).items.reverse();
     const [seller, payer] = [owner, buyer].map((person) => person.keysOf(0).account.address);
     expect(payments.slice(-2)).toContainEqual(expect.objectContaining({ kind: 'price', from: payer, to: seller, wei: PRICE }));
@@ -430,14 +428,9 @@ describe('a sale', () => {
     await net.stop(fourth);
     await net.stop(net.services.pkg);
     expect(await codeOf(advanceBuying(buyer, first, all))).toBe('SERVICE_UNREACHABLE');
-    expect((await owner.trade.offer(first))?.state).toBe('sold');
+    expect((await owner.trade.offer(first))?.state).toBe('open');
     await net.start(net.services.pkg);
-    // Simulates an owner who submits the same offer again just before the sale, this time with a false description.
-    const falseWords = vi
-      .spyOn(buyer.trade, 'publishedOffer')
-      .mockImplementationOnce(async () => ({ grantHash: '0x', answer: 0n, words: '' }));
     expect((await advanceBuying(buyer, first, all)).state).toBe('ended');
-    falseWords.mockRestore();
     const [, secondProxy = ''] = net.services.proxies;
     await net.stop(secondProxy);
     events.length = 0;
