@@ -47,6 +47,7 @@ export default defineConfig({
     pool: 'forks',
     // A shared server would let one project decide how another loads its modules.
     sharedViteServer: false,
+    globalSetup: ['test/kit/runner/run-folder.ts'],
     setupFiles: ['test/kit/runner/processor-time.ts', 'test/kit/runner/fixed-seeds.ts'],
     // A command under test must never open the developer's own home, or add results to a running `npm run check:all`.
     // No verdict may depend on this computer's clock battery, NTP or uptime.

@@ -10,7 +10,8 @@ import { networkFolders } from '../../../core/platform/network-file/folders.ts';
 import { networkIn } from '../../../core/platform/network-file/renewal.ts';
 import { type Network, signNetworkFile } from '../../../core/platform/rules/network/network-file.ts';
 import { distributeNetworkFile } from '../../../core/program/operator/changes/publishing.ts';
-import { createNetwork, type NetworkPlan } from '../../../core/program/operator/founding/creation.ts';
+import type { NetworkPlan } from '../../../core/program/operator/founding/creation.ts';
+import { prepareNetwork } from '../networks/network-copies.ts';
 import { certified, certifiedGenesis } from './certified-proposer.ts';
 import { startLyingNode } from './lying-node.ts';
 
@@ -21,6 +22,7 @@ type Plan = Pick<NetworkPlan, 'home' | 'lock' | 'name' | 'proxies' | 'threshold'
 
 /** The network file lists only the two `nodes`, which relay the `validator`. The caller stops all three, and starts the services. */
 export async function createCertifiedNetwork(plan: Plan, onFailure: (error: unknown) => void) {
+  const createOn = await prepareNetwork({ ...plan, chainId });
   const folders = networkFolders(plan.home, { proxies: plan.proxies, groups: [] });
   const operator = await HomeStore.openOrCreate(folders.operator, plan.lock);
   const keys = await openOperatorKeys(operator).finally(() => operator.close());
@@ -35,7 +37,7 @@ export async function createCertifiedNetwork(plan: Plan, onFailure: (error: unkn
   const nodes = [await startLyingNode(rpcUrl), await startLyingNode(rpcUrl)] as const;
 
   // A chain of the network's own would start twelve validators, so the file learns of the genesis afterwards.
-  await createNetwork({ ...plan, externalChain: { rpcUrl, confirmations: 0 }, chainId, groups: [], firstPort: 0 });
+  await createOn(rpcUrl);
   const content = JSON.parse((await networkIn(plan.home)).text).network;
   const chain = { chainId, genesisHash, rpcUrls: nodes.map(({ url }) => url), confirmations: 0 };
   const fileWith = (checkpoint: Network['checkpoint']) => signNetworkFile({ ...content, chain, checkpoint }, fromHex(keys.networkKey));

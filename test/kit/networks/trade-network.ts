@@ -12,10 +12,11 @@ import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts'
 import type { Network } from '../../../core/platform/rules/network/network-file.ts';
 import { createMemberHome, unlockMemberHome } from '../../../core/program/home/home-opening.ts';
 import { type Running, startService } from '../../../core/program/launch/service-home.ts';
-import { createNetwork, type NetworkPlan } from '../../../core/program/operator/founding/creation.ts';
+import type { NetworkPlan } from '../../../core/program/operator/founding/creation.ts';
 import { openNetworkOperator } from '../../../core/program/operator/operator.ts';
 import { startAnvil } from '../commands/command-line.ts';
 import { cheapCost } from '../runner/cheap-passphrase.ts';
+import { prepareNetwork } from './network-copies.ts';
 
 const PROXIES = 4;
 export const STARTING_WEI = 100n * 10n ** 18n;
@@ -32,8 +33,8 @@ export async function startTradeNetwork(
   { withQualityKey = false } = {},
 ) {
   const site = await startSite(log);
-  const externalChain = { rpcUrl: nodeFor(site.anvil.url), confirmations: 0 };
-  const network = await createNetwork({ ...site.plan, externalChain, withQualityKey });
+  const createOn = await prepareNetwork({ ...site.plan, withQualityKey });
+  const network = await createOn(nodeFor(site.anvil.url));
   return runNetwork(site, network, async (applicationId, account) => {
     const operator = await openNetworkOperator(site.plan.home, network, lock);
     try {

@@ -77,8 +77,13 @@ export class Company {
   readonly ask: Ask = (call) => validatorAt(this.#roles.get('validators')?.services.get(endpointHome)?.url)(call);
 
   async create(): Promise<void> {
-    const { card } = await createNode({ home: this.home, lock, name: this.name });
-    this.origins.add(card.url);
+    await createNode({ home: this.home, lock, name: this.name });
+    await this.open();
+  }
+
+  /** Starts a node whose folder exists, for the first time in this run. */
+  async open(): Promise<void> {
+    this.origins.add((await ownNodeCard(this.home)).url);
     await this.start();
   }
 

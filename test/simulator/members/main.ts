@@ -4,19 +4,22 @@
  * Each further `--events` adds a round, whose events get the same actors and random numbers as in a run of their own.
  * `--short` plays the year's events in a fraction of its days (short-year.ts), and fails if one of them does not happen.
  * `--alarms` plays a few hours of machines in trouble instead (alarms/run.ts). Its events are its machines.
+ * `--save-network FOLDER` only founds the companies' network, for later runs to copy (command.ts).
  */
 import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { inspect, parseArgs } from 'node:util';
 import { confineProductPorts } from '../../kit/runner/ports.ts';
 import { newRunFolder } from './folder.ts';
 import { installStandIns } from './stand-ins/install.ts';
-import { Story, Violation } from './story.ts';
-import { today } from './time.ts';
+import { requireNone, Story, Violation } from './story.ts';
+import { today, VirtualTime } from './time.ts';
 
 confineProductPorts();
 await installStandIns();
 const { caseNames, playAlarms } = await import('./alarms/run.ts');
 const { eventsOf } = await import('./events.ts');
+const { SimulatedNetwork } = await import('./network.ts');
 const { play } = await import('./run.ts');
 const { SHORT_YEAR_DAYS } = await import('./short-year.ts');
 const { createWorld } = await import('./world.ts');
@@ -36,6 +39,7 @@ const { values } = parseArgs({
     invited: { type: 'boolean', default: false },
     alarms: { type: 'boolean', default: false },
     trace: { type: 'boolean', default: false },
+    'save-network': { type: 'string' },
   },
 });
 const days = values.short ? SHORT_YEAR_DAYS : Number(values.days);
@@ -62,7 +66,7 @@ const watchdog = setTimeout(() => aborted.reject(new Violation('the day does not
 process.on('uncaughtException', aborted.reject);
 
 try {
-  await Promise.race([values.alarms ? runAlarms() : run(), aborted.promise]);
+  await Promise.race([runChosen(), aborted.promise]);
 } catch (error) {
   if (!values.trace) print(story.lines.join('\n'));
   print(`seed ${seed}, day ${today()}: ${error instanceof Violation ? error.message : inspect(error)}`);
@@ -74,6 +78,19 @@ try {
 function processorTime(): string {
   const { user, system } = process.cpuUsage();
   return `${Math.round((user + system) / 1e6)} s of processor time`;
+}
+
+function runChosen(): Promise<void> {
+  if (values['save-network'] !== undefined) return saveNetwork(values['save-network']);
+  return values.alarms ? runAlarms() : run();
+}
+
+async function saveNetwork(original: string): Promise<void> {
+  const network = new SimulatedNetwork(folder, new VirtualTime(join(folder, 'clock')), story);
+  await network.start();
+  await network.saveTo(original);
+  await requireNone('no program has a fault', story.faults);
+  rmSync(folder, { recursive: true });
 }
 
 async function runAlarms(): Promise<void> {

@@ -1,4 +1,5 @@
 /** The companies' network, and the steps that need several operators. */
+import { cp, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Wallet } from 'ethers';
 import { isAppError } from '../../../core/base/app-error.ts';
@@ -54,7 +55,35 @@ export class SimulatedNetwork {
     return this.companies.flatMap(({ faults }) => faults);
   }
 
-  async found(): Promise<void> {
+  /** Founds the network, unless VOUCHSAFE_SIMULATED_NETWORK names a folder that `saveTo` has written. */
+  async start(): Promise<void> {
+    const original = process.env.VOUCHSAFE_SIMULATED_NETWORK;
+    await (original === undefined ? this.#found() : this.#copyFrom(original));
+    this.#story.add('the companies have founded the network');
+    await this.readAgain();
+  }
+
+  /** Stops the network, and saves its companies and its time. */
+  async saveTo(original: string): Promise<void> {
+    await this.stop();
+    const partial = `${original}.partial`;
+    for (const { name, home } of this.companies) await cp(home, join(partial, name), { recursive: true });
+    await writeFile(join(partial, 'time'), String(Date.now()));
+    await rename(partial, original);
+  }
+
+  /** The copy keeps the original's ports, because the genesis and the nodes' signed cards list them. */
+  async #copyFrom(original: string): Promise<void> {
+    this.#time.skip(Number(await readFile(join(original, 'time'), 'utf8')) - Date.now());
+    while (this.companies.length < FOUNDERS) {
+      const company = this.#newCompany();
+      await cp(join(original, company.name), company.home, { recursive: true });
+      await company.open();
+    }
+    await this.flowDuring(() => this.awaitConnections());
+  }
+
+  async #found(): Promise<void> {
     const founder = await this.addCompany();
     while (this.companies.length < FOUNDERS) await this.addCompany();
     const addresses = await Promise.all(this.companies.map((company) => company.address()));
@@ -62,14 +91,17 @@ export class SimulatedNetwork {
       await this.#approve((await proposeFounding({ home: founder.home, lock, addresses })).id);
       for (const { home } of this.companies) await waitUntilFounded({ home, lock });
     });
-    this.#story.add('the companies have founded the network');
-    await this.readAgain();
   }
 
   async addCompany(): Promise<Company> {
+    const company = this.#newCompany();
+    await company.create();
+    return company;
+  }
+
+  #newCompany(): Company {
     const company = new Company(`company-${String(++this.#created).padStart(2, '0')}`, this.#folder, this.#time, this.#story);
     this.companies.push(company);
-    await company.create();
     return company;
   }
 

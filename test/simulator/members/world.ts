@@ -49,7 +49,7 @@ export async function createWorld(
   const { isFleetAlone, isShortYear } = mode;
   const time = new VirtualTime(join(folder, 'clock'));
   const network = new SimulatedNetwork(folder, time, story);
-  await network.found();
+  await network.start();
   const environment = { seed, folder, time, story, network };
   const owners = [new Owner('owner-1', environment), new Owner('owner-2', environment)] as const;
   // A day's readings arrive two hours after its end, so this deadline allows a fault of one day.

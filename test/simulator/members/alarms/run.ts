@@ -71,7 +71,7 @@ export async function playAlarms(seed: number, folder: string, story: Story, nam
 async function createScene(seed: number, folder: string, story: Story, names: readonly string[]): Promise<Scene> {
   const time = new VirtualTime(join(folder, 'clock'));
   const network = new SimulatedNetwork(folder, time, story);
-  await network.found();
+  await network.start();
   const environment = { seed, folder, time, story, network };
   const maker = new Computer('maker', environment);
   const chosen = Object.entries(sites).filter(([site]) => names.some((name) => name.startsWith(`${site}/`)));
