@@ -4,8 +4,8 @@
  */
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { cp, mkdtemp, readFile, rename, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { cp, mkdir, mkdtemp, readFile, rename, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import { Transaction } from 'ethers';
 import { fromHex } from '../../../core/base/bytes.ts';
 import { readOperatorKeys } from '../../../core/network/company/operator-keys.ts';
@@ -52,7 +52,10 @@ export async function prepareNetwork(plan: Plan): Promise<(rpcUrl: string) => Pr
   return async (rpcUrl) => {
     const network = await found(rpcUrl);
     const partial = await mkdtemp(`${original}-`);
-    await cp(home, join(partial, 'home'), { recursive: true });
+    await mkdir(join(partial, 'home'), { mode: 0o700 });
+    // The folder may also hold the test's chain, which a copy must not get.
+    const parts = Object.values(networkFolders(home, { proxies, groups: [] })).flat(2);
+    for (const part of parts.filter(existsSync)) await cp(part, join(partial, 'home', basename(part)), { recursive: true });
     await writeFile(join(partial, 'transactions.json'), JSON.stringify(await readTransactions(rpcUrl, chainId)));
     await rename(partial, original).catch((error: unknown) => {
       // Another worker may have founded the same kind at the same time.
