@@ -24,7 +24,7 @@ import { Backups } from './installation/backups.ts';
 import { Installation } from './installation/installation.ts';
 import { openInstallationFile } from './installation/installation-file.ts';
 import { clearUnfinished } from './installation/unfinished-folders.ts';
-import { endWithServices, quitIfConfirmed } from './lifecycle/quit.ts';
+import { countUnsafePurchases, endWithServices, mayLock, quitIfConfirmed } from './lifecycle/quit.ts';
 import { consequencesOfQuitting, type Running } from './lifecycle/quit-consequences.ts';
 import { updateLoginEntry } from './lifecycle/start-at-login.ts';
 import { Updates } from './lifecycle/updates.ts';
@@ -73,12 +73,13 @@ export function startApp(frame: WindowFrame): RunningApp {
   const parts = createComponents(frame);
   const { window, translate, installation, lock, log, services, show, collecting } = parts;
   const quit = () => void listRunningWork(parts).then((running) => quitIfConfirmed(consequencesOfQuitting(running), translate));
-  const lockNow = () => void lock.lock().catch((error: unknown) => log(`locking failed: ${english(viewOfError(error).what)}`));
+  const logFailure = (error: unknown) => log(`locking failed: ${english(viewOfError(error).what)}`);
+  const lockNow = () => void lockIfConfirmed(parts).catch(logFailure);
   new AutoLock({
     idleSeconds: () => powerMonitor.getSystemIdleTime(),
     isScreenLocked: async () => powerMonitor.getSystemIdleState(1) === 'locked' || (await hasLockedHint()),
     minutes: () => installation.state.settings.autoLockMinutes,
-    lock: lockNow,
+    lock: () => void lock.lock().catch(logFailure),
   }).watch(powerMonitor);
   const updateMenu = setMenu({
     translate,
@@ -275,7 +276,7 @@ type AppComponents = ReturnType<typeof createComponents>;
 /** Routes the window's calls to the main process or to a service. */
 function createWindowCalls(parts: AppComponents, languageChanged: () => void): WindowCalls {
   const { window, services, profiles, networks, files, dialogs, lock, log, tasks } = parts;
-  const handlers = mainHandlers({ ...parts, languageChanged });
+  const handlers = mainHandlers({ ...parts, languageChanged, lockIfConfirmed: () => lockIfConfirmed(parts) });
   assert(unhandled(handlers).length === 0, 'main must have a handler for each of its channels');
   const saved = new SavedInvitations(parts);
   const homes = { delegates: parts.delegates, copies: parts.copies, saved, vaultOf: (id: string) => profiles.startVault(id) };
@@ -384,6 +385,10 @@ function continueUnattended({ lock, networks, validators, delegates, installatio
     .catch((error: unknown) => log(`the unattended start failed: ${english(viewOfError(error).what)}`));
 }
 
+async function lockIfConfirmed({ services, installation, lock, translate }: AppComponents): Promise<void> {
+  if (await mayLock(services, installation.state.settings.keepRunning, translate)) await lock.lock();
+}
+
 /** Collects what would stop if the app quit now, for the dialog that asks the user to confirm. */
 async function listRunningWork({ networks, services, collecting, lock }: AppComponents): Promise<Running> {
   const isShared = async (id: string) => {
@@ -394,6 +399,7 @@ async function listRunningWork({ networks, services, collecting, lock }: AppComp
   return {
     collecting: collecting.view,
     lock: lock.state,
+    unsafePurchases: await countUnsafePurchases(services, ['vault', 'delegate']),
     // An unreadable network file must not prevent quitting.
     // Such a network counts as not shared with other companies, which gives the more serious warning.
     networks: await Promise.all(running.map(async ({ id, name }) => ({ name, isShared: await isShared(id).catch(() => false) }))),

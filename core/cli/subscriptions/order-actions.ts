@@ -44,7 +44,10 @@ export function buy(listing: string, options: AcceptingOptions & { readonly wait
     addResult('catalogue buy', { ...(purchase === null ? waiting : purchaseFields(purchase)), listingId, price, order: state, ownerName });
     printOrder(order, names, home);
 
-    const aboutPrice = state === 'refunded' ? 'You have the price back.' : 'The price stays locked until the judges have checked the data.';
+    const aboutPrice =
+      state === 'refunded'
+        ? 'You have the price back.'
+        : 'Vouchsafe complains for you. The price stays locked until the judges have decided.';
     if (state === 'refunded' || (state === 'buying' && reason !== null))
       throw new AppError('PURCHASE_NOT_AS_RECORDED', {
         what: 'The data failed its check, or was not checked in time.',

@@ -1,11 +1,12 @@
 /**
  * Implements a buyer's commands `vouchsafe purchase fetch|accept|receive|confirm|list`. The steps download the encrypted data, lock the
- * price, decrypt and check the data, and release the payment. If the buyer does not confirm, the network's *judges* check the data and
- * decide. They cannot check *sealed* data, which only the two sides can read.
+ * price, decrypt and check the data, and release the payment. If the data fails its check, the program complains to the
+ * network's *judges*, who check the data and decide. Free data has no complaints.
  */
 
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import { isFree } from '../../base/coins.ts';
 import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
 import { isDeleted } from '../../trade/operations/offer-states.ts';
@@ -24,7 +25,7 @@ import { previewLine } from './preview-actions.ts';
 import { purchaseFields } from './trade-fields.ts';
 import { showRecords } from './trade-records.ts';
 import { describeEnd, describeNextStep, describeUnknownStep } from './trade-text.ts';
-import { checkClause, judgesClause, printBeforeFirstTrade, unjudged } from './trust-text.ts';
+import { checkClause, printBeforeFirstTrade, silenceSentence, unjudged } from './trust-text.ts';
 
 /** Runs the next steps of a purchase. Only `accept` locks the price, and only `confirm` releases it to the owner. */
 export function resume(
@@ -44,42 +45,55 @@ export function resume(
       step === 'accept'
         ? call('purchase.accept', { offerId, ...agreed, ownerName, confirms: false }, watch)
         : call(`purchase.${step}`, { offerId }, watch);
-    const purchase = await running.catch((error: unknown) => {
+    const purchase = await running.catch(async (error: unknown) => {
       if (isAppError(error, 'TERMS_OF_USE_NOT_AGREED'))
         printMessage(describeTerms(error.data.terms as Hex, home), `To agree to them, buy with: --terms ${error.data.terms}`);
+      if (isAppError(error)) await warnIfUnchecked(call, offerId, home);
       throw error;
     });
     addResult('purchase accept', purchaseFields(purchase));
 
     const trust = await call('offer.trust', {});
-    const checked = judgesClause(trust, purchase.sale?.isEarlierMarket) ?? 'the operator has checked the data';
     if (purchase.sealed && purchase.record?.reason != null)
       throw new AppError('PURCHASE_NOT_AS_RECORDED', {
         what: `The sealed data fails its check: ${purchase.record.reason.replace(/\.$/, '')}.`,
         consequence: 'The data is not used. The share was free, and no judge checks it.',
         remedy: 'Ask the owner to share the data again.',
       });
-    if (purchase.record?.reason === FALSE_PREVIEW)
+    const reason = purchase.record?.reason;
+    if (reason != null) {
+      const isKept = reason === FALSE_PREVIEW || isBrokenPromise(reason);
       throw new AppError('PURCHASE_NOT_AS_RECORDED', {
-        what: 'The data differs from the preview of the offer.',
-        consequence: `The purchase was not confirmed, and you keep the data. The price stays locked until ${checked}.`,
-        remedy: "Wait for that check. If it finds the same fault, you get the price and the owner's deposit.",
+        what: reason === FALSE_PREVIEW ? 'The data differs from the preview of the offer.' : describeFault(reason),
+        consequence: `The purchase was not confirmed${isKept ? ', and you keep the data' : ''}. The price stays locked until the sale ends.`,
+        remedy: describeComplaint(purchase, trust, home),
       });
-    if (purchase.record?.reason != null && isBrokenPromise(purchase.record.reason))
-      throw new AppError('PURCHASE_NOT_AS_RECORDED', {
-        what: `The owner's promise is false: ${purchase.record.reason}.`,
-        consequence: `The purchase was not confirmed, and you keep the data. The price stays locked until ${checked}.`,
-        remedy: "Wait for that check. If it finds the same fault, you get the price and the owner's deposit.",
-      });
-    if (purchase.record?.reason != null)
-      throw new AppError('PURCHASE_NOT_AS_RECORDED', {
-        what: `The data is not as recorded: ${purchase.record.reason.replace(/\.$/, '')}.`,
-        consequence: `The purchase was not confirmed. The price stays locked until ${checked}.`,
-        remedy: "Wait for that check. If it finds the same fault, you get the price and the owner's deposit.",
-      });
+    }
     if (purchase.record?.received) await printDifferences(call, offerId);
     print(nextStep(purchase, trust, home));
   });
+}
+
+/** Warns if a failed step has left a bought offer unchecked. The step's own error matters more than one of this lookup. */
+async function warnIfUnchecked(call: Call, offerId: string, home: string): Promise<void> {
+  const purchase = await call('offer.get', { offerId, side: 'consumer' }).catch((error: unknown) => {
+    if (!isAppError(error)) throw error;
+  });
+  if (purchase?.chainState !== 'sold' || isFree(purchase.price) || !['bought', 'opened'].includes(purchase.workState ?? '')) return;
+  printMessage(
+    `WARNING  The data is bought, but not checked. Check it within three days, or its owner is paid even for bad data: ${command(`purchase receive ${offerId}`, home)}`,
+  );
+}
+
+function describeFault(reason: string): string {
+  return `${isBrokenPromise(reason) ? "The owner's promise is false" : 'The data is not as recorded'}: ${reason.replace(/\.$/, '')}.`;
+}
+
+function describeComplaint({ offerId, record, sale }: OfferView, trust: TradeTrustView, home: string): string {
+  if (record?.complaint === undefined) return 'This purchase has no complaint. Ask the owner about the data.';
+  if (record.complaint === 'due')
+    return `Your complaint has not arrived. Send it within three days of the purchase: ${command(`purchase receive ${offerId}`, home)}`;
+  return `Vouchsafe has complained for you, so ${checkClause(trust, sale?.isEarlierMarket)}. If the fault is confirmed, you get the price and the owner's deposit.`;
 }
 
 /** Shows an offer that is not bought yet. */
@@ -120,13 +134,8 @@ function nextStep(purchase: OfferView, trust: TradeTrustView, home: string): str
   if (purchase.sealed && workState === 'refused')
     return `The sealed data fails its check: ${record?.reason}. It is not used. Ask the owner to share it again.`;
   if (workState === 'received')
-    return `Received and checked against the chain. If you do nothing, ${checkClause(trust, sale?.isEarlierMarket)}. Your turn: ${command(`purchase confirm ${offerId}`, home)}`;
-  if (workState === 'refused') {
-    const judges = judgesClause(trust, sale?.isEarlierMarket);
-    const alone = "Do nothing: the operator of this network checks it, and you get your price and the owner's deposit.";
-    const fault = isBrokenPromise(record?.reason ?? '') ? "The owner's promise is false" : 'The data is not as recorded';
-    return `${fault}: ${record?.reason}. ${judges === null ? alone : `If you do nothing, ${judges}.`}`;
-  }
+    return `Received and checked against the chain. ${silenceSentence(trust, sale?.isEarlierMarket)} Your turn: ${command(`purchase confirm ${offerId}`, home)}`;
+  if (workState === 'refused') return `${describeFault(record?.reason ?? '')} ${describeComplaint(purchase, trust, home)}`;
   const turn = describeNextStep(purchase, 'buyer', trust, home);
   return workState === 'fetched' && sale?.state === 'open' ? `The encrypted file is here and checked; nothing is paid. ${turn}` : turn;
 }

@@ -25,7 +25,7 @@ import { stateSentences, type TradeSide } from '../../trade/rules/turn.ts';
 import { describeTime } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
 import { formatSeconds, print } from '../output/output.ts';
-import { checkClause, judgesClause, unjudged } from './trust-text.ts';
+import { silenceSentence, unjudged } from './trust-text.ts';
 
 export function stateLabel(state: SaleState): string {
   return state === 'none' ? 'not on the chain yet' : state;
@@ -55,8 +55,8 @@ export function describeNextStep(
     if (state === 'open')
       return `Verified by the contract. Waiting for the buyer${by}. You may be offline. To take it back: ${run('offer revoke')}`;
     if (sealed) return `${unjudged} ${side === 'buyer' ? `Your turn${by}: ${run('purchase confirm')}` : 'You may be offline.'}`;
-    if (side === 'buyer') return `If you do nothing, ${checkClause(trust, isEarlierMarket)}. Your turn${by}: ${run('purchase confirm')}`;
-    return `Sold. The buyer's turn to confirm${by}. You may be offline. If the buyer does nothing, ${judgesClause(trust, isEarlierMarket) ?? 'the operator checks the data'}.`;
+    if (side === 'buyer') return `${silenceSentence(trust, isEarlierMarket)} Your turn${by}: ${run('purchase confirm')}`;
+    return `Sold. The buyer's turn to confirm${by}. You may be offline. ${silenceSentence(trust, isEarlierMarket)}`;
   }
   const paid = isFree(price) ? 'Delivered for free.' : 'Paid.';
   const end = state === 'paid' ? paid : describeEnd(state);

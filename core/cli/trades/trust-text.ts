@@ -1,27 +1,26 @@
 /**
- * Builds the command line's texts about the parties that owners and buyers must trust. These are the judges, who check a sale if the buyer
- * does not confirm it, and the contributors to the proving keys, with which proofs are made and checked.
+ * Builds the command line's texts about the parties that owners and buyers must trust. These are the judges, who check a sale if the buyer's
+ * program complains, and the contributors to the proving keys, with which proofs are made and checked.
  */
 
 import type { Call } from '../../platform/member/work/member-context.ts';
 import type { TradeTrustView } from '../../trade/operations/offers.ts';
 import { printMessage } from '../output/output.ts';
 
-/**
- * Returns part of a sentence that says who checks a sale if the buyer does not confirm it.
- * Returns null if the network has a single operator.
- */
-export function judgesClause({ judges: { names, needed, days }, earlierJudge }: TradeTrustView, isEarlierMarket = false): string | null {
-  if (names.length === 1) return null;
-  if (!isEarlierMarket) return `${needed} of these companies check the data ${days} days after the sale: ${names.join(', ')}`;
+/** Returns part of a sentence that says who checks the data after a complaint. */
+export function checkClause({ judges: { names, needed }, earlierJudge }: TradeTrustView, isEarlierMarket = false): string {
+  if (names.length === 1) return 'the operator of this network checks the data and decides';
+  if (!isEarlierMarket) return `${needed} of these companies check the data and decide: ${names.join(', ')}`;
   return earlierJudge === null
     ? 'the sale times out, because its judge has left the network'
-    : `${earlierJudge} checks the data one day after the sale`;
+    : `${earlierJudge} checks the data and decides`;
 }
 
-/** Like {@link judgesClause}, but never returns null. If the network has a single operator, the text names that operator as the judge. */
-export function checkClause(trust: TradeTrustView, isEarlierMarket = false): string {
-  return judgesClause(trust, isEarlierMarket) ?? 'the operator of this network checks the data and decides';
+/** Says how a sale ends that the buyer neither confirms nor complains about. */
+export function silenceSentence(trust: TradeTrustView, isEarlierMarket = false): string {
+  if (isEarlierMarket && trust.judges.names.length > 1 && trust.earlierJudge === null)
+    return `Without a confirmation, ${checkClause(trust, true)}.`;
+  return `Without a confirmation or a complaint, the owner is paid ${trust.judges.days} days after the purchase.`;
 }
 
 export const unjudged =
@@ -36,7 +35,8 @@ export function trustLines(trust: TradeTrustView): string[] {
   const { contributors, qualityContributors } = trust;
   if (names.length === 1 && contributors.length === 0) return [];
   const judges = [
-    `If a buyer does not confirm, ${checkClause(trust)}.`,
+    `If bought data fails its check, the buyer's program complains by itself, and ${checkClause(trust)}.`,
+    silenceSentence(trust),
     `${names.length === 1 ? 'The operator' : `Any ${needed} of these companies together`} can read data only by getting an offer, or if a buyer helps or complains.`,
   ];
   if (contributors.length === 0)

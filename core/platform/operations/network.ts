@@ -23,7 +23,7 @@ export const trustView = z.strictObject({
   authorities: z.array(line(80)),
   /** The number of authorities that form a majority. */
   needed: z.int(),
-  /** If a buyer does not confirm a purchase within this many days, the authorities check the data. */
+  /** The owner is paid if a buyer neither confirms a purchase nor complains within this many days. */
   days: z.number(),
   /** The contributors to the proving keys. The list is empty if the network has development keys. */
   contributors: z.array(contributorView),

@@ -9,7 +9,7 @@ import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import type { KeyedFolder } from './keyed-folder.ts';
 import { withTable } from './table-folder.ts';
 
-/** The buyer uses this function, and so does the operator's judge service, which checks sales that the buyer does not confirm. */
+/** The buyer uses this function, and so does the operator's judge service, which checks a sale after a complaint. */
 export function previewOfReceived(folder: KeyedFolder, level: PreviewLevel, signal?: AbortSignal): Promise<string> {
   return withTable(
     folder,

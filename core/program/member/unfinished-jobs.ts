@@ -6,10 +6,11 @@
 import type { OpenHome } from '../../platform/member/home/open-home.ts';
 import type { LocalHome, ReadingHome } from '../../platform/member/home/ports.ts';
 import type { JobName } from '../../platform/member/work/agenda/stored-jobs.ts';
+import type { MemberContext } from '../../platform/member/work/member-context.ts';
 import { whileOnline } from '../../platform/rules/chain/while-online.ts';
 import { hasDocument } from '../../platform/rules/documents/documents.ts';
 import { unfinishedDeletions } from '../../trade/datasets/deletion-records.ts';
-import { boughtDocument } from '../../trade/rules/purchase-workflow.ts';
+import { type BoughtWork, boughtDocument, needsProgram } from '../../trade/rules/purchase-workflow.ts';
 import { saleDocument } from '../../trade/rules/sale-record.ts';
 
 interface TradeKind {
@@ -46,6 +47,13 @@ export async function unfinishedJobs(openHome: OpenHome, only?: JobName): Promis
     }
   if (hasKind({ kind: 'deletion' })) for (const id of await unfinishedDeletions(openHome.documents)) found.push({ kind: 'deletion', id });
   return found.filter((job) => hasKind(job) && job.id === (only?.id ?? job.id));
+}
+
+/** Counts the purchases whose check has not passed, and whose complaint the judges have not stored. It works offline. */
+export async function countUnsafePurchases({ openHome, agenda }: MemberContext): Promise<number> {
+  // Without a job, no payment is on its way for a purchase that is only fetched.
+  const isRunning = ({ state, offerId }: BoughtWork) => state !== 'fetched' || agenda.view({ kind: 'purchase', id: offerId }) !== undefined;
+  return (await openHome.records(boughtDocument)).filter((work) => needsProgram(work) && isRunning(work)).length;
 }
 
 /** Loads the stored sales or purchases. Archived trades are skipped, because they have all ended. */

@@ -159,7 +159,7 @@ export type StatedView = z.infer<typeof statedView>;
 
 /** The parties that an owner or a buyer must trust. */
 const tradeTrustView = z.strictObject({
-  /** `needed` of these companies check the data if the buyer has not confirmed it after `days` days. */
+  /** `needed` of these companies check the data after a complaint. Without one, they pay the owner after `days` days. */
   judges: z.strictObject({ names: z.array(z.string()), needed: z.int(), days: z.int() }),
   /** Whether the network's single key service was later split among several companies. Only then do its markets have different judges. */
   isSplit: z.boolean(),

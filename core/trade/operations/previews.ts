@@ -1,7 +1,7 @@
 /**
  * A preview is a coarse chart, and perhaps some sample rows, that a buyer sees before paying.
  * This file declares the calls that fetch an offer's preview, and that show an owner what a preview would reveal.
- * The judges mentioned here are the services that check a sale if the buyer does not confirm it. operation.ts explains the notation.
+ * The judges mentioned here are the services that check a sale if the buyer complains. operation.ts explains the notation.
  */
 
 import { z } from 'zod';

@@ -215,7 +215,7 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
       const { bound: _, ...published } = await ports.readSale();
       return refuse(work, { ...published, innerKey: null }, { reason, mayComplain: true });
     }
-    if (work.complaint === undefined || hasComplained) return undefined;
+    if (work.complaint === undefined) return undefined;
     if (datasetKey === undefined)
       return { ...work, datasetKey: toHex(encodeIdentityKey(tools.engine, await fetchDatasetKey(tools, work, sale.facts))) };
     hasComplained = true;
@@ -302,7 +302,8 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
       refused: {
         waitsFor: 'pkg',
         step: async (work) => {
-          if (work.state !== 'refused') return undefined;
+          // An attempt ends with its complaint, so its caller learns of the refusal even if the judges decide at once.
+          if (work.state !== 'refused' || hasComplained) return undefined;
           // The judges can store a complaint while the chain does not answer.
           const end = await whileOnline(async () => ended(tools, work, await look(work), isKept(work)), undefined);
           if (end !== undefined) return end;

@@ -15,7 +15,7 @@ export interface Turn {
   readonly actions: readonly TradeAction[];
   /** The last second to act. Null once the deadline has passed or the offer has ended. */
   readonly until: bigint | null;
-  /** The outcome if nobody acts. Null once the offer has ended. */
+  /** The outcome if nobody acts, not even the judges, who pay the owner of a sale without a complaint. Null once the offer has ended. */
   readonly silence: MarketOutcome | null;
 }
 
@@ -37,6 +37,6 @@ export const stateSentences: Readonly<Record<SaleState, Sentence>> = {
   sold: say`The offer has been bought.`,
   paid: say`The owner has received the price.`,
   'at-fault': say`The data did not match what the owner recorded, so the buyer got the price and the deposit.`,
-  'no-verdict': say`Nobody confirmed or checked the data in time. The buyer got the price back, and the owner got the deposit back.`,
+  'no-verdict': say`Nobody confirmed or decided the sale in time. The buyer got the price back, and the owner got the deposit back.`,
   unsold: say`The offer was taken back or not bought in time. The owner got the deposit back.`,
 };

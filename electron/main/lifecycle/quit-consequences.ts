@@ -9,13 +9,20 @@ export interface Running extends Pick<AppView, 'collecting' | 'lock'> {
   /** `isShared` means that other companies run parts of the network. */
   readonly networks: readonly { readonly name: string; readonly isShared: boolean }[];
   readonly validators: number;
+  readonly unsafePurchases: number;
+}
+
+/** Returns the warning about purchases that still need their check or their complaint. It also applies to locking. */
+export function aboutUnsafePurchases(count: number): Sentence {
+  return say`Purchases that are not checked yet, or whose complaint has not arrived: ${count}. Three days after a purchase, its owner is paid even for bad data.`;
 }
 
 /** Returns a sentence for each kind of work that would stop. The list is empty if quitting affects nothing. */
-export function consequencesOfQuitting({ collecting, lock, networks, validators }: Running): Sentence[] {
+export function consequencesOfQuitting({ collecting, lock, networks, validators, unsafePurchases }: Running): Sentence[] {
   const { sources = 0, feeds = 0, subscriptions = 0, listings = 0, shares = 0 } = collecting.running ?? {};
   const sales = listings + shares + (lock === 'unlocked' ? collecting.waiting.listings + collecting.waiting.shares : 0);
   const lines = [
+    unsafePurchases > 0 && aboutUnsafePurchases(unsafePurchases),
     ...networks.map(({ name, isShared }) =>
       isShared
         ? say`Your part of the network ${name} stops. If too few other companies are online, the network stops for all members.`

@@ -15,6 +15,7 @@ import type { Call, MemberEvents, MemberHost } from '../../../core/platform/memb
 import { wei } from '../../../core/platform/operations/shapes.ts';
 import type { OperationName } from '../../../core/platform/operations/table.ts';
 import { ReopeningProgram } from '../../../core/program/member/reopening-program.ts';
+import { countUnsafePurchases } from '../../../core/program/member/unfinished-jobs.ts';
 import { operations } from '../../../core/program/operations/table.ts';
 import { savePreset } from '../../../core/trade/datasets/import-presets.ts';
 import { collectingReporter } from '../collecting-report.ts';
@@ -115,6 +116,7 @@ async function createHandlers(reopening: ReopeningProgram, call: Call, sample: S
       (name, request) => (takesPseudonym(name) ? { ...request, pseudonymIndex } : request),
     ),
     address: () => address,
+    unsafePurchases: () => reopening.use(({ member }) => countUnsafePurchases(member)),
     keepOnly: async (workingBalance: unknown) => {
       await reopening.use(({ member }) => keepOnly(member, BigInt(wei.parse(workingBalance))));
       return {};

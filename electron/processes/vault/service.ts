@@ -26,6 +26,7 @@ import { copyReport, datasetIds } from '../../../core/program/copies/messages.ts
 import { createMemberHome, unlockMemberHome, withLatestNetwork } from '../../../core/program/home/home-opening.ts';
 import { roleNames } from '../../../core/program/identity/roles.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
+import { countUnsafePurchases } from '../../../core/program/member/unfinished-jobs.ts';
 import { operations } from '../../../core/program/operations/table.ts';
 import { madeTable } from '../../../core/program/table-worker/table-work.ts';
 import { copiedDatasets } from '../../../core/trade/datasets/copy-records.ts';
@@ -106,6 +107,7 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
         isStandalone: openHome.isStandalone,
       }),
       leaveReadings: () => handOverProofs(openHome, agenda, () => waitForPeer(surroundings, 'data')),
+      unsafePurchases: () => countUnsafePurchases(member),
       presets: () => importPresets(openHome.documents),
       addStretch: async (value: unknown, { signal }: CallContext) => {
         const stretchShape = z.strictObject({ table: madeTable, chosen: z.array(columnChoice) });

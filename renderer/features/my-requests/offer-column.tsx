@@ -35,11 +35,13 @@ export function OfferStatus({ offer }: { readonly offer: ComparedOffer }) {
   const priceText = usePriceText();
   const failure = useFailedTestText()(offer);
   const { turn } = buyerTurn(offer, useNowSeconds());
+  const complaint = offer.record?.complaint;
   const ofKeptData = failure === null ? ofPreview('turn.refused') : t('turn.failedTest');
   return (
     <>
       {failure !== null && <Text tone="danger">{failure}</Text>}
       <Text>{turn === 'refused' && offer.received ? ofKeptData : t(`turn.${turn}`, { price: priceText(offer.price) })}</Text>
+      {turn === 'refused' && complaint !== undefined && <Text>{t(`complaint.${complaint}`)}</Text>}
       {offer.dueAt !== null && offer.chainState !== 'open' && (
         <Text size="small">{t('due', { time: formatTime(offer.dueAt * 1000, language) })}</Text>
       )}

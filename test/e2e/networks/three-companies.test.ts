@@ -11,7 +11,7 @@ import { willChoose, willSaveTo } from '../kit/system-dialogs.ts';
 
 const host = '127.0.0.2';
 const judges =
-  /^If a buyer does not confirm a delivery within 3 days, 2 of these companies check the data and decide: Alder, Birch, Cedar\./;
+  /^If bought data fails its check, Vouchsafe complains by itself, and 2 of these companies check the data and decide: Alder, Birch, Cedar\./;
 let alder: RunningApp;
 let birch: RunningApp;
 let cedar: RunningApp;

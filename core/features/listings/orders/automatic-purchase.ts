@@ -112,7 +112,7 @@ export async function whyAbsent(openHome: ReadingHome, offerId: string, sealedFo
     if (!hasReceived(openHome, offerId)) return say`The data of this purchase is deleted from this computer.`;
     return sealedFor === null || (await isReceivedFor(openHome, offerId, sealedFor)) ? null : notFromOwner;
   }
-  if (work?.state === 'ended') return sealedFor ? notFromOwner : say`The judges found the data correct, but it fails its check here.`;
+  if (work?.state === 'ended') return sealedFor ? notFromOwner : say`The owner was paid, but the data fails its check here.`;
   // The chain has no offer for a data message, and the storage nodes do not keep it.
   const offer = await openHome.index.reading(() => openHome.trade.offer(BigInt(offerId)), { freshMs: Infinity });
   return offer === null || (await openHome.index.reading(() => isStillServed(openHome, offerId)))

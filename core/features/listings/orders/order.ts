@@ -279,8 +279,8 @@ export class Order {
 
 const boughtStates: Partial<Record<IndexedOffer['state'], OrderView['state']>> = { sold: 'buying', paid: 'paid' };
 export const awaitsApproval = say`The owner must approve you, and must be online.`;
-const failedCheck = say`The data failed its check. The network's operators check it too, and decide whether you get the price back.`;
+const failedCheck = say`The data failed its check. If it has a price, Vouchsafe complains to the network's operators, who decide whether you get the price back.`;
 /**
- * Returns the message for data that failed its check. For sealed data it does not mention the judges, because they cannot read such data.
+ * Returns the message for data that failed its check. For a sealed share it does not mention the judges, because it is free.
  */
 export const failedCheckMessage = ({ sealedData }: Pick<Listing, 'sealedData'>) => (sealedData ? notFromOwner : failedCheck);

@@ -19,8 +19,8 @@ const trustOf = (names: string, ceremony?: object) =>
 
 test.each([
   ['A', false, 'the operator of this network checks the data and decides'],
-  ['ABC', false, '2 of these companies check the data 3 days after the sale: A, B, C'],
-  ['ABC', true, 'A checks the data one day after the sale'],
+  ['ABC', false, '2 of these companies check the data and decide: A, B, C'],
+  ['ABC', true, 'A checks the data and decides'],
   ['BCD', true, 'the sale times out, because its judge has left the network'],
 ] as const)('with the authorities %s, checkClause says who judges a sale (earlier market: %s)', async (names, isEarlier, clause) => {
   expect(checkClause(await trustOf(names), isEarlier)).toBe(clause);

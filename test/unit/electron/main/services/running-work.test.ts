@@ -66,11 +66,12 @@ test("the vault's sales and all approvals wait for an unlock", () => {
 });
 
 test('quitting names a network that stops, and asks nothing if nothing runs', () => {
-  const running = { collecting: setUp().collecting.view, lock: 'locked', validators: 0 } as const;
+  const running = { collecting: setUp().collecting.view, lock: 'locked', validators: 0, unsafePurchases: 0 } as const;
   const linesWith = (...networks: { name: string; isShared: boolean }[]) => consequencesOfQuitting({ ...running, networks }).map(english);
   expect(linesWith()).toEqual([]);
   expect(linesWith({ name: 'Mill', isShared: false })[0]).toMatch(/^The network Mill stops for all members/);
   expect(linesWith({ name: 'Mill', isShared: true })[0]).toMatch(/^Your part of the network Mill/);
+  expect(consequencesOfQuitting({ ...running, networks: [], unsafePurchases: 2 }).map(english)[0]).toMatch(/^Purchases that are not .*: 2/);
 });
 
 test('reports a failing delegate once', () => {
