@@ -5,7 +5,8 @@ import type { Hex } from '../../base/bytes.ts';
 import { feedDocument } from '../../features/feeds/selling/records.ts';
 import { footprintsOfFeed } from '../../features/feeds/selling/spans.ts';
 import { listingDocument, newestListing } from '../../features/listings/listing-records.ts';
-import { documentFamily, idsIn, singleDocument } from '../../platform/rules/documents/documents.ts';
+import { queuedSaleDocument } from '../../features/shares/queue/records.ts';
+import { idsIn, singleDocument } from '../../platform/rules/documents/documents.ts';
 import { copiedDocument } from '../../trade/datasets/copy-records.ts';
 import { deletionDocuments } from '../../trade/datasets/deletion-records.ts';
 import { unsealedUploadsDocument } from '../../trade/datasets/unsealed-uploads.ts';
@@ -20,8 +21,10 @@ const otherHomeDocument = singleDocument(
 );
 
 export async function migrate(context: MigrationContext): Promise<void> {
+  // Other steps, or the first use, report a damaged record.
+  const quiet = { ...context, warn: () => undefined };
   // A repeated step must not replace the note, because it may have removed the other home's list already.
-  if ((await loadUnlessDamaged(context, unsealedUploadsDocument)) === undefined) await noteUploads(context);
+  if ((await loadUnlessDamaged(context, unsealedUploadsDocument)) === undefined) await noteUploads(quiet);
   if ((await context.documents.list(otherHomeDocument.name)).length > 0) await context.documents.remove(otherHomeDocument);
   await stripQueue(context);
 }
@@ -66,14 +69,15 @@ function untilNow(footprint: Footprint): Footprint[] {
   return period.firstMs > lastMs ? [] : [{ ...footprint, period: { ...period, lastMs } }];
 }
 
-const queuedSaleDocument = documentFamily('queued-sale-', z.looseObject({ decision: z.looseObject({ request: z.looseObject({}) }) }));
+const oldQueuedSale = z.looseObject({ decision: z.looseObject({ request: z.looseObject({}) }) });
 
 async function stripQueue(context: MigrationContext): Promise<void> {
   for (const id of await idsIn(context.documents, queuedSaleDocument)) {
-    const sale = await loadUnlessDamaged(context, queuedSaleDocument(id));
+    const document = { ...queuedSaleDocument(id), schema: oldQueuedSale };
+    const sale = await loadUnlessDamaged(context, document);
     if (sale === undefined) continue;
     for (const field of ['exposure', 'sealed']) delete sale[field];
     for (const field of ['acceptUnsealed', 'unsealed']) delete sale.decision.request[field];
-    await context.documents.save(queuedSaleDocument(id), sale);
+    await context.documents.save(document, sale);
   }
 }

@@ -11,7 +11,7 @@ import { lineageDocument } from '../rules/datasets/lineage.ts';
 import { type Footprint, footprintShape } from '../rules/overlap.ts';
 import { comparableFootprint, haveSameReadings } from '../rules/same-readings.ts';
 
-/** The migration writes it, because a deleted dataset, a delegate's copy and a feed's expired period leave no record to ask later. */
+/** The migration writes it, because a deleted dataset, a delegate's copy and a machine's expired readings leave no record to ask later. */
 export const unsealedUploadsDocument = singleDocument(
   'unsealed-uploads',
   z.strictObject({ version: z.literal(1), datasetIds: z.array(hexOfLength(32)), footprints: z.array(footprintShape) }),

@@ -1,5 +1,5 @@
 /**
- * Decides whether datasets, feeds and shares have readings in common. It compares footprints, which describe data by its origin, its columns
+ * Decides whether two sets of data have readings in common. It compares footprints, which describe data by its origin, its columns
  * and its time range.
  */
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -17,7 +17,7 @@ interface Span {
 export const SERIES_READING = 'series';
 
 /**
- * Returns the footprint of some series of a source within a time span. All feeds and imports of one source get the same root, and name
+ * Returns the footprint of some series of a source within a time span. All footprints of one source get the same root, and name
  * their columns by series, so they can be compared. An empty span matches nothing.
  */
 export function footprintOfSeries(source: string, series: Footprint['columns'], { fromMs, untilMs }: Span): Footprint {

@@ -108,7 +108,7 @@ test('the uploaded dataset is offered and sold without its original, so the buye
 
 test('the uploaded dataset and a new part of it are readable by the operator, and a share warns of that', async () => {
   const { unsold } = homes.contents;
-  const { datasetId: part } = await homes.json('ada', 'dataset', 'cut', unsold, '--every', '1h', '--name', 'Hourly');
+  const { datasetId: part } = await homes.json('ada', 'dataset', 'cut', unsold, '--every', '1h', '--take', 'max', '--name', 'Hourly');
   for (const datasetId of [unsold, part]) {
     expect(await homes.json('ada', 'dataset', 'show', datasetId)).toMatchObject({ readableByOperator: true });
     expect(await homes.json('ada', 'dataset', 'list')).toContainEqual(expect.objectContaining({ datasetId, readableByOperator: true }));
