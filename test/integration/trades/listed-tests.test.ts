@@ -102,12 +102,9 @@ test('an owner who sells a frozen sensor as a healthy one must refund the price'
   const home = await net.person('carl', entityRoles.consumer);
   const carl = await openProgram(home, host);
   try {
-    const { state, offerId } = await order(carl, listingId);
-    const sold = BigInt(offerId as string);
-    expect(state).toBe('buying');
-    await expect
-      .poll(() => net.withOperator((operator) => operator.judge(sold, true)), { timeout: 120_000 })
-      .toMatchObject({ ok: false, step: 4 });
+    const sold = BigInt((await order(carl, listingId)).offerId as string);
+    // Carl's program complains by itself, and the judge decides at once.
+    await expect.poll(() => home.trade.offer(sold), { timeout: 120_000 }).toMatchObject({ state: 'at-fault' });
     expect(await advanceBuying(home, sold, { buy: true, confirm: true })).toMatchObject({ outcome: 'at-fault' });
     await expect.poll(async () => (await carl.call('order.list', {})).items).toMatchObject([{ state: 'refunded' }]);
   } finally {
