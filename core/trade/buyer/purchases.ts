@@ -23,7 +23,7 @@ import { hasReceived } from '../../platform/tables/received-files.ts';
 import type { Offered } from '../../proofs/conditions/as-requested.ts';
 import { hasTests } from '../../proofs/conditions/requirement.ts';
 import { requireAgreed } from '../datasets/terms-of-use.ts';
-import { requireJudgesToBuy } from '../market/judge-check.ts';
+import { requireJudges } from '../market/judge-check.ts';
 import { requestOfPurchase, requirePublishedRequest } from '../market/requests/published-requests.ts';
 import { requireFreeElsewhere } from '../rules/exclusivity.ts';
 import {
@@ -159,10 +159,10 @@ export async function advanceBoughtWork(
       await (await policyFor(work, facts)).requirePayable();
       const unpaid = say`Nothing was paid.`;
       if (hasTests(requirement)) await requireTestSupport(openHome, requirement, market, unpaid, watch);
-      else await requireJudgesToBuy(await lookUp(() => openHome.pkg.current(), true), market, unpaid);
+      else await requireJudges(await lookUp(() => openHome.pkg.current(), true), market, unpaid);
       // A market from before the key service was split has one judge, but its keys need a majority of the authorities.
       const { tradeMarket = market } = openHome.network.contracts;
-      if (isEarlierMarket(openHome.network, market)) await requireJudgesToBuy(await openHome.pkg.current(), tradeMarket, unpaid);
+      if (isEarlierMarket(openHome.network, market)) await requireJudges(await openHome.pkg.current(), tradeMarket, unpaid);
       await requireOfferedTests(openHome, known, offerId, { words, answer });
       await requireSameData(openHome, facts, watch);
       await checkNameAtPayment(openHome, work.offerId, owner, requirement.named);

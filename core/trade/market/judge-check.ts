@@ -58,25 +58,15 @@ export async function checkJudges(authorities: PanelClient, market: Hex): Promis
 }
 
 /**
- * Throws unless a buyer could get its key and complain right now.
+ * Throws unless a majority answers, so that a buyer could get its key and complain. `consequence` says which step does not happen.
  * @throws AppError `PROGRAM_OUTDATED`, `SERVICE_OUTDATED`, `SERVICE_UNREACHABLE`
  */
-export async function requireJudgesToBuy(authorities: PanelClient, market: Hex, consequence: Sentence): Promise<void> {
-  const check = await checkJudges(authorities, market);
-  const { mismatch } = check;
-  if (mismatch !== undefined) throw new AppError(mismatch.code, { ...mismatch.sentences, consequence }, { data: mismatch.data });
-  if (!check.isMajority) throw tooFewJudges(check, consequence);
-}
-
-/** Throws unless a majority answers. `consequence` says which step does not happen. @throws AppError `SERVICE_UNREACHABLE` */
 export async function requireJudges(authorities: PanelClient, market: Hex, consequence: Sentence): Promise<void> {
-  const check = await checkJudges(authorities, market);
-  if (!check.isMajority) throw tooFewJudges(check, consequence);
-}
-
-function tooFewJudges({ silent, failure }: JudgeCheck, consequence: Sentence): AppError {
+  const { isMajority, silent, failure, mismatch } = await checkJudges(authorities, market);
+  if (isMajority) return;
+  if (mismatch !== undefined) throw new AppError(mismatch.code, { ...mismatch.sentences, consequence }, { data: mismatch.data });
   const what = say`Too few of the judges, who decide disputed sales, are available. No usable answer came from: ${silent.join(', ')}.`;
-  return new AppError('SERVICE_UNREACHABLE', {
+  throw new AppError('SERVICE_UNREACHABLE', {
     what: failure === undefined ? what : listed([what, failure.sentences.what], ' '),
     consequence,
     remedy: failure?.sentences.remedy ?? say`Try again later. If the problem continues, tell the operator of the network.`,

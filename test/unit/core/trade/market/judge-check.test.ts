@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { AppError } from '../../../../../core/base/app-error.ts';
 import { say } from '../../../../../core/base/sentence.ts';
 import type { PanelClient } from '../../../../../core/platform/clients/panel.ts';
-import { checkJudges, requireJudges, requireJudgesToBuy } from '../../../../../core/trade/market/judge-check.ts';
+import { checkJudges, requireJudges } from '../../../../../core/trade/market/judge-check.ts';
 
 const text = { what: 'It runs another version.', consequence: 'Nothing was changed.', remedy: 'Ask it to update.' };
 const refusal = new AppError('SERVICE_FAILED', text);
@@ -37,7 +37,7 @@ test("without a majority, names the judges and passes on a judge's reason and re
 
 test('stops a plain purchase if too many judges have another protocol number, also if another failure comes first', async () => {
   const judges = authorities({ a: false, b: true, c: outdated, d: outdated, e: outdated });
-  await expect(requireJudgesToBuy(judges, '0x01', say`Nothing was paid.`)).rejects.toMatchObject({
+  await expect(requireJudges(judges, '0x01', say`Nothing was paid.`)).rejects.toMatchObject({
     code: 'SERVICE_OUTDATED',
     text: { ...text, consequence: 'Nothing was paid.' },
   });
@@ -47,7 +47,7 @@ test.each([
   { a: false, b: false, c: false, d: false, e: false },
   { a: true, b: true, c: false, d: outdated, e: outdated },
 ])('stops a purchase unless a majority answers (%#)', async (answers) => {
-  await expect(requireJudgesToBuy(authorities(answers), '0x01', say`Nothing was paid.`)).rejects.toMatchObject({
+  await expect(requireJudges(authorities(answers), '0x01', say`Nothing was paid.`)).rejects.toMatchObject({
     code: 'SERVICE_UNREACHABLE',
   });
 });
