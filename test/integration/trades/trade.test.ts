@@ -177,7 +177,7 @@ const judged = (offerId: bigint) => net.withOperator((operator) => operator.judg
 async function expectPaidDespiteComplaint(offerId: bigint): Promise<void> {
   const gained = await gains(async () => {
     await complain(buyer, offerId);
-    await expectPaidDespiteComplaint(offerId);
+    expect(await judged(offerId)).toEqual({ ok: true });
   });
   expect(gained).toEqual({ owner: PRICE + DEPOSIT, buyer: 0n });
 }
@@ -916,7 +916,7 @@ describe('quality tests', () => {
     await buyUnchecked(offerId);
     expect((await advanceBuying(buyer, offerId, { buy: false, confirm: false })).state).toBe('received');
     expect((await shown(offerId))?.view.failedTest).toBe(0);
-    expect(await judged(offerId)).toEqual({ ok: true });
+    await expectPaidDespiteComplaint(offerId);
   });
 
   test('cannot be escaped with an unreadable list of columns', async () => {

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { toHex } from '../../../../../core/base/bytes.ts';
 import { pseudonymSigner } from '../../../../../core/platform/http/request-signature.ts';
-import type { TradeMarket } from '../../../../../core/platform/rules/network/network-file.ts';
+import type { Network, TradeMarket } from '../../../../../core/platform/rules/network/network-file.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
 import { judgePolicy } from '../../../../../core/program/policies/judge.ts';
 import { Judge, type JudgeOptions } from '../../../../../core/trade/judge/judge.ts';
@@ -74,7 +74,7 @@ async function judgeSale(liar: Liar, change: Partial<JudgeOptions>) {
 
   const asked = askOnChain(world, trade);
   const offerId = setOffer(trade, dataset, asked, 'sold', trade.now + DAY);
-  const listed = { ...paperNetwork, contracts: { ...paperNetwork.contracts, ...network } };
+  const listed = { ...paperNetwork, contracts: { ...paperNetwork.contracts, ...network } } as Network;
   const facts = saleFactsOf(listed, dataset.record, { words: '', requirementHash: 1n }, { offerId, answer: 0n, words: '' });
   const complaint = { datasetKey: datasetKeyOf(world, dataset), innerKey: null };
   const judge = new Judge({
