@@ -9,6 +9,7 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { openOuterLayer, tryToRead } from '../../../core/demo/operator-attempt.ts';
 import { unlockMemberHome } from '../../../core/program/home/home-opening.ts';
 import { jsonCli } from '../../kit/commands/cli-member.ts';
+import { vouchsafe } from '../../kit/commands/command-line.ts';
 import {
   passphrase,
   type ReleasedHomes,
@@ -113,8 +114,8 @@ test('the uploaded dataset and a new part of it are readable by the operator, an
     expect(await homes.json('ada', 'dataset', 'show', datasetId)).toMatchObject({ readableByOperator: true });
     expect(await homes.json('ada', 'dataset', 'list')).toContainEqual(expect.objectContaining({ datasetId, readableByOperator: true }));
   }
-  const plan = await homes.json('ada', 'share', 'add', part, '--with', 'Lab', '--dry-run');
-  expect(plan.warnings).toContainEqual(expect.stringContaining('The operator can read some or all of these readings'));
+  const { errors } = await vouchsafe(['share', 'add', part, '--with', 'Lab', '--dry-run', '--home', homes.at('ada')], { passphrase });
+  expect(errors).toContain('The operator can read some or all of these readings');
 });
 
 test('only the corrected upload says that its original holds more than the table', async () => {
