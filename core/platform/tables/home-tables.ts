@@ -5,7 +5,7 @@
  * and a time range of another dataset.
  */
 
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { z } from 'zod';
@@ -618,34 +618,33 @@ export class HomeTables extends HomeFolders {
     offerId: string,
     datasetId: Hex,
     key: TableKey,
-    expected: ExpectedTable & { readonly ciphertextHash: Hex },
+    expected: RecordedTable,
     options: TransferOptions,
   ): Promise<PayloadVerdict> {
     const folder = this.receivedFiles(offerId);
     const ciphertext = this.ciphertextPath(datasetId);
+    const stamp = stampOf(ciphertext);
     const verdict = await openTable(ciphertext, checkingFolderOf(folder), key, expected, await this.hash(), options);
-    // A failed check is the owner's fault only if the encrypted file matches the hash on the chain.
-    if (!verdict.ok && (await sha256OfFile(ciphertext, options.signal)) !== expected.ciphertextHash) {
-      await rm(ciphertext, { force: true });
-      throw new AppError('RECEIVED_DATA_DAMAGED', {
-        what: 'The encrypted file has changed on this disk since it was downloaded.',
-        consequence: 'The file was deleted, and its receipt was not confirmed.',
-        remedy: 'Repeat the step: the file is downloaded again. If this happens again, check the disk.',
-      });
-    }
-    if (verdict.ok) {
-      await renameDurably(checkingFolderOf(folder).path, folder.path);
-    }
+    if (verdict.ok) await renameDurably(checkingFolderOf(folder).path, folder.path);
+    // A failed check is the owner's fault only if it has read the recorded file.
+    else await requireRecordedFile(ciphertext, stamp, expected, options);
     return verdict;
   }
 
   /** Checks the encrypted file of an own dataset. If the dataset's folder is lost, the file's table restores it. */
-  async bringBack(datasetId: Hex, key: TableKey, expected: ExpectedTable, options: TransferOptions): Promise<PayloadVerdict> {
+  async bringBack(datasetId: Hex, key: TableKey, expected: RecordedTable, options: TransferOptions): Promise<PayloadVerdict> {
     const folder = this.ownFiles(datasetId);
-    const verdict = await openTable(this.ciphertextPath(datasetId), checkingFolderOf(folder), key, expected, await this.hash(), options);
-    if (verdict.ok && !holdsTable(folder.path)) await renameDurably(checkingFolderOf(folder).path, folder.path);
-    else await rm(checkingFolderOf(folder).path, { recursive: true, force: true });
-    return verdict;
+    const ciphertext = this.ciphertextPath(datasetId);
+    const stamp = stampOf(ciphertext);
+    try {
+      const verdict = await openTable(ciphertext, checkingFolderOf(folder), key, expected, await this.hash(), options);
+      // The owner's offers will vouch for the recorded hash.
+      await requireRecordedFile(ciphertext, stamp, expected, options);
+      if (verdict.ok && !holdsTable(folder.path)) await renameDurably(checkingFolderOf(folder).path, folder.path);
+      return verdict;
+    } finally {
+      await rm(checkingFolderOf(folder).path, { recursive: true, force: true });
+    }
   }
 
   /**
@@ -710,6 +709,29 @@ export class HomeTables extends HomeFolders {
     }
     return { ...(await saveOriginal(folder, original, path, options)), name: original.name };
   }
+}
+
+type RecordedTable = ExpectedTable & { readonly ciphertextHash: Hex };
+
+/** Returns a text that changes whenever the file is written or replaced. */
+function stampOf(path: string): string {
+  const stats = statSync(path, { bigint: true, throwIfNoEntry: false });
+  return `${stats?.ino} ${stats?.ctimeNs}`;
+}
+
+/**
+ * Throws unless the encrypted file has had the recorded hash ever since `stamp` was taken.
+ * All offers of a dataset share this file, so the download for a forged offer can replace it for a moment.
+ * @throws AppError `RECEIVED_DATA_DAMAGED`
+ */
+async function requireRecordedFile(path: string, stamp: string, { ciphertextHash }: RecordedTable, { signal }: TransferOptions) {
+  if ((await sha256OfFile(path, signal)) === ciphertextHash && stampOf(path) === stamp) return;
+  await rm(path, { force: true });
+  throw new AppError('RECEIVED_DATA_DAMAGED', {
+    what: 'The encrypted file has changed on this disk since it was downloaded.',
+    consequence: 'The file was deleted, and its receipt was not confirmed.',
+    remedy: 'Repeat the step: the file is downloaded again. If this happens again, check the disk.',
+  });
 }
 
 function unlessDamaged<Result>(reading: Promise<Result>, otherwise: Result): Promise<Result> {

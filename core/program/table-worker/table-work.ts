@@ -61,6 +61,7 @@ const expected = z.object({
   origin: z.object({ owner: hexOfLength(20), sealedFor: sealedForSchema.nullable() }).optional(),
   bound: sizeBoundSchema.optional(),
 });
+const expectedFile = expected.extend({ ciphertextHash: hash });
 const key = bytes(32, 32);
 const sealedTable = z.object({ payload: bytes(0, fileBytesMax(largestDelivery)), innerKey: key });
 const expectedPeriod = expected.extend({
@@ -194,9 +195,9 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsO
   cells: { takes: [id, position] },
   encrypt: { takes: [datasetToEncrypt, key, label], writes: ({ datasetId }) => datasetId },
   seal: { takes: [datasetWithSeed, sealing] },
-  receive: { takes: [offerIdText, hash, tableKey, expected.extend({ ciphertextHash: hash })], writes: (offerId) => offerId },
+  receive: { takes: [offerIdText, hash, tableKey, expectedFile], writes: (offerId) => offerId },
   openMessage: { takes: [offerIdText, sealedTable, expectedPeriod], writes: (offerId) => offerId },
-  bringBack: { takes: [id, tableKey, expected], writes: (datasetId) => datasetId },
+  bringBack: { takes: [id, tableKey, expectedFile], writes: (datasetId) => datasetId },
   bringBackFirst: { takes: [id, tableKey], writes: (datasetId) => datasetId },
   convertOwn: { takes: [id], writes: (datasetId) => datasetId },
   convertReceived: { takes: [offerIdText], writes: (offerId) => offerId },

@@ -151,6 +151,8 @@ export class DatasetFetcher {
       found.isConverted && (await tables.recomputeOwn({ datasetId, seed }, signal ? { signal } : {})) !== record.datasetRoot;
     // Even if the home has the table, it must open the file. An offer would otherwise vouch for a record that the operator has forged.
     if (folder !== undefined && !hasOldRoot) file = await fetchFile();
+    // The operator can forge a file without a seal, but does not know the seed.
+    if (file !== undefined && file.seed !== seed) throw notRestorable(say`The recorded data was not made from your dataset.`);
     if (found.isOriginalPrivate && file?.hasOriginal) await this.#noteOriginalSent(datasetId);
 
     const work: ReadyDataset = {
@@ -230,7 +232,7 @@ export class DatasetFetcher {
     key: Uint8Array,
     context: Uint8Array,
     sealedFor: SealedFor | null,
-  ): Promise<{ readonly isSealed: boolean; readonly hasOriginal: boolean } | undefined> {
+  ): Promise<{ readonly isSealed: boolean; readonly hasOriginal: boolean; readonly seed: Hex | null } | undefined> {
     const { datasetId, datasetRoot, ciphertextHash, ciphertextSize } = record;
     const tables = await this.#openHome.tables;
     const { signal } = this.#options;
@@ -240,9 +242,9 @@ export class DatasetFetcher {
     await this.#fromProxies(keys, (_, number) => downloadFromFastest(proxies, number - 1, file));
 
     const label = fileLabelOf(decodeSourceContext(context));
-    const expected = { datasetId, datasetRoot, asked: null, origin: { owner: keys.account.address, sealedFor } };
+    const expected = { datasetId, datasetRoot, ciphertextHash, asked: null, origin: { owner: keys.account.address, sealedFor } };
     const verdict = await tables.bringBack(datasetId, { key, label, innerKey: innerKeyOf(keys.account, datasetId) }, expected, transfer);
-    if (verdict.ok) return { isSealed: verdict.isSealed, hasOriginal: verdict.document.original !== null };
+    if (verdict.ok) return { isSealed: verdict.isSealed, hasOriginal: verdict.document.original !== null, seed: verdict.document.seed };
     const mayBeFirstFormat = sealedFor === null && !holdsTable(tables.ownFolder(datasetId));
     if (mayBeFirstFormat && (await tables.bringBackFirst(datasetId, { key, label }, transfer))) return undefined;
     throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict.reason)}.`);
