@@ -24,6 +24,7 @@ import { addDataset, newDataset } from '../../trade/datasets/tables.ts';
 import { attachTerms } from '../../trade/datasets/terms-of-use.ts';
 import { withdrawCorrected } from '../../trade/owner/corrected-offers.ts';
 import { sales } from '../../trade/owner/offers.ts';
+import { notedRecipients } from '../../trade/owner/recipients.ts';
 import { beginDeletion } from '../policies/owner-steps.ts';
 import type { CopyGrant, CopyReport } from './messages.ts';
 
@@ -88,9 +89,11 @@ export async function reportCopies(openHome: LocalHome): Promise<CopyReport[]> {
     const isHeld = (datasetId: Hex | null) => held.some((copy) => copy.datasetId === datasetId);
     const listings = (await storedListings(openHome)).filter((stored) => isHeld(newestListing(stored).datasetId));
     const hasOffer = (await sales(openHome)).some(({ datasetId, state }) => isHeld(datasetId) && state !== 'ended');
+    const notesOf = async ({ datasetId }: HeldCopy) => (await notedRecipients(openHome, datasetId)).map((note) => ({ ...note, datasetId }));
     reports.push({
       sourceId,
       lineages: await Promise.all(held.map(({ datasetId }) => lineageOf(openHome, datasetId))),
+      recipients: (await Promise.all(held.map(notesOf))).flat(),
       previews: listings.flatMap(({ versions }) => versions.flatMap(({ listing }) => listing.preview ?? [])),
       isOnSale: hasOffer || listings.some((stored) => !newestListing(stored).ended),
       isPublic: listings.map(newestListing).some(answersEveryMember),

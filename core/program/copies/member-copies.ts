@@ -15,6 +15,7 @@ import { lineageOf, lineages, saveLineage } from '../../trade/datasets/lineage.t
 import { requireVersion2Dataset, termsOfDataset, termsText } from '../../trade/datasets/terms-of-use.ts';
 import { savePreviewSent } from '../../trade/market/previews/previews.ts';
 import { reserveForCopy } from '../../trade/owner/exclusive-offers.ts';
+import { noteRecipient } from '../../trade/owner/recipients.ts';
 import type { CopyGrant, CopyReport } from './messages.ts';
 
 /**
@@ -56,6 +57,7 @@ export async function noteCopies(openHome: LocalHome, reports: readonly CopyRepo
   for (const datasetId of new Set([...markedIds, ...bySource.keys()])) {
     const { lineages: made = [], previews = [], isOnSale = false, isPublic = false, isDeleted = true } = bySource.get(datasetId) ?? {};
     for (const lineage of made) if (!known.has(lineage.datasetId)) await saveLineage(openHome, { ...lineage, file: null, part: null });
+    for (const { datasetId: copyId, ...note } of bySource.get(datasetId)?.recipients ?? []) await noteRecipient(openHome, copyId, note);
     for (const preview of previews) await savePreviewSent(openHome, datasetId, JSON.stringify({ preview }));
 
     const before = await copyRecordOf(openHome, datasetId);

@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { listingSchema } from '../../features/listings/rules/listing.ts';
 import { path } from '../../platform/operations/shapes.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
+import { noteSchema } from '../../trade/owner/recipients.ts';
 import { lineageSchema } from '../../trade/rules/datasets/lineage.ts';
 
 export const datasetIds = z.array(hexOfLength(32));
@@ -26,6 +27,8 @@ export const copyReport = z.strictObject({
   sourceId: hexOfLength(32),
   /** The records of origin of the copies and of the parts cut from them, including deleted ones. */
   lineages: z.array(lineageSchema),
+  /** Who got an offer of each copy or part. */
+  recipients: z.array(noteSchema.extend({ datasetId: hexOfLength(32) })),
   previews: z.array(listingSchema.shape.preview),
   /** Whether a copy has an active listing, or an offer that has not ended. */
   isOnSale: z.boolean(),

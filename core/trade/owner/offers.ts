@@ -274,7 +274,8 @@ export async function advanceSale(openHome: TradingHome, ownerPolicy: OwnerPolic
       const proved = await proveMapping(openHome, policy, work, published, commitment, watch);
       return needsTag(dataset) ? { ...proved, words: await sealOffer(openHome, work, dataset, request, proved) } : proved;
     },
-    noteRecipient: () => noteRecipient(openHome, policy.notedUnder ?? work.datasetId, work, request.buyer),
+    noteRecipient: () =>
+      noteRecipient(openHome, policy.notedUnder ?? work.datasetId, { buyer: request.buyer, offerId, atMs: openHome.clock.nowMs() }),
     leaveTerms: (description) => uploadTerms(openHome, work.pseudonymIndex, statedIn(description).terms),
     leavePreview: (description) => uploadPreview(openHome, work, request, description, watch.signal),
     requireStillWanted: async () => {

@@ -8,19 +8,19 @@ import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { createQueue } from '../../base/task-queue.ts';
-import { type PreviewLevel } from '../../dataset/table/preview-shape.ts';
+import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { RequestWithDescription } from '../market/requests/published-requests.ts';
 import { type DatasetWork, datasetDocument, isPlainDataset, isReadableByOperator } from '../rules/datasets/dataset-record.ts';
-import type { SaleWork } from '../rules/sale-record.ts';
 import { recipientOf, requestHashOf, requireKey } from '../rules/seals/recipient.ts';
 
 type Request = RequestWithDescription['request'];
 
 /** A buyer's first offer. */
-const noteSchema = z.strictObject({ buyer: hexOfLength(20), offerId: z.string(), atMs: z.int() });
+export const noteSchema = z.strictObject({ buyer: hexOfLength(20), offerId: z.string(), atMs: z.int() });
+type Note = z.infer<typeof noteSchema>;
 const offeredToDocument = documentFamily('offered-to-', z.strictObject({ version: z.literal(1), notes: z.array(noteSchema) }));
 const noting = createQueue();
 
@@ -49,14 +49,14 @@ export function requireSameRequest(decidedOn: Hex | undefined, request: Request)
 }
 
 /** Notes a buyer under the id of the data, once. */
-export function noteRecipient({ documents, clock }: LocalHome, id: Hex, { offerId }: SaleWork, buyer: Hex): Promise<void> {
+export function noteRecipient({ documents }: LocalHome, id: Hex, note: Note): Promise<void> {
   return noting(async () => {
     const notes = (await documents.load(offeredToDocument(id)))?.notes ?? [];
-    if (notes.some((note) => note.buyer === buyer)) return;
-    await documents.save(offeredToDocument(id), { version: 1, notes: [...notes, { buyer, offerId, atMs: clock.nowMs() }] });
+    if (notes.some(({ buyer }) => buyer === note.buyer)) return;
+    await documents.save(offeredToDocument(id), { version: 1, notes: [...notes, note] });
   });
 }
 
-export async function notedRecipients(openHome: LocalHome, id: Hex): Promise<readonly z.infer<typeof noteSchema>[]> {
+export async function notedRecipients(openHome: LocalHome, id: Hex): Promise<readonly Note[]> {
   return (await openHome.record(offeredToDocument(id)))?.notes ?? [];
 }

@@ -4,15 +4,20 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
+import { english } from '../../../core/base/sentence.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
+import { reportCopies, takeCopy } from '../../../core/program/copies/delegate-copies.ts';
+import { grantCopy, noteCopies } from '../../../core/program/copies/member-copies.ts';
 import { datasetHolders } from '../../../core/program/history/trades/dataset-holders.ts';
 import { createMemberHome } from '../../../core/program/home/home-opening.ts';
+import { openProgram } from '../../../core/program/member/program.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
 import { advanceSale, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import { restoreHome, restoreMemberHome } from '../../../core/program/recovery/restore/restore.ts';
 import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
 import { advanceTable, importTable, requireReadyDataset } from '../../../core/trade/datasets/tables.ts';
+import { noteRecipient } from '../../../core/trade/owner/recipients.ts';
 import { datasetDocument, isReadableByOperator } from '../../../core/trade/rules/datasets/dataset-record.ts';
 import { saleDocument } from '../../../core/trade/rules/sale-record.ts';
 import * as recipient from '../../../core/trade/rules/seals/recipient.ts';
@@ -28,6 +33,8 @@ const warm: Requirement = {
   keywords: [],
 };
 
+const stranger = `0x${'07'.repeat(20)}` as const;
+
 let net: TradeNetwork;
 let datasetId: Hex;
 let files = 0;
@@ -37,9 +44,9 @@ function importReadings() {
   return importTable(net.owner, file, { pseudonymIndex: 0, units: new Map() });
 }
 
-async function published(): Promise<Hex> {
+async function published(asked = warm): Promise<Hex> {
   const deadline = Number(await net.buyer.trade.timeSeconds()) + 7 * 24 * 3600;
-  const { requestId } = await saveRequestDraft(net.buyer, warm, { price: '1000', deadline, exclusiveUntil: 0, everyReading: false }, 0);
+  const { requestId } = await saveRequestDraft(net.buyer, asked, { price: '1000', deadline, exclusiveUntil: 0, everyReading: false }, 0);
   await publishRequest(net.buyer, requestId);
   return requestId;
 }
@@ -90,6 +97,26 @@ test('the owner sees the buyer of an offer that the operator has read and droppe
   expect(unsold).toMatchObject([{ offerId, member: net.buyer.keysOf(0).account.address }]);
 });
 
+test('the owner sees the buyer of an open offer whose request pretends to belong to a share', async () => {
+  const { datasetId: id } = await importReadings();
+  await advanceTable(net.owner, id);
+  const pretending = { ...warm, for: { listing: id, version: 1, share: { id: id.slice(0, 18), mac: id } } };
+  const { offerId } = await draftSale(net.owner, await published(pretending), id);
+  await advanceSale(net.owner, offerId);
+  const { onOffer } = await datasetHolders({ openHome: net.owner } as never, id);
+  expect(onOffer).toMatchObject([{ offerId, member: net.buyer.keysOf(0).account.address }]);
+});
+
+test("the owner sees the buyer of a dropped offer of its delegate's copy", async () => {
+  const { datasetId: id } = await importReadings();
+  // Any second home can hold a copy.
+  const copyId = await takeCopy(net.buyer, await grantCopy(net.owner, id));
+  await noteRecipient(net.buyer, copyId, { buyer: stranger, offerId: '1', atMs: 5 });
+  await noteCopies(net.owner, await reportCopies(net.buyer), []);
+  const { unsold } = await datasetHolders({ openHome: net.owner } as never, id);
+  expect(unsold).toMatchObject([{ offerId: '1', member: stranger, atMs: 5 }]);
+});
+
 test('a request of 0.7.0 gets only a dataset of 0.7.0, without a preview', async () => {
   vi.mocked(recipient.withRecipient).mockImplementationOnce((words) => words);
   const requestId = await published();
@@ -113,11 +140,15 @@ test('an owner that is restored from a backup vouches only for a file that it ha
     encrypt({ ...facts, seal: seal && { ...seal, innerKey: new Uint8Array(32) } }, ...rest),
   );
   await advanceTable(owner, other.datasetId);
-  for (const work of [draft, other]) await owner.documents.save(datasetDocument(work.datasetId), work);
+  // Anybody can make a file without a seal, but not with the dataset's seed.
+  const replaced = await importReadings();
+  await owner.documents.save(datasetDocument(replaced.datasetId), { ...replaced, seed: draft.seed });
+  await publishUnsealed(owner, replaced.datasetId);
+  for (const work of [draft, other, replaced]) await owner.documents.save(datasetDocument(work.datasetId), work);
 
   const { missing } = await restoreMemberHome(owner);
   expect(isReadableByOperator(await requireReadyDataset(owner, draft.datasetId))).toBe(true);
-  expect(missing).toMatchObject([{ id: other.datasetId }]);
+  expect(missing.map(({ id }) => id).sort()).toEqual([other.datasetId, replaced.datasetId].sort());
   await expect(requireReadyDataset(owner, other.datasetId)).rejects.toMatchObject({ code: 'DATASET_NOT_READY' });
 });
 
@@ -130,5 +161,19 @@ test('a dataset that is restored from the phrase sells sealed', async () => {
     expect(hasTag(await sell(openHome, await published(), datasetId))).toBe(true);
   } finally {
     await openHome.close();
+  }
+});
+
+test('a listing shows a buyer who is noted under it, as those of a feed are, although the chain shows no request', async () => {
+  const program = await openProgram(net.owner, { notify: () => undefined, log: () => undefined, translate: english });
+  try {
+    const listed = { datasetId, title: 'Heat', price: '500', keywords: [], checkOnDelivery: true };
+    const { listingId } = (await program.call('listing.add', { ...listed, admits: 'all' })).priced;
+    await noteRecipient(net.owner, listingId as Hex, { buyer: stranger, offerId: '1', atMs: 5 });
+    expect((await program.call('listing.mine', { datasetId })).items).toMatchObject([
+      { buyers: [{ buyer: stranger, paid: 0, isActive: false }] },
+    ]);
+  } finally {
+    await program.close();
   }
 });

@@ -33,6 +33,8 @@ export interface Buyer {
   readonly asks: { readonly request: BookedRequest; readonly listing: Listing } | undefined;
   /** The share to which the buyer holds an invitation, if the open request (or otherwise the latest one) proves that. */
   readonly claimed: Claimed | undefined;
+  /** Whether the home has sent this buyer an offer of a feed. */
+  readonly isNoted: boolean;
 }
 
 type Admitted = Pick<Promised, 'requirementHash' | 'tested'>;
@@ -52,7 +54,8 @@ function admittedConditions(listing: Listing, poseidon: FieldHash): Admitted {
 export async function listBuyers(openHome: LocalHome, stored: StoredListing, book: BookState, now: bigint): Promise<Buyer[]> {
   const { listing: newest, secret } = knownListing(openHome, stored);
   // A forged chain can drop a buyer who got an offer.
-  for (const { buyer } of await notedRecipients(openHome, newest.listingId)) ensureAccount(book, newest.listingId, buyer);
+  const noted = new Set((await notedRecipients(openHome, newest.listingId)).map(({ buyer }) => buyer));
+  for (const buyer of noted) ensureAccount(book, newest.listingId, buyer);
   const accounts = [...(book.listings.get(newest.listingId)?.accounts ?? [])];
   if (accounts.length === 0) return [];
 
@@ -88,7 +91,14 @@ export async function listBuyers(openHome: LocalHome, stored: StoredListing, boo
     const latest = request ?? account.requests.at(-1);
     const claimed = latest && validClaim(openHome, stored, latest);
     const state = newest.partnersOnly ? partnerState(claimed, newest, epoch) : buyerState(stored.buyers[buyer], newest);
-    return { buyer, account, state, claimed, asks: request && { request, listing: versionOf(request) as Listing } };
+    return {
+      buyer,
+      account,
+      state,
+      claimed,
+      isNoted: noted.has(buyer),
+      asks: request && { request, listing: versionOf(request) as Listing },
+    };
   });
 }
 

@@ -177,7 +177,7 @@ export class Selling implements Feature<'listing.'> {
     this.#offerTask.wake();
   }
 
-  /** Lists the buyers who have a valid request, have bought, or were approved or refused. Is empty while the chain was never read. */
+  /** Lists the buyers who have a valid request, got a feed's offer, have bought, or were approved or refused. Is empty while the chain was never read. */
   async buyersOf(listingId: Hex): Promise<ListingBuyerView[]> {
     const { openHome } = this.#member;
     const stored = await loadListing(openHome, listingId);
@@ -199,7 +199,7 @@ export class Selling implements Feature<'listing.'> {
 
     const ordersWithoutTests = (request: BookedRequest | undefined) => newest.tests !== undefined && request?.testedSlots === null;
     return buyers
-      .filter(({ buyer, asks, account }) => asks !== undefined || account.bought.size > 0 || buyer in stored.buyers)
+      .filter(({ buyer, asks, account, isNoted }) => asks !== undefined || isNoted || account.bought.size > 0 || buyer in stored.buyers)
       .map(({ buyer, state, asks, account: { requests, paid, earned } }) => ({
         buyer,
         state,

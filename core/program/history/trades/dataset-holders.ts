@@ -55,11 +55,11 @@ export async function datasetHolders(member: MemberContext, datasetId: Hex): Pro
     const offers = [...(await offersOf(member, ids)), ...(await firstMarketSales(member, dataset.datasetId as Hex))];
     const delivered = new Set(offers.filter(({ list }) => list === 'recipients').map(({ shareId }) => shareId));
     const listed = (await storedListings(openHome)).flatMap((stored) => listedFrom(stored, ids));
-    // A share is one entry: its delivery, or otherwise the share itself.
-    const trades = [
-      ...offers.filter(({ list, shareId }) => list !== 'onOffer' || !shareId),
-      ...listed.filter(({ shareId }) => !shareId || !delivered.has(shareId)),
-    ];
+    // A share is one entry: its delivery, or otherwise the share itself. Any request can name a share, so the members must match too.
+    const waiting = listed.filter(({ shareId }) => !shareId || !delivered.has(shareId));
+    const isShown = (offer: Trade) =>
+      waiting.some(({ shareId, member }) => shareId && shareId === offer.shareId && member === offer.member);
+    const trades = [...offers.filter((offer) => offer.list !== 'onOffer' || !isShown(offer)), ...waiting];
     for (const { list, sentId, ...trade } of trades)
       view[list].push({ ...dataset, ...unknown, ...(await contentsOf(openHome, sentId)), ...trade });
   }
