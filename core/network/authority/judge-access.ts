@@ -42,10 +42,14 @@ export class JudgeAccess {
     });
   }
 
-  /** Returns the complaints of each other judge of `market` that answers, and how many of these judges form a majority with this one. */
-  async askOthers(market: Hex, offerIds: readonly bigint[]): Promise<{ needed: number; answers: BoxedComplaint[][] }> {
-    const { authorities, followed } = this.#context;
-    if (authorities === null || soleJudgeOf(followed.network, market) !== null) return { needed: 0, answers: [] };
+  /**
+   * Returns the complaints of each other authority that answers, and how many answers show that a buyer could have complained.
+   * The sole judge of an earlier market needs a majority too, because a buyer gets no key without one.
+   */
+  async askOthers(offerIds: readonly bigint[]): Promise<{ needed: number; answers: BoxedComplaint[][] }> {
+    const { authorities, chain, keys } = this.#context;
+    // Without its enrolment, no buyer finds the key of a sole PKG.
+    if (authorities === null) return { needed: (await chain.entity(keys.account.address)) === null ? 1 : 0, answers: [] };
     const { accounts, threshold } = await authorities.state();
     const judges = peersOf(this.#context).filter(({ account }) => accounts.includes(account));
     const value = { version: 3, offerIds: offerIds.map(String) };

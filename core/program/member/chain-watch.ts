@@ -111,14 +111,14 @@ export function watchChain(member: MemberContext): Task {
   return task.start();
 }
 
-/** Adds a job for each changed trade that has none, because a payment can reach the chain after its command has ended. */
+/** Adds a job for each changed trade that has no active one, because a payment can reach the chain after its command has ended. */
 async function adoptTrades({ openHome, agenda }: MemberContext, offers: Set<bigint>): Promise<NextRun> {
   for (const offerId of offers) {
     const id = String(offerId);
     offers.delete(offerId);
     try {
       for (const kind of ['offer', 'purchase'] as const)
-        if (agenda.view({ kind, id }) === undefined) agenda.resume(await unfinishedJobs(openHome, { kind, id }));
+        if (agenda.view({ kind, id })?.entry.paused !== false) agenda.resume(await unfinishedJobs(openHome, { kind, id }));
     } catch (error) {
       offers.add(offerId);
       throw error;

@@ -16,6 +16,7 @@ import { type Caller, type CallerWatch, watchFor } from '../../platform/member/w
 import { requireUpgraded } from '../../platform/network-file/upgraded.ts';
 import { hasDocument } from '../../platform/rules/documents/documents.ts';
 import { isServed } from '../../platform/rules/market/market.ts';
+import { SLOW_RETRY_MS } from '../../platform/scheduler/retry-policy.ts';
 import { loadPurchase } from '../../trade/buyer/purchases.ts';
 import { publishRequest } from '../../trade/buyer/requests/publish-request.ts';
 import { requireDataset } from '../../trade/datasets/datasets.ts';
@@ -78,7 +79,7 @@ async function advanceJob(member: MemberContext, job: Job, caller: Attendant): P
     return done;
   }
 
-  const waitingOutcome = async (): Promise<Outcome> => ({ kind: 'waits', dueAt: await deadlineOf(openHome, id) });
+  const waitingOutcome = async () => ({ kind: 'waits', dueAt: await deadlineOf(openHome, id) }) as const;
   const sale = kind === 'offer' ? await documents.load(saleDocument(id)) : undefined;
   if (sale !== undefined && (sale.isCorrected || (await loadDeletion(documents, sale.datasetId)) !== undefined))
     return sale.state === 'ended' || (await withdrawSale(openHome, sale, caller.signal)) ? done : waitingOutcome();
@@ -95,6 +96,8 @@ async function advanceJob(member: MemberContext, job: Job, caller: Attendant): P
     kind === 'offer'
       ? await advanceSale(openHome, id, watch)
       : await advanceBuying(openHome, BigInt(id), { buy: decided.accept, confirm: decided.confirm, rule: caller.rule }, watch);
+  // A judge that has missed a complaint must get it within the hour after which it pays the owner.
+  if (state === 'refused') return { ...(await waitingOutcome()), againMs: SLOW_RETRY_MS };
   return state === 'ended' || state === 'fetched' ? done : waitingOutcome();
 }
 

@@ -45,7 +45,7 @@ export interface MemberProgram {
   journalOf(source: string): Promise<JournalReader>;
   /** Starts the background work. Without it, the program does only what its calls ask for. */
   begin(): Promise<void>;
-  /** Pauses the background work that has this task id. */
+  /** Pauses the background work that has this task id. A paid purchase loses only its decisions, because its data must be checked. */
   cancelTask(id: string): Promise<void>;
   /** Stops all work and closes the home. */
   close(): Promise<void>;
@@ -125,8 +125,9 @@ export async function openProgram(
     },
     async cancelTask(id) {
       const entry = agenda.views().find((view) => workId(openHome, view.entry) === id)?.entry;
-      if (entry !== undefined) await agenda.pause(entry);
-      else watched?.cancelTask(id);
+      if (entry === undefined) return watched?.cancelTask(id);
+      await agenda.pause(entry);
+      if (entry.kind === 'purchase') agenda.resume(await (await background()).unfinishedJobs(openHome, entry));
     },
     async close() {
       closing.abort();

@@ -19,20 +19,27 @@ interface TradeKind {
   /** The states of a record in which money is locked. */
   readonly locked: readonly string[];
   /**
-   * The local `state` whose next step locks the money.
-   * After a crash, only the chain knows whether that step happened: it did if the offer is in one of the `onChain` states.
+   * The states and outcomes of a record in which only the chain knows whether money is locked, for example after a crash.
+   * It is locked if the offer is in one of the listed states.
    */
-  readonly unsure: { readonly state: string; readonly onChain: readonly string[] };
+  readonly unsure: Readonly<Record<string, readonly string[]>>;
+}
+
+interface StoredTrade {
+  readonly offerId: string;
+  readonly state: string;
+  readonly outcome?: string;
 }
 
 const ends = ['paid', 'at-fault', 'no-verdict'];
 const tradeKinds: readonly TradeKind[] = [
-  { kind: 'offer', family: saleDocument, locked: ['offered'], unsure: { state: 'granted', onChain: ['open', 'sold', ...ends] } },
+  { kind: 'offer', family: saleDocument, locked: ['offered'], unsure: { granted: ['open', 'sold', ...ends] } },
   {
     kind: 'purchase',
     family: boughtDocument,
     locked: ['bought', 'opened', 'received', 'refused'],
-    unsure: { state: 'fetched', onChain: ['sold', ...ends] },
+    // A delayed payment can still buy an offer that its owner has taken back and made again.
+    unsure: { found: ['sold'], fetched: ['sold', ...ends], unsold: ['sold'] },
   },
 ];
 
@@ -41,9 +48,8 @@ export async function unfinishedJobs(openHome: OpenHome, only?: JobName): Promis
   const hasKind = ({ kind }: Pick<JobName, 'kind'>) => only === undefined || only.kind === kind;
   const found: JobName[] = [];
   for (const { kind, family, locked, unsure } of tradeKinds.filter(hasKind))
-    for (const { offerId, state } of await tradesIn(openHome, family, only)) {
-      if (locked.includes(state) || (state === unsure.state && unsure.onChain.includes(await stateOnChain(openHome, offerId))))
-        found.push({ kind, id: offerId });
+    for (const { offerId, state, outcome = state } of await tradesIn(openHome, family, only)) {
+      if (locked.includes(state) || unsure[outcome]?.includes(await stateOnChain(openHome, offerId))) found.push({ kind, id: offerId });
     }
   if (hasKind({ kind: 'deletion' })) for (const id of await unfinishedDeletions(openHome.documents)) found.push({ kind: 'deletion', id });
   return found.filter((job) => hasKind(job) && job.id === (only?.id ?? job.id));
@@ -57,7 +63,7 @@ export async function countUnsafePurchases({ openHome, agenda }: MemberContext):
 }
 
 /** Loads the stored sales or purchases. Archived trades are skipped, because they have all ended. */
-async function tradesIn(home: LocalHome, family: TradeKind['family'], only?: JobName): Promise<{ offerId: string; state: string }[]> {
+async function tradesIn(home: LocalHome, family: TradeKind['family'], only?: JobName): Promise<StoredTrade[]> {
   if (only === undefined) return home.records<typeof family.schema>(family);
   return (await hasDocument(home.documents, family(only.id))) ? home.records<typeof family.schema>(family, [family(only.id).name]) : [];
 }

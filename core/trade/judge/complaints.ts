@@ -57,8 +57,8 @@ export interface ComplaintsOptions {
   readonly access: {
     /** Keeps the offers that are sold, have not timed out, and have this judge among their judges. */
     toJudge(offers: readonly TradeOffer[]): Promise<TradeOffer[]>;
-    /** Returns the complaints of each other judge that answers, and how many of these judges form a majority with this one. */
-    askOthers(market: Hex, offerIds: readonly bigint[]): Promise<{ needed: number; answers: BoxedComplaint[][] }>;
+    /** Returns the complaints of each other judge that answers, and how many answers show that a buyer could have complained. */
+    askOthers(offerIds: readonly bigint[]): Promise<{ needed: number; answers: BoxedComplaint[][] }>;
   };
   readonly verdicts: {
     stored(offerId: bigint): Promise<Judgement | undefined>;
@@ -131,9 +131,7 @@ export class Complaints {
     try {
       const complained = await this.#offerIds();
       const sales = (await access.toJudge(offers ?? (await trade.soldOffers()))).filter(({ offerId }) => !complained.has(offerId));
-      for (const [market, ofMarket] of Map.groupBy(sales, (offer) => offer.market))
-        for (let from = 0; from < ofMarket.length; from += QUESTION_OFFERS_MAX)
-          await this.#ask(market, ofMarket.slice(from, from + QUESTION_OFFERS_MAX));
+      for (let from = 0; from < sales.length; from += QUESTION_OFFERS_MAX) await this.#ask(sales.slice(from, from + QUESTION_OFFERS_MAX));
     } catch (error) {
       this.#silences.clear();
       throw error;
@@ -169,13 +167,13 @@ export class Complaints {
     return silence !== undefined && silence.last - silence.first >= SILENCE_SECONDS;
   }
 
-  async #ask(market: Hex, offers: readonly TradeOffer[]): Promise<void> {
+  async #ask(offers: readonly TradeOffer[]): Promise<void> {
     const { trade, access, freshness } = this.#options;
     const now = await trade.timeSeconds();
     // While the chain is halted, a buyer gets no key, so its silence means nothing.
     if (offers.some((offer) => now > complaintDeadline(offer))) await freshness?.recentBlock();
     const offerIds = offers.map(({ offerId }) => offerId);
-    const { needed, answers } = await access.askOthers(market, offerIds);
+    const { needed, answers } = await access.askOthers(offerIds);
     const boxesByJudge = answers.map((complaints) => new Map(complaints.map(({ offerId, box }) => [BigInt(offerId), box])));
     for (const offer of offers) {
       const { offerId } = offer;

@@ -33,6 +33,8 @@ import { ProxyClient } from '../../../core/platform/clients/proxy.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { tradeTools } from '../../../core/platform/member/home/trade-tools.ts';
 import { feeHandlers } from '../../../core/platform/member/membership/fees/handlers.ts';
+import { verdictOf } from '../../../core/platform/member/work/agenda/schedule.ts';
+import type { Job } from '../../../core/platform/member/work/agenda/stored-jobs.ts';
 import type { MemberContext } from '../../../core/platform/member/work/member-context.ts';
 import { loadPoseidon } from '../../../core/platform/proving/poseidon.ts';
 import { describedHash } from '../../../core/platform/rules/market/messages.ts';
@@ -51,6 +53,8 @@ import { collectFacts } from '../../../core/program/history/protection/facts.ts'
 import { describeProtection } from '../../../core/program/history/protection/view.ts';
 import { findTrade, requireOfferView } from '../../../core/program/history/trades/offer-views.ts';
 import { exportPurchases } from '../../../core/program/history/trades/request-export.ts';
+import { resumeJob } from '../../../core/program/member/job-steps.ts';
+import { openProgram } from '../../../core/program/member/program.ts';
 import { protectionView } from '../../../core/program/operations/protection.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
 import { ownerPolicy } from '../../../core/program/policies/owner.ts';
@@ -65,6 +69,7 @@ import { requireDataset } from '../../../core/trade/datasets/datasets.ts';
 import { makePart, planPart } from '../../../core/trade/datasets/parts.ts';
 import { advanceTable, importTable, proveReadings } from '../../../core/trade/datasets/tables.ts';
 import { agreeToTerms, attachTerms } from '../../../core/trade/datasets/terms-of-use.ts';
+import { Judge } from '../../../core/trade/judge/judge.ts';
 import { readCatalogue, unlistDataset } from '../../../core/trade/market/catalogue/entries.ts';
 import { ownPreview } from '../../../core/trade/market/previews/previews.ts';
 import { ownPreviewView } from '../../../core/trade/market/previews/views.ts';
@@ -169,6 +174,13 @@ async function draftUnchecked(requestId: Hex, dataset: Hex, position: number): P
   const work = { version: 2, state: 'drafted', offerId, requestId, datasetId: dataset, pseudonymIndex: 0, recipient } as const;
   await owner.documents.save(saleDocument(offerId), { ...work, positions: [position] });
   return offerId;
+}
+
+/** Pays for an offer without the checks of the buyer's program. */
+async function buyUnchecked(offerId: bigint): Promise<void> {
+  const { answer, words } = await buyer.trade.publishedOffer(offerId);
+  const call = { contract: 'tradeMarket', method: 'buy', arguments: [String(offerId), describedHash(answer, words)] } as const;
+  await tradeTools(buyer).outbox.perform(`buy-${offerId}`, buyer.keysOf(0).account, { ...call, value: PRICE });
 }
 
 const judged = (offerId: bigint) => net.withOperator((operator) => operator.judge(offerId, true));
@@ -884,13 +896,6 @@ describe('quality tests', () => {
     return sendChanged(await draftUnchecked(requestId, sensors, position), change);
   }
 
-  /** Pays for an offer without the checks of the buyer's program. */
-  async function buyUnchecked(offerId: bigint): Promise<void> {
-    const { answer, words } = await buyer.trade.publishedOffer(offerId);
-    const call = { contract: 'tradeMarket', method: 'buy', arguments: [String(offerId), describedHash(answer, words)] } as const;
-    await tradeTools(buyer).outbox.perform(`buy-${offerId}`, buyer.keysOf(0).account, { ...call, value: PRICE });
-  }
-
   test('cost an honest owner nothing if the buyer complains without cause', async () => {
     const offerId = await offered(await askedOnDelivery(neverFlat), sensors);
     expect((await shown(offerId))?.seen?.tests).toEqual({ state: 'promised' });
@@ -1085,4 +1090,27 @@ test('a buyer saves all purchases of a request as one table, and learns which ar
   const note = readFileSync(at('all.csv.about.txt'), 'utf8');
   for (const part of [`Purchase 2: ${seller}`, `Offer ${deleted} is left out`, '    Keep it.\n    Purchase 1: free'])
     expect(note).toContain(part);
+});
+
+// This test comes last, because it revokes the buyer.
+test("a revoked buyer's program finds a delayed payment of an offer that was made again, and repeats its complaint", async () => {
+  const requestId = await asked({ everyReading: false });
+  const bad = await recorded(withOtherCell);
+  const offerId = await offered(requestId, bad);
+  await takeBack(owner, String(offerId));
+  expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'ended', outcome: 'unsold' });
+  await offered(requestId, bad);
+  await buyUnchecked(offerId);
+  await net.withOperator((operator) => operator.revokePseudonym(buyer.keysOf(0).account.address));
+  // The judge cannot end the sale before the test has seen the job wait.
+  const decide = vi.spyOn(Judge.prototype, 'decide').mockResolvedValue('waiting');
+  const program = await openProgram(buyer, { notify: () => undefined, log: () => undefined, translate: english });
+  onTestFinished(() => program.close());
+  await program.begin();
+  const job = () => program.member.agenda.view({ kind: 'purchase', id: String(offerId) });
+  await expect.poll(() => decide.mock.calls.length > 0 && job()?.state, { timeout: 120_000 }).toBe('waiting-for-other');
+  const end = await resumeJob(program.member, job()?.entry as Job, { signal: new AbortController().signal, onProgress: () => undefined });
+  expect(verdictOf(end, 0).againMs).toBe(600_000);
+  decide.mockRestore();
+  expect(await judged(offerId)).toMatchObject({ ok: false, step: 4 });
 });

@@ -132,9 +132,15 @@ export class Agenda {
     this.#start(item);
   }
 
-  /** Adds the jobs that are not on the agenda. They are not stored, because the caller finds them again after a restart. */
+  /**
+   * Adds the jobs that are not on the agenda. They are not stored, because the caller finds them again after a restart.
+   * A paused purchase goes on without its decisions, because the owner is paid unless the data is checked in time.
+   */
   resume(names: readonly JobName[]): void {
-    for (const name of names) if (!this.#items.has(jobKey(name))) this.#start(this.#put(name, () => undecided));
+    for (const name of names) {
+      const job = this.#items.get(jobKey(name))?.job;
+      if (job === undefined || (job.paused && job.kind === 'purchase')) this.#start(this.#put(name, () => undecided));
+    }
   }
 
   /**
@@ -255,7 +261,8 @@ export class Agenda {
     const { state } = verdictOf(end, 0);
     // A script that sees its purchase fail may buy elsewhere. So even a network error ends a command's decision to buy.
     const hasFailed = state === 'failed' || state === 'paused' || (state === 'waiting-for-network' && item.job.decided.accept);
-    const isGivenUp = caller.isCommand === true && this.#phase !== 'closed' && hasFailed;
+    const mustGoOn = state === 'paused' && item.job.kind === 'purchase' && (await this.#isLocked(item));
+    const isGivenUp = (caller.isCommand === true || mustGoOn) && this.#phase !== 'closed' && hasFailed;
     // A trade with locked money must come to its end, even if the command was refused or cancelled.
     const isDropped = state === 'gone' || (isGivenUp && !(await this.#isLocked(item)));
 

@@ -25,12 +25,12 @@ export type JobState = 'running' | 'waiting-for-network' | 'waiting-for-other' |
 /**
  * The result of a successful run. `dueAt` is in seconds of the chain's time.
  * `done`: no automatic step is left.
- * `waits`: another party must act before `dueAt`, which is null if it is unknown or past.
+ * `waits`: another party must act before `dueAt`, which is null if it is unknown or past. `againMs` asks for an earlier run.
  * `sleeps`: nothing can be done before `dueAt`.
  */
 export type Outcome =
   | { readonly kind: 'done' }
-  | { readonly kind: 'waits'; readonly dueAt: number | null }
+  | { readonly kind: 'waits'; readonly dueAt: number | null; readonly againMs?: number }
   | { readonly kind: 'sleeps'; readonly dueAt: number };
 export type RunEnd = Outcome | { readonly kind: 'error'; readonly error: unknown };
 
@@ -45,7 +45,7 @@ interface Verdict {
  */
 export function verdictOf(end: RunEnd, tries: number): Verdict {
   if (end.kind === 'done') return { state: 'gone', againMs: null };
-  if (end.kind === 'waits') return { state: 'waiting-for-other', againMs: end.dueAt === null ? POLL_MS : POLL_LATE_MS };
+  if (end.kind === 'waits') return { state: 'waiting-for-other', againMs: end.dueAt === null ? POLL_MS : (end.againMs ?? POLL_LATE_MS) };
   if (end.kind === 'sleeps') return { state: 'waiting-for-other', againMs: null };
   if (isCancelled(end.error)) return { state: 'paused', againMs: null };
   const againMs = Math.max(retryAfterMs(end.error), retryDelayMs(tries + 1));

@@ -4,6 +4,8 @@ import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } fro
 import { AppError } from '../../../../../core/base/app-error.ts';
 import { type Hex, toHex } from '../../../../../core/base/bytes.ts';
 import { PRICE_MIN_WEI } from '../../../../../core/base/coins.ts';
+import type { AuthorityContext } from '../../../../../core/network/authority/context.ts';
+import { JudgeAccess } from '../../../../../core/network/authority/judge-access.ts';
 import { authorityConnection } from '../../../../../core/platform/clients/authority.ts';
 import { keySigner, type RequestSigner } from '../../../../../core/platform/http/request-signature.ts';
 import type { TradeOffer } from '../../../../../core/platform/rules/market/market.ts';
@@ -82,7 +84,7 @@ class TestJudge {
     const store = async (offerId: bigint, found: Judgement) => this.verdicts.getOrInsert(offerId, found);
     const access: ComplaintsOptions['access'] = {
       toJudge: async (offers) => offers.filter(({ state, dueAt }) => state === 'sold' && trade.now <= dueAt),
-      askOthers: async (_, offerIds) => {
+      askOthers: async (offerIds) => {
         this.questions++;
         const others = this.#panel.filter((other) => other !== this && other.isUp);
         const answers = await Promise.all(others.map(({ complaints }) => complaints.passOn(offerIds, this.key)));
@@ -268,6 +270,16 @@ describe('a sale without a complaint', () => {
     for (const { offerId } of await judge.complaints.dueSales()) await judge.judge.decide(offerId);
     expect([judge.questions, ...judge.verdicts.values()]).toEqual([2, unseen, unseen, unseen]);
   });
+});
+
+test('a judge who decides alone counts no silence while a buyer could not complain', async () => {
+  const keys = freshPseudonym();
+  const ask = (context: object) => new JudgeAccess({ keys, ...context } as unknown as AuthorityContext).askOthers([1n]);
+  expect(await ask({ authorities: null, chain: { entity: async () => ({}) } })).toEqual({ needed: 0, answers: [] });
+  expect(await ask({ authorities: null, chain: { entity: async () => null } })).toEqual({ needed: 1, answers: [] });
+  const split = { authorities: { members: [] }, earlier: { enrolmentAddress: keys.account.address } };
+  const authorities = { state: async () => ({ accounts: [], threshold: 2 }) };
+  expect(await ask({ authorities, followed: { network: split } })).toEqual({ needed: 1, answers: [] });
 });
 
 test('a sole PKG starts while the chain is down, and enrols its message key once the chain answers', async () => {

@@ -189,6 +189,23 @@ describe("the agenda's loop", () => {
     expect(agenda.views()).toEqual([]);
   });
 
+  it.each([false, true])('checks a cancelled purchase without its decisions, if it is paid at once (%s) or later', async (isPaid) => {
+    const agenda = await open();
+    const stop = new AbortController();
+    run = lasting;
+    agenda.begin();
+    const attended = agenda.attend(purchase, { ...silent, signal: stop.signal }, { accept: true, confirm: true });
+    await vi.advanceTimersByTimeAsync(0);
+    isUnderWay = isPaid;
+    stop.abort();
+    await expect(attended).rejects.toThrow();
+    await vi.advanceTimersByTimeAsync(0);
+    expect(agenda.view(purchase)?.state).toBe(isPaid ? 'running' : 'paused');
+    agenda.resume([purchase]);
+    await vi.advanceTimersByTimeAsync(0);
+    expect(runs.slice(1).map(({ decided }) => decided)).toEqual([{ accept: false, confirm: false }]);
+  });
+
   it('does not retry a refused purchase after a restart', async () => {
     const stored = documents();
     run = () => Promise.reject(new AppError('OFFER_CHANGED', text));
