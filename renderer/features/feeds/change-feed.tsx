@@ -57,7 +57,14 @@ export function ChangeFeed({ feed, onClose }: ChangeProps) {
   const termsField = (text: string | null) => <TermsField value={terms === undefined ? text : terms} onChange={setTerms} />;
   return (
     <DecisionDialog title={t('change')} confirmLabel={ofListings('publish')} onConfirm={isComplete ? save : null} onClose={onClose}>
-      <TextField label={t('name')} value={name} onChange={setName} maxLength={80} help={t('name.help')} autoFocus={feed.hidesColumns} />
+      <TextField
+        label={t('name')}
+        value={name}
+        onChange={setName}
+        maxLength={80}
+        help={t('name.help')}
+        autoFocus={feed.hidesColumns === true}
+      />
       <Fields>
         {!feed.hidesColumns && (
           <CoinsField label={t('price')} value={typedPrice} onChange={setPrice} help={ofListings('price.help')} autoFocus />

@@ -10,7 +10,7 @@ import { fromHex, type Hex, toHex, utf8 } from '../../../base/bytes.ts';
 import { tryParseJson } from '../../../base/json.ts';
 import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
 import { isDigestSignedBy, signDigest } from '../../../platform/rules/chain/signatures.ts';
-import { type TradeRequest } from '../../../platform/rules/market/market.ts';
+import type { TradeRequest } from '../../../platform/rules/market/market.ts';
 import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { derived } from '../../../platform/rules/seals/derived.ts';
 

@@ -74,7 +74,7 @@ async function judgeSale(liar: Liar, change: Partial<JudgeOptions>) {
 
   const asked = askOnChain(world, trade);
   const offerId = setOffer(trade, dataset, asked, 'sold', trade.now + DAY);
-  const listed = { ...paperNetwork, contracts: { ...paperNetwork.contracts, ...network } } as Network;
+  const listed = { ...paperNetwork, contracts: { ...paperNetwork.contracts, ...network } } as unknown as Network;
   const facts = saleFactsOf(listed, dataset.record, { words: '', requirementHash: 1n }, { offerId, answer: 0n, words: '' });
   const complaint = { datasetKey: datasetKeyOf(world, dataset), innerKey: null };
   const judge = new Judge({

@@ -7,7 +7,7 @@ import { memoryScratch } from '../../../../../../core/dataset/import/rows/scratc
 import { outliersInPart, outliersInRows } from '../../../../../../core/dataset/table/outliers.ts';
 import { outlierNotes, statedOutliers } from '../../../../../../core/platform/rules/market/stated-outliers.ts';
 import { columnMappingOf } from '../../../../../../core/proofs/conditions/column-mapping.ts';
-import { describedOffer, statedIn } from '../../../../../../core/trade/rules/offer-description.ts';
+import { describedOffer, SEAL_BYTES, statedIn } from '../../../../../../core/trade/rules/offer-description.ts';
 import { roundingOf } from '../../../../../../core/trade/rules/stated-rounding.ts';
 import { textSource } from '../../../../../kit/tables/text-source.ts';
 
@@ -50,7 +50,7 @@ test('a part counts its own outliers, exactly unless other empty cells lie betwe
 
 test('an offer without room to list all columns with outliers still says how many there are', () => {
   const many = Array.from({ length: 1000 }, (_, position) => ({ position, cells: 1, isExact: true, firstRow: 0, lastRow: 0 }));
-  const long = columns.map((column) => ({ ...column, title: 'x'.repeat(3800) }));
+  const long = columns.map((column) => ({ ...column, title: 'x'.repeat(3800 - SEAL_BYTES) }));
   const stated = statedIn(describedOffer(columnMappingOf(long, [2]), { ...unproved, outliers: statedOutliers(many, [2]) }) ?? '').outliers;
   expect(stated?.columns[0]?.position).toBe(2);
   expect(outlierNotes(stated, () => undefined).map(english)).toContainEqual(expect.stringContaining('as missing: 1000.'));
