@@ -250,18 +250,15 @@ async function afterReconciling<Name extends OperationName>({ copies, profile, v
   return vault(name, request);
 }
 
-/** The vault reads the sales of the delegate's copies from the chain, but only the delegate knows their listings, shares and dropped offers. */
+/** The vault reads the sales of the delegate's copies from the chain, but only the delegate knows their listings and shares. */
 async function datasetHolders(homes: Homes, request: RequestOf<'dataset.holders'>): Promise<HoldersView> {
   const own = await homes.vault('dataset.holders', request);
   for (const dataset of own.covered) {
     if (!(await hasCopy(homes, dataset.datasetId))) continue;
-    const { onOffer, unsold } = await homes.delegate('dataset.holders', { datasetId: dataset.datasetId });
+    const { onOffer } = await homes.delegate('dataset.holders', { datasetId: dataset.datasetId });
     own.onOffer.push(...onOffer.filter(({ offerId }) => offerId === null).map((listed) => ({ ...listed, ...dataset })));
-    const known = [...own.recipients, ...own.onOffer, ...own.unsold];
-    const dropped = unsold.filter(({ offerId, member }) => !known.some((each) => each.offerId === offerId && each.member === member));
-    own.unsold.push(...dropped.map((offer) => ({ ...offer, ...dataset })));
   }
-  return { ...own, onOffer: newestFirst(own.onOffer), unsold: newestFirst(own.unsold) };
+  return { ...own, onOffer: newestFirst(own.onOffer) };
 }
 
 async function deleteDataset(homes: Homes, request: RequestOf<'dataset.delete'>): Promise<ResponseOf<'dataset.delete'>> {
