@@ -242,8 +242,8 @@ export function useCall<Name extends ChannelName>(
 export interface Action<Name extends ChannelName> {
   /** Resolves with the response, or rejects with a CallError. */
   readonly run: (request: RequestOf<Name>) => Promise<ResponseOf<Name>>;
-  /** Like `run`, but never rejects, so event handlers can call it. A failure is reported only in `error`. */
-  readonly start: (request: RequestOf<Name>) => void;
+  /** Like `run`, but never rejects, so event handlers can call it. A failure is reported only in `error`, which the screen must show. */
+  readonly start: (request: RequestOf<Name>, onDone?: (response: ResponseOf<Name>) => unknown) => void;
   readonly running: boolean;
   readonly value: ResponseOf<Name> | undefined;
   readonly error: Error | null;
@@ -260,7 +260,7 @@ export function useAction<Name extends ChannelName>(channel: Name): Action<Name>
   const mutation = useMutation<ResponseOf<Name>, Error, RequestOf<Name>>({ mutationFn: (request) => call(channel, request) });
   return {
     run: mutation.mutateAsync,
-    start: mutation.mutate,
+    start: (request, onDone) => void mutation.mutateAsync(request).then(onDone, () => undefined),
     running: mutation.isPending,
     value: mutation.data,
     error: mutation.error,
@@ -295,9 +295,9 @@ export function useTask<Name extends ChannelName>(channel: Name): Task<Name> {
       begin();
       return run(request);
     },
-    start: (request) => {
+    start: (request, onDone) => {
       begin();
-      start(request);
+      start(request, onDone);
     },
   };
 }

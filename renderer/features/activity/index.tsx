@@ -54,10 +54,10 @@ export default function Activity() {
   const usesCoins = useUsesCoins();
   const activity = useCall('activity.list', { limit: 0 });
   const exporting = useTask('activity.export');
-  const save = async () => {
-    const { path } = await exporting.run({});
-    if (path !== null) toast({ kind: 'success', text: t('exported', { path }) });
-  };
+  const save = () =>
+    exporting.start({}, ({ path }) => {
+      if (path !== null) toast({ kind: 'success', text: t('exported', { path }) });
+    });
   return (
     <Page>
       <PageHeader
@@ -71,9 +71,7 @@ export default function Activity() {
               icon={<FileDown />}
               busy={exporting.running}
               isDisabled={(activity.data?.total ?? 0) === 0}
-              onPress={() => {
-                save().catch(() => undefined); // the task holds the error, and TaskProgress shows it
-              }}
+              onPress={save}
             >
               {t('export')}
             </Button>

@@ -16,10 +16,7 @@ export function Certificates({ networkId }: { readonly networkId: string }) {
   if (!reach) return null;
   const renew = () => {
     setUnswitched(null);
-    renewing.run({ networkId }).then(
-      (renewal) => setUnswitched(renewal.unswitched),
-      () => undefined, // the error panel shows the error
-    );
+    renewing.start({ networkId }, (renewal) => setUnswitched(renewal.unswitched));
   };
   return (
     <Section title={t('title')} lead={t('lead')}>

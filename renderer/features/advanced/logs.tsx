@@ -20,10 +20,10 @@ export function Logs({ networkId }: { readonly networkId: string }) {
   const ids = [...new Set([...(services.data ?? []).map(({ id }) => id), ...(logs.data ?? []).map(({ service }) => service)])]
     .filter((id) => id.includes(networkId))
     .toSorted();
-  const save = async () => {
-    const { path } = await saving.run({ networkId });
-    if (path !== null) toast({ kind: 'success', text: t('fileSaved', { path }) });
-  };
+  const save = () =>
+    saving.start({ networkId }, ({ path }) => {
+      if (path !== null) toast({ kind: 'success', text: t('fileSaved', { path }) });
+    });
   return (
     <Section
       title={t('logs')}
@@ -37,13 +37,7 @@ export function Logs({ networkId }: { readonly networkId: string }) {
             onChange={setChosen}
             options={[{ id: 'all', label: t('logsOfAll') }, ...ids.map((id) => ({ id, label: id }))]}
           />
-          <Button
-            icon={<FileDown />}
-            busy={saving.running}
-            onPress={() => {
-              save().catch(() => undefined); // the action holds the error, and the panel below shows it
-            }}
-          >
+          <Button icon={<FileDown />} busy={saving.running} onPress={save}>
             {t('saveLogs')}
           </Button>
         </Row>

@@ -67,11 +67,7 @@ interface MemberProps {
 function Member({ networkId, member: { applicationId, name, contact, isRevoked }, onChanged }: MemberProps) {
   const t = useTexts('members');
   const revoking = useTask('ownNetwork.decide');
-  const revoke = () =>
-    revoking.run({ networkId, applicationId, outcome: 'revoke', reason: '' }).then(
-      () => onChanged(),
-      () => undefined, // TaskProgress shows the error
-    );
+  const revoke = () => revoking.start({ networkId, applicationId, outcome: 'revoke', reason: '' }, () => onChanged());
   return (
     <Stack gap={2}>
       <Text strong>{name}</Text>

@@ -74,17 +74,7 @@ export function ImportScreen({ requestId }: { readonly requestId: string | null 
               detail={t('import.formats')}
               onFile={(...dropped) => add(dropped)}
               extra={
-                <Button
-                  kind="quiet"
-                  icon={<Sparkles />}
-                  busy={sample.running}
-                  onPress={() =>
-                    sample.run({}).then(
-                      (found) => add([found]),
-                      () => undefined,
-                    )
-                  } // the panel below shows the error
-                >
+                <Button kind="quiet" icon={<Sparkles />} busy={sample.running} onPress={() => sample.start({}, (found) => add([found]))}>
                   {t('import.sample')}
                 </Button>
               }

@@ -13,10 +13,7 @@ export function OwnFiles({ onDone }: { readonly onDone: (to: string) => void }) 
   const isMissing = name.trim() === '';
   const submit = () => {
     if (isMissing || create.running) return;
-    create.run({ name }).then(
-      () => onDone('/datasets/import'),
-      () => undefined, // the panel below shows the error
-    );
+    create.start({ name }, () => onDone('/datasets/import'));
   };
   return (
     <Form onSubmit={submit} className={styles.form}>

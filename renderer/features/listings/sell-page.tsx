@@ -273,13 +273,10 @@ function Publish({
   const replaces = listed && { listingId: listed.priced.listingId, version: listed.priced.version };
   const publish = () =>
     typeof sale !== 'string' &&
-    adding.run({ datasetId, ...sale, keepsSelling, ...(isQueuing && { replaces }) }).then(
-      () => {
-        discard();
-        openNext(`/datasets/${datasetId}/sale`, { replace: true });
-      },
-      () => undefined, // TaskProgress shows the error
-    );
+    adding.start({ datasetId, ...sale, keepsSelling, ...(isQueuing && { replaces }) }, () => {
+      discard();
+      openNext(`/datasets/${datasetId}/sale`, { replace: true });
+    });
   return (
     <div className={styles.publish}>
       <TaskProgress task={adding} />

@@ -36,9 +36,8 @@ export function ApplicationDetail({ networkId, application, invitations, onClose
   const payment = usePayment(networkId);
   const decide = (outcome: Outcome, reason: string, startingCoins = '0') => {
     setAsked(null);
-    deciding.run({ networkId, applicationId, outcome, reason, startingCoins }).then(
-      () => toast({ kind: 'success', text: t(`decided.${outcome}`, { name }) }),
-      () => undefined, // TaskProgress shows the error
+    deciding.start({ networkId, applicationId, outcome, reason, startingCoins }, () =>
+      toast({ kind: 'success', text: t(`decided.${outcome}`, { name }) }),
     );
   };
   const ending = state === 'pending' ? 'refuse' : state === 'approved' ? 'revoke' : null;

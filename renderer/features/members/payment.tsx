@@ -22,13 +22,10 @@ export function usePayment(networkId: string) {
   const [asked, setAsked] = useState<Payment | null>(null);
   const [formKey, setFormKey] = useState(0);
   const send = ({ address, name, wei }: Payment) => {
-    funding.run({ networkId, address, amount: wei }).then(
-      ({ isResumed }) => {
-        toast({ kind: 'success', text: t(isResumed ? 'sentEarlier' : 'sent', { name, amount: formatCoins(wei, language) }) });
-        setFormKey((key) => key + 1);
-      },
-      () => undefined, // TaskProgress shows the error
-    );
+    funding.start({ networkId, address, amount: wei }, ({ isResumed }) => {
+      toast({ kind: 'success', text: t(isResumed ? 'sentEarlier' : 'sent', { name, amount: formatCoins(wei, language) }) });
+      setFormKey((key) => key + 1);
+    });
   };
   const view = (
     <>

@@ -65,13 +65,10 @@ export function MakeOffer({ requirement: { requestId, terms, words }, dataset, c
   const lacksName = words?.named === true && owner.confirmed === null;
   const provesTests = words !== null && provedTests(words).length > 0;
   const start = () =>
-    make.run(request).then(
-      (offer) => {
-        if (!openNext(`/grants/${offer.offerId}`) || offer.isQueued) return;
-        toast({ kind: 'success', text: t(offer.chainState === 'open' ? 'make.done' : 'make.begun') });
-      },
-      () => undefined, // TaskProgress shows the error
-    );
+    make.start(request, (offer) => {
+      if (!openNext(`/grants/${offer.offerId}`) || offer.isQueued) return;
+      toast({ kind: 'success', text: t(offer.chainState === 'open' ? 'make.done' : 'make.begun') });
+    });
   const isBlocked = ({ conflict }: OfferContentsView) =>
     lacksName || result.isPlaceholderData || (conflict === 'unknown' ? !acceptOverlap : conflict !== null);
   const workAhead = ({ isRecorded, provingSeconds }: OfferContentsView) =>

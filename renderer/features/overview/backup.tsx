@@ -25,12 +25,9 @@ export function Backup({
   const isBackingUp = useBackingUp(networkId);
   const overview = useTexts('overview');
   const save = () => {
-    saving.run({ networkId }).then(
-      ({ saved, bytes }) => {
-        if (saved) toast({ text: t('backupSaved', { size: formatBytes(bytes, language) }), kind: 'success' });
-      },
-      () => undefined, // TaskProgress shows the error
-    );
+    saving.start({ networkId }, ({ saved, bytes }) => {
+      if (saved) toast({ text: t('backupSaved', { size: formatBytes(bytes, language) }), kind: 'success' });
+    });
   };
   const button = (
     <Button kind={kind} icon={<Archive />} busy={saving.running} onPress={save}>

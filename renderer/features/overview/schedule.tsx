@@ -115,12 +115,7 @@ function ScheduleDialog(props: { readonly networkId: string; readonly schedule: 
   const [everyHours, setEveryHours] = useState((schedule ?? defaultRhythm).everyHours);
   const [keep, setKeep] = useState((schedule ?? defaultRhythm).keep);
   const [newFolder, setNewFolder] = useState(false);
-  const save = () => {
-    saving.run({ networkId, everyHours, keep, newFolder }).then(
-      ({ saved }) => saved && onClose(),
-      () => undefined, // the dialog shows the error
-    );
-  };
+  const save = () => saving.start({ networkId, everyHours, keep, newFolder }, ({ saved }) => saved && onClose());
   const footer = (
     <DialogButtons onCancel={onClose} busy={saving.running} isDisabled={Number.isNaN(keep)} onPress={save}>
       {t(schedule === null || newFolder ? 'schedule.choose' : 'schedule.save')}

@@ -33,14 +33,11 @@ export function NewPart({ dataset, forSale, first = forSale, onClose }: NewPartP
   const cutting = useTask('dataset.cut');
   const fixed = fixedColumns(dataset);
   const make = (cut: CutChoice) =>
-    cutting.run({ datasetId: dataset.datasetId, cut, ...(name.trim() !== '' && { name: name.trim() }) }).then(
-      (part) => {
-        toast({ kind: 'success', text: t(part.isNew ? 'make.done' : 'make.exists', { name: part.name }) });
-        onClose();
-        openNext(`/datasets/${part.datasetId}${forSale ? '/sell' : ''}`);
-      },
-      () => undefined, // TaskProgress shows the error
-    );
+    cutting.start({ datasetId: dataset.datasetId, cut, ...(name.trim() !== '' && { name: name.trim() }) }, (part) => {
+      toast({ kind: 'success', text: t(part.isNew ? 'make.done' : 'make.exists', { name: part.name }) });
+      onClose();
+      openNext(`/datasets/${part.datasetId}${forSale ? '/sell' : ''}`);
+    });
   return (
     <PartDialog
       title={t('make.title', { name: dataset.name })}

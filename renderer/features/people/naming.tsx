@@ -21,13 +21,7 @@ export function Naming({ address, side, onDone }: NamingProps) {
   const { label: who, hasPrivateName, mine } = usePerson()(address, side);
   const [typed, setTyped] = useState(hasPrivateName ? who : '');
   const naming = useAction('person.name');
-  const save = async () => {
-    await naming.run({ address, name: typed.trim() });
-    onDone();
-  };
-  const submit = () => {
-    save().catch(() => undefined); // the action holds the error, and the panel below shows it
-  };
+  const submit = () => naming.start({ address, name: typed.trim() }, () => onDone());
   return (
     <form
       className={styles.naming}

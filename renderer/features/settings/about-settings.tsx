@@ -14,19 +14,14 @@ export function AboutSettings() {
   const update = useTask('app.checkForUpdate');
   const diagnostics = useTask('app.diagnostics');
   const check = () => {
-    update.run({}).then(
-      (response) =>
-        toast({ text: response.version === null ? t('update.none') : t('update.found', { version: response.version }), kind: 'success' }),
-      () => undefined, // TaskProgress shows the error
+    update.start({}, (response) =>
+      toast({ text: response.version === null ? t('update.none') : t('update.found', { version: response.version }), kind: 'success' }),
     );
   };
   const save = () => {
-    diagnostics.run({}).then(
-      ({ path }) => {
-        if (path !== null) toast({ text: t('diagnostics.saved', { path }), kind: 'success' });
-      },
-      () => undefined, // TaskProgress shows the error
-    );
+    diagnostics.start({}, ({ path }) => {
+      if (path !== null) toast({ text: t('diagnostics.saved', { path }), kind: 'success' });
+    });
   };
   return (
     <>

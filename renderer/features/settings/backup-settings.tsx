@@ -18,12 +18,9 @@ export function BackupSettings() {
   const readingBytes = sources.data?.reduce((sum, { bytes }) => sum + bytes, 0) ?? 0;
   const [readings, setReadings] = useState(true);
   const begin = () => {
-    save.run({ readings }).then(
-      ({ saved, bytes }) => {
-        if (saved) toast({ text: t('backup.saved', { size: formatBytes(bytes, language) }), kind: 'success' });
-      },
-      () => undefined, // TaskProgress shows the error
-    );
+    save.start({ readings }, ({ saved, bytes }) => {
+      if (saved) toast({ text: t('backup.saved', { size: formatBytes(bytes, language) }), kind: 'success' });
+    });
   };
   return (
     <>

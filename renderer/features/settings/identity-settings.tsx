@@ -134,13 +134,10 @@ function PseudonymRow({ pseudonym }: { readonly pseudonym: IdentityView['pseudon
   const address = to === null ? null : typedHex(to, 20);
   const send = () => {
     if (address === null) return;
-    withdraw.run({ pseudonymIndex: pseudonym.index, to: address }).then(
-      () => {
-        setTo(null);
-        toast({ text: t('withdraw.done'), kind: 'success' });
-      },
-      () => undefined, // The error is in `withdraw.error`, which the dialog shows.
-    );
+    withdraw.start({ pseudonymIndex: pseudonym.index, to: address }, () => {
+      setTo(null);
+      toast({ text: t('withdraw.done'), kind: 'success' });
+    });
   };
   return (
     <Row justify="between" gap={4} wrap>

@@ -22,12 +22,9 @@ export function LockSettings() {
   const current = String(settings.autoLockMinutes);
   const options = minutes.includes(current) ? minutes : [...minutes, current].toSorted((first, second) => Number(first) - Number(second));
   const changePassphrase = () => {
-    passphrase.run({}).then(
-      ({ changed }) => {
-        if (changed) toast({ text: t('passphrase.changed'), kind: 'success' });
-      },
-      () => undefined, // The error is in `passphrase.error`, which the panel below shows.
-    );
+    passphrase.start({}, ({ changed }) => {
+      if (changed) toast({ text: t('passphrase.changed'), kind: 'success' });
+    });
   };
   return (
     <>

@@ -17,19 +17,11 @@ export function ProfileSettings() {
   const rehearse = useAction('profile.rehearsePhrase');
   const [name, setName] = useState(profile?.name ?? '');
   if (profile === null) return null;
-  const save = () => {
-    rename.run({ profileId: profile.id, name }).then(
-      () => toast({ text: t('profile.renamed'), kind: 'success' }),
-      () => undefined, // The error is in `rename.error`, which the panel below shows.
-    );
-  };
+  const save = () => rename.start({ profileId: profile.id, name }, () => toast({ text: t('profile.renamed'), kind: 'success' }));
   const compare = () => {
-    rehearse.run({}).then(
-      ({ correct }) => {
-        if (correct) toast({ text: t('phrase.correct'), kind: 'success' });
-      },
-      () => undefined, // The error is in `rehearse.error`, which the panel below shows.
-    );
+    rehearse.start({}, ({ correct }) => {
+      if (correct) toast({ text: t('phrase.correct'), kind: 'success' });
+    });
   };
   return (
     <>

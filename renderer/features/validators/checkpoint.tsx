@@ -14,11 +14,7 @@ export function CheckpointSteps({ networkId }: { readonly networkId: string }) {
   const { data } = useCall('ownNetwork.checkpoint', { networkId }, { everyMs: 30_000 });
   const publishing = useAction('ownNetwork.publishCheckpoint');
   if (data === undefined || data.state === 'current') return null;
-  const publish = () =>
-    publishing.run({ networkId }).then(
-      () => toast({ kind: 'success', text: t('checkpoint.published') }),
-      () => undefined, // the error panel shows the error
-    );
+  const publish = () => publishing.start({ networkId }, () => toast({ kind: 'success', text: t('checkpoint.published') }));
   return (
     <Notice kind="warning" title={localize(data.summary)}>
       <Stack gap={3}>

@@ -74,10 +74,10 @@ function JoinedValidator({ validator }: { readonly validator: JoinedValidatorVie
   const removing = useTask('validator.remove');
   const saving = useAction('validator.saveFile');
   const [asked, setAsked] = useState<'stop' | 'remove' | null>(null);
-  const save = async () => {
-    const { path } = await saving.run({ validatorId });
-    if (path !== null) toast({ kind: 'success', text: t('fileSaved', { path }) });
-  };
+  const save = () =>
+    saving.start({ validatorId }, ({ path }) => {
+      if (path !== null) toast({ kind: 'success', text: t('fileSaved', { path }) });
+    });
   const isStopped = state === 'stopped' || state === 'failing';
   // A stopped member can be removed, because its network may be gone, or may have replaced it meanwhile.
   const isVoting = group !== null && !isStopped;
@@ -107,14 +107,7 @@ function JoinedValidator({ validator }: { readonly validator: JoinedValidatorVie
             {t('stop')}
           </Button>
         )}
-        <Button
-          size="small"
-          icon={<FileDown />}
-          busy={saving.running}
-          onPress={() => {
-            save().catch(() => undefined); // the action holds the error, and the panel below shows it
-          }}
-        >
+        <Button size="small" icon={<FileDown />} busy={saving.running} onPress={save}>
           {t('saveValidatorFile')}
         </Button>
         {isHosted && group === null && (

@@ -74,10 +74,7 @@ function ValidatorForm({ network, onDone }: NewValidatorProps & Pick<RequestOf<'
   const [host, setHost] = useState('127.0.0.1');
   const submit = () => {
     if (joining.running) return;
-    joining.run({ network, host: host.trim() }).then(
-      () => onDone('/validators/own'),
-      () => undefined, // TaskProgress shows the error
-    );
+    joining.start({ network, host: host.trim() }, () => onDone('/validators/own'));
   };
   return (
     <Form onSubmit={submit}>
