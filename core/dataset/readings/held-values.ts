@@ -3,6 +3,7 @@
  * This module merges a sensor's held values with its individual readings (docs/spec/sources.md). If the two disagree, the reading wins.
  */
 
+import { firstWhere } from '../../base/first-where.ts';
 import { floorDivide, lesser } from '../table/integers.ts';
 import { type Held, isSameValue, type ReadingValue, type SeriesReadings } from './readings.ts';
 
@@ -11,13 +12,7 @@ import { type Held, isSameValue, type ReadingValue, type SeriesReadings } from '
  * With `isWithdrawn`, the range is only cleared.
  */
 export function overlay(list: Held[], held: Held, isWithdrawn: boolean): void {
-  let first = 0;
-  let high = list.length;
-  while (first < high) {
-    const middle = (first + high) >> 1;
-    if ((list[middle] as Held).toNs <= held.fromNs) first = middle + 1;
-    else high = middle;
-  }
+  const first = firstWhere(0, list.length, (index) => (list[index] as Held).toNs > held.fromNs);
   let end = first;
   while (end < list.length && (list[end] as Held).fromNs < held.toNs) end++;
   const pieces = isWithdrawn ? [] : [held];

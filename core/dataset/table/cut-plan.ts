@@ -5,6 +5,7 @@
  */
 
 import { AppError, isAppError } from '../../base/app-error.ts';
+import { firstWhere } from '../../base/first-where.ts';
 import { type LocalizedText, say } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { BLOCK_ROWS } from './constants.ts';
@@ -12,7 +13,6 @@ import { timeWithOffset } from './csv.ts';
 import type { CutChoice } from './cut-choice.ts';
 import { zoneOf } from './exported.ts';
 import { floorDivide, powerOfTen } from './integers.ts';
-import { firstWhere } from './intervals.ts';
 import { blockCount, blockRows } from './payload.ts';
 import { type Column, checkColumns, EMPTY, MalformedTable, type Table } from './table.ts';
 

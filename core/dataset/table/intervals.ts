@@ -5,6 +5,7 @@
  */
 
 import { DAY_MS } from '../../base/durations.ts';
+import { firstWhere } from '../../base/first-where.ts';
 import type { Zone } from '../import/time/zones.ts';
 import { ZONE_SECONDS_MAX } from './exported.ts';
 
@@ -35,16 +36,4 @@ export function intervalStart(atMs: number, everyMs: number, zone: Zone | null):
 /** Returns the last millisecond of the interval that holds `atMs`. */
 export function intervalEnd(atMs: number, everyMs: number, zone: Zone | null): number {
   return firstWhere(atMs, atMs + 2 * DAY_MS, (ms) => intervalStart(ms, everyMs, zone) > atMs) - 1;
-}
-
-/** Finds the first integer from `least` on that passes the test, or `most`. All greater integers must pass too. */
-export function firstWhere(least: number, most: number, test: (value: number) => boolean): number {
-  let low = least;
-  let high = most;
-  while (low < high) {
-    const middle = Math.floor((low + high) / 2);
-    if (test(middle)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }

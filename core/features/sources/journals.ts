@@ -4,7 +4,9 @@
  * It estimates their sizes from the journal's *spans*, which give the bytes and readings stored for a time range.
  * The result is a `Subject` (subject.ts), the viewer's common interface to all kinds of data.
  */
+
 import { hash } from 'node:crypto';
+import { firstWhere } from '../../base/first-where.ts';
 import { type Samples, samplesOf, uncontradicted } from '../../dataset/readings/held-values.ts';
 import { type ReadingValue, type SeriesReadings, textOfReading } from '../../dataset/readings/readings.ts';
 import {
@@ -16,7 +18,6 @@ import {
   tableOfReadings,
 } from '../../dataset/readings/table-of-readings.ts';
 import { cellText } from '../../dataset/table/csv.ts';
-import { firstWhere } from '../../dataset/table/intervals.ts';
 import {
   type Block,
   type Chunk,

@@ -2,6 +2,7 @@
  * An in-memory cache of a home's documents, which are small, named, encrypted files. It holds their names and their decrypted content.
  * The cache is valid only while this process is the only one that writes to the home.
  */
+import { firstWhere } from '../../base/first-where.ts';
 import { decisionsFor } from '../rules/documents/document-kinds.ts';
 
 interface CachedDocument {
@@ -94,12 +95,5 @@ export class DocumentMemory {
 
 /** Returns the number of names that sort before `name`. */
 function lowerBound(names: readonly string[], name: string): number {
-  let low = 0;
-  let high = names.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((names[middle] as string) < name) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstWhere(0, names.length, (index) => (names[index] as string) >= name);
 }

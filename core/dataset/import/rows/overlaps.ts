@@ -4,6 +4,7 @@
  * ask the user, and rearrange the rows accordingly. A file's *subject* is its name without extension and dates.
  */
 
+import { firstWhere } from '../../../base/first-where.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { isValueName, labelIn, SERIES_MAX } from '../columns/series.ts';
 import { isNamedAsRevision, subjectOf, withoutEnding } from '../formats/file-names.ts';
@@ -198,13 +199,8 @@ function sharedTimeTest(spans: readonly Span[]): (at: number) => boolean {
     reached = Math.max(reached, last);
   }
   return (at) => {
-    let low = 0;
-    for (let high = shared.length; low < high;) {
-      const middle = (low + high) >>> 1;
-      if ((shared[middle]?.last as number) < at) low = middle + 1;
-      else high = middle;
-    }
-    return at >= (shared[low]?.first ?? Number.POSITIVE_INFINITY);
+    const next = firstWhere(0, shared.length, (index) => (shared[index]?.last as number) >= at);
+    return at >= (shared[next]?.first ?? Number.POSITIVE_INFINITY);
   };
 }
 

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { firstWhere } from '../../../base/first-where.ts';
 
 /** A run of consecutive periods: the first period, and their number. */
 export const runShape = z.tuple([z.int(), z.int().min(1).max(1_000_000)]);
@@ -97,14 +98,7 @@ export class PeriodSet {
 
   /** Returns the index of the last run that begins at or before the period, or -1. */
   #placeOf(period: number): number {
-    let low = 0;
-    let high = this.#runs.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#runs[middle] as PeriodRun)[0] <= period) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+    return firstWhere(0, this.#runs.length, (index) => (this.#runs[index] as PeriodRun)[0] > period) - 1;
   }
 }
 

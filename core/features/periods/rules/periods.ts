@@ -3,12 +3,13 @@
  * This file converts between times and period numbers, and computes when a period closes, that is, stops waiting for more readings
  * (docs/spec/feeds.md). Periods are numbered from 1970. A period includes its start, but not its end. All times are Unix milliseconds.
  */
+
 import { z } from 'zod';
 import { assert } from '../../../base/assert.ts';
 import { DAY_MS, DAY_SECONDS } from '../../../base/durations.ts';
+import { firstWhere } from '../../../base/first-where.ts';
 import { Zone } from '../../../dataset/import/time/zones.ts';
 import { takes } from '../../../dataset/table/cut-choice.ts';
-import { firstWhere } from '../../../dataset/table/intervals.ts';
 
 export const PERIOD_SECONDS_MIN = 900;
 

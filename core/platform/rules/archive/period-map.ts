@@ -1,4 +1,5 @@
 /** Consecutive periods with the same value. */
+import { firstWhere } from '../../../base/first-where.ts';
 export interface ValueRun<Value> {
   readonly first: number;
   readonly count: number;
@@ -56,14 +57,7 @@ export class PeriodMap<Value extends object> {
 
   /** Counts the runs that end before the period. */
   #countBefore(period: number): number {
-    let low = 0;
-    let high = this.#runs.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (endOf(this.#runs[middle] as ValueRun<Value>) <= period) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstWhere(0, this.#runs.length, (index) => endOf(this.#runs[index] as ValueRun<Value>) > period);
   }
 }
 

@@ -1,5 +1,5 @@
 /** Computes the deviation, percentiles and histogram of a series in one pass, and with bounded memory (docs/spec/datasets.md). */
-import { firstWhere } from '../../../dataset/table/intervals.ts';
+import { firstWhere } from '../../../base/first-where.ts';
 import { PERCENTILES, type ViewerDistribution } from '../../operations/viewer.ts';
 
 /** The percentiles of more rows come from a sample of about this size. */

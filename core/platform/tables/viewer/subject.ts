@@ -3,7 +3,7 @@
  * feed, or a source's journal of raw readings. A subject has series, whose readings lie in *chunks*, such as the periods of a feed. A chunk
  * is read in *blocks* of rows. *Summaries* are cached, downsampled readings for charts.
  */
-import { firstWhere } from '../../../dataset/table/intervals.ts';
+import { firstWhere } from '../../../base/first-where.ts';
 import type { ViewerOutline, ViewerSeries } from '../../operations/viewer.ts';
 import type { Piece } from '../export/pieces.ts';
 import type { KeyedFolder } from '../keyed-folder.ts';

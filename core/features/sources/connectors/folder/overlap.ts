@@ -5,6 +5,7 @@
  */
 
 import { isAppError } from '../../../../base/app-error.ts';
+import { firstWhere } from '../../../../base/first-where.ts';
 import type { Recipe } from '../../../../dataset/import/recipe.ts';
 import { isSameValue, type JournalReader, type ReadingValue, type SeriesReadings } from '../../../../dataset/readings/readings.ts';
 import { type Column, eachValue } from './columns.ts';
@@ -87,12 +88,7 @@ export async function compare(
 }
 
 function classifyReading({ timesNs, values }: SeriesReadings, ns: bigint, value: ReadingValue, dueNs: bigint) {
-  let low = 0;
-  for (let high = timesNs.length; low < high;) {
-    const middle = (low + high) >>> 1;
-    if ((timesNs[middle] as bigint) < ns) low = middle + 1;
-    else high = middle;
-  }
-  if (timesNs[low] === ns) return isSameValue(values[low] as ReadingValue, value) ? 'same' : 'other';
+  const next = firstWhere(0, timesNs.length, (index) => (timesNs[index] as bigint) >= ns);
+  if (timesNs[next] === ns) return isSameValue(values[next] as ReadingValue, value) ? 'same' : 'other';
   return timesNs.length > 0 && ns > (timesNs[0] as bigint) - dueNs && ns < (timesNs.at(-1) as bigint) + dueNs ? 'between' : 'outside';
 }
