@@ -16,8 +16,7 @@ export function AwsProfile({ table, address }: { readonly table: string; readonl
       title={t('aws.title')}
       lead={t('aws.lead', { table, address })}
       done={t('bucket.done')}
-      busy={giving.busy}
-      problem={giving.problem}
+      giving={giving}
       onDone={() => giving.give(name)}
     >
       <TextField label={t('aws.name')} help={t('aws.name.help')} value={name} maxLength={256} autoFocus onChange={setName} />

@@ -45,8 +45,7 @@ export function EnterPhrase({ area }: { readonly area: 'enter' | 'rehearse' }) {
       title={t(`${area}.title`)}
       lead={t(`${area}.lead`)}
       done={t(`${area}.done`)}
-      busy={giving.busy}
-      problem={giving.problem}
+      giving={giving}
       isDisabled={filled < count}
       onDone={() => giving.give(words.join(' '))}
     >

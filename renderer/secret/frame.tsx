@@ -37,9 +37,8 @@ export interface FrameProps {
   readonly title: string;
   readonly lead: string;
   readonly done: string;
-  readonly busy?: boolean;
+  readonly giving?: Giving;
   readonly isDisabled?: boolean;
-  readonly problem?: string | null;
   readonly onDone: () => void;
   /** Replaces the cancel button with a back button. */
   readonly back?: { readonly label: string; readonly onPress: () => void } | undefined;
@@ -48,19 +47,9 @@ export interface FrameProps {
   readonly children: ReactNode;
 }
 
-export function Frame({
-  title,
-  lead,
-  done,
-  busy = false,
-  isDisabled = false,
-  problem = null,
-  onDone,
-  back,
-  onlyDone = false,
-  children,
-}: FrameProps) {
+export function Frame({ title, lead, done, giving, isDisabled = false, onDone, back, onlyDone = false, children }: FrameProps) {
   const t = useTexts('secret');
+  const busy = giving?.busy ?? false;
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     if (!busy && !isDisabled) onDone();
@@ -75,7 +64,7 @@ export function Frame({
         </header>
         <div className={styles.content}>{children}</div>
         <p role="alert" className={styles.problem}>
-          {problem}
+          {giving?.problem}
         </p>
         <footer className={styles.footer}>
           {!onlyDone && (

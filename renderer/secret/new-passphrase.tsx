@@ -19,8 +19,7 @@ export function NewPassphrase({ area }: { readonly area: 'passphrase.needed' | '
       title={t(`${area}.title`)}
       lead={t(`${area}.lead`)}
       done={t('passphrase.done')}
-      busy={giving.busy}
-      problem={giving.problem}
+      giving={giving}
       isDisabled={text === '' || text !== again}
       onDone={() => giving.give(text)}
     >

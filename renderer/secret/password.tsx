@@ -23,8 +23,7 @@ export function Password({ area, user = '', address = '' }: PasswordProps) {
       title={t(`${area}.title`)}
       lead={t(`${area}.lead`, { user, address })}
       done={t(`${area}.done`)}
-      busy={giving.busy}
-      problem={giving.problem}
+      giving={giving}
       onDone={() => giving.give(text, token)}
     >
       <TextField label={t(`${area}.password`)} type="password" value={text} autoFocus onChange={setText} />

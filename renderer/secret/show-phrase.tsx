@@ -64,8 +64,7 @@ export function NewPhrase({ phrase, confirm, isStandalone }: NewPhraseProps) {
       title={t('confirm.title')}
       lead={t('confirm.lead')}
       done={t('confirm.done')}
-      busy={giving.busy}
-      problem={giving.problem}
+      giving={giving}
       isDisabled={words.some((word) => word.trim() === '')}
       onDone={() => giving.give(words.map((word) => word.trim().toLowerCase()).join(' '))}
       back={{ label: t('confirm.back'), onPress: () => setAsking(false) }}

@@ -14,8 +14,7 @@ export function Unlock({ area, offersRecovery = false }: { readonly area: 'unloc
       title={t(`${area}.title`)}
       lead={t(`${area}.lead`)}
       done={t(`${area}.done`)}
-      busy={giving.busy}
-      problem={giving.problem}
+      giving={giving}
       isDisabled={text === ''}
       onDone={() => giving.give(text)}
     >
