@@ -25,12 +25,11 @@ export function Page({
 export interface PageHeaderProps {
   readonly title: string;
   readonly lead?: ReactNode;
-  readonly badge?: ReactNode;
   readonly actions?: ReactNode;
   readonly back?: { readonly to: string; readonly label: string };
 }
 
-export function PageHeader({ title, lead, badge, actions, back }: PageHeaderProps) {
+export function PageHeader({ title, lead, actions, back }: PageHeaderProps) {
   return (
     <header className={styles.pageHeader}>
       {back !== undefined && (
@@ -42,7 +41,6 @@ export function PageHeader({ title, lead, badge, actions, back }: PageHeaderProp
         <div className={styles.pageHeaderText}>
           <div className={styles.titleRow}>
             <h1 className={styles.pageTitle}>{title}</h1>
-            {badge}
           </div>
           {lead !== undefined && <p className={styles.lead}>{lead}</p>}
         </div>
@@ -221,7 +219,7 @@ export function Stack({ children, gap = 4 }: { readonly children: ReactNode; rea
 export interface RowProps {
   readonly children: ReactNode;
   readonly gap?: Gap;
-  readonly align?: 'start' | 'center' | 'end' | 'baseline';
+  readonly align?: 'start' | 'center' | 'end';
   readonly justify?: 'start' | 'between' | 'end';
   readonly wrap?: boolean;
 }

@@ -14,7 +14,6 @@ import { type PricedAt, useWorth } from './worth.tsx';
 
 export interface AmountProps {
   readonly wei: string;
-  readonly sign?: boolean;
   /**
    * Also shows the value in currency, at the rate of this time.
    * A sum of past trades has no single rate, so use `Total` or `worth` for it instead.
@@ -26,17 +25,12 @@ export interface AmountProps {
 }
 
 /** An amount of coins, and what it is worth in the network's currency. */
-export function Amount({ wei, sign = false, at, worth = null, stacked = false }: AmountProps) {
+export function Amount({ wei, at, worth = null, stacked = false }: AmountProps) {
   const t = useTexts('ui');
   const language = useLanguage();
   const worthAt = useWorth();
   const money = at === undefined ? worth : worthAt(wei, at);
-  const coins = (
-    <span className={styles.number}>
-      {sign ? '+' : ''}
-      {t('amount', { amount: formatCoins(wei, language) })}
-    </span>
-  );
+  const coins = <span className={styles.number}>{t('amount', { amount: formatCoins(wei, language) })}</span>;
   if (money === null) return coins;
   return (
     <span>
