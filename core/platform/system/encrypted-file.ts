@@ -6,7 +6,6 @@
 import { createHash, type Hash } from 'node:crypto';
 import { type FileHandle, open } from 'node:fs/promises';
 import { AppError } from '../../base/app-error.ts';
-import { equalBytes } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { aeadTagBytes } from '../../crypto/aead.ts';
 import {
@@ -44,11 +43,6 @@ interface EncryptToFileOptions extends ProgressOptions {
   /** A new 32-byte key. The caller must never use a key twice, not even to retry a failed encryption. */
   readonly encapsulatedKey: Uint8Array;
   readonly label: FileLabel;
-  /**
-   * The expected SHA-256 of the plaintext. Checking the hash costs three times as much as encrypting. Omit this option for data that is
-   * verified in another way, such as a dataset's payload.
-   */
-  readonly plaintextSha256?: Uint8Array;
 }
 
 export interface DecryptOptions extends ProgressOptions {
@@ -66,7 +60,7 @@ interface EncryptedFileReport {
 
 /**
  * Encrypts a source to `outputPath`. A failure leaves no output.
- * @throws AppError `FILE_SOURCE_CHANGED` if the source does not have the size in `label` or the hash in `plaintextSha256`
+ * @throws AppError `FILE_SOURCE_CHANGED` if the source does not have the size in `label`
  * @throws AppError `FILE_CANCELLED`, `DISK_FULL`, `DISK_NOT_WRITABLE`
  */
 export async function encryptToFile(options: EncryptToFileOptions): Promise<EncryptedFileReport> {
@@ -74,7 +68,6 @@ export async function encryptToFile(options: EncryptToFileOptions): Promise<Encr
   const sealer = new FileSealer(nodeAead, options.encapsulatedKey, context, { chunkBytes });
   const chunks = chunkCount(plaintextBytes, chunkBytes);
   const ciphertextHash = createHash('sha256');
-  const plaintextHash = options.plaintextSha256 === undefined ? null : createHash('sha256');
   const carry = new Uint8Array(chunkBytes);
   let carried = 0;
   let sealed = 0;
@@ -93,8 +86,7 @@ export async function encryptToFile(options: EncryptToFileOptions): Promise<Encr
       for await (const block of options.source) {
         throwIfCancelled(options.signal);
         read += block.length;
-        if (read > plaintextBytes) throw sourceChanged('longer', plaintextBytes, read);
-        plaintextHash?.update(block);
+        if (read > plaintextBytes) throw sourceChanged(plaintextBytes, read);
         for (let offset = 0; offset < block.length;) {
           const bytesNeeded = Math.min(chunkBytes, plaintextBytes - sealed * chunkBytes) - carried;
           const part = block.subarray(offset, offset + bytesNeeded);
@@ -111,13 +103,11 @@ export async function encryptToFile(options: EncryptToFileOptions): Promise<Encr
         }
         options.onProgress?.(read);
       }
-      if (read < plaintextBytes) throw sourceChanged('shorter', plaintextBytes, read);
+      if (read < plaintextBytes) throw sourceChanged(plaintextBytes, read);
       await writer.end();
     } finally {
       await writer.settle();
     }
-    if (plaintextHash !== null && options.plaintextSha256 !== undefined && !equalBytes(options.plaintextSha256, plaintextHash.digest()))
-      throw sourceChanged('other', plaintextBytes, read);
     throwIfCancelled(options.signal);
     return {
       plaintextBytes,
@@ -208,13 +198,11 @@ export async function* fileSource(path: string): AsyncGenerator<Uint8Array> {
   }
 }
 
-function sourceChanged(how: 'longer' | 'shorter' | 'other', expectedBytes: number, readBytes: number): AppError {
+function sourceChanged(expectedBytes: number, readBytes: number): AppError {
   const what =
-    how === 'other'
-      ? say`The source has the expected length, but its content has changed since the import.`
-      : how === 'longer'
-        ? say`The source is longer than expected (${expectedBytes} bytes expected, at least ${readBytes} read).`
-        : say`The source is shorter than expected (${expectedBytes} bytes expected, ${readBytes} read).`;
+    readBytes > expectedBytes
+      ? say`The source is longer than expected (${expectedBytes} bytes expected, at least ${readBytes} read).`
+      : say`The source is shorter than expected (${expectedBytes} bytes expected, ${readBytes} read).`;
   return new AppError(
     'FILE_SOURCE_CHANGED',
     {

@@ -1,6 +1,10 @@
 /** An owner and a buyer play one whole trade with the code of the trade alone. */
+
 import { type HomeConfig, unlockMemberHome } from '../../../core/platform/member/home/home-opening.ts';
-import { openPlainTables, type WorldAdditions } from '../../../core/platform/member/home/world.ts';
+import type { WorldAdditions } from '../../../core/platform/member/home/world.ts';
+import { loadPoseidon } from '../../../core/platform/proving/poseidon.ts';
+import type { FolderKeys } from '../../../core/platform/tables/home-folders.ts';
+import { HomeTables, type PlainTables, type TableWorker } from '../../../core/platform/tables/home-tables.ts';
 import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
 import type { ChooseBuyerPolicy } from '../../../core/trade/buyer/policy.ts';
 import { advanceBoughtWork, saveBought } from '../../../core/trade/buyer/purchases.ts';
@@ -16,6 +20,13 @@ export interface PlainTrade {
   /** The owner's file, which has a column of temperatures, and where the buyer saves it. */
   readonly file: string;
   readonly savedAs: string;
+}
+
+/** Opens tables without the features. A call of a feature's method throws. */
+async function openPlainTables(home: string, keys: FolderKeys): Promise<TableWorker> {
+  const tables: PlainTables = new HomeTables(home, loadPoseidon, keys);
+  // The two types differ only if features are compiled too.
+  return tables as TableWorker;
 }
 
 /** This trade views no table and has no data of version 1, so it needs no other part. */

@@ -34,7 +34,6 @@ import { indexedChainReader } from '../../chain/index/indexed-chain-reader.ts';
 import { indexedMarkets } from '../../chain/index/indexed-trade.ts';
 import { markOfAnchor } from '../../chain/index/verified-events.ts';
 import { type AccountBalances, accountBalances } from '../../chain/readers/account-balances.ts';
-import { BlockClock } from '../../chain/readers/block-clock.ts';
 import { createAuthoritiesReader } from '../../chain/readers/ethers-authorities.ts';
 import { EthersTransactionSender } from '../../chain/transactions/ethers-transaction-sender.ts';
 import type { OnFaultyAuthority } from '../../clients/key-collector.ts';
@@ -120,7 +119,7 @@ export interface JoinedNetwork {
 
 /** The fields of {@link OpenHome} that a standalone home lacks. Reading one of them there throws `NETWORK_NEEDED`. */
 const networkFields = [
-  ...['network', 'engine', 'parameters', 'index', 'memory', 'chain', 'trade', 'blockClock'],
+  ...['network', 'engine', 'parameters', 'index', 'memory', 'chain', 'trade'],
   ...['outbox', 'prover', 'proxies', 'pkg', 'connection', 'news', 'addresses'],
 ];
 
@@ -137,7 +136,7 @@ export class OpenHome {
   readonly record: RecordReader['record'];
   readonly records: RecordReader['records'];
   readonly documents: Documents;
-  /** The local database of the blockchain's events. `chain`, `trade` and `blockClock` answer from it. */
+  /** The local database of the blockchain's events. `chain` and `trade` answer from it. */
   readonly index!: ChainIndex;
   /** Holds the access tokens for a closed network, whose chain is not public. Every connection of this home to the chain needs it. */
   readonly access = new ChainAccess(() => readerKeys(this, keySigner(applicantKey(this.#seed))));
@@ -145,7 +144,6 @@ export class OpenHome {
   readonly chain!: ChainReader;
   /** Reads the market contracts of the current trade protocol (version 2), which hold requests, offers and their money. */
   readonly trade!: Markets;
-  readonly blockClock!: BlockClock;
   readonly outbox!: Outbox;
   readonly prover!: Prover;
   readonly proofStop: ProofStop;
@@ -214,7 +212,6 @@ export class OpenHome {
     this.index = new ChainIndex(provider, { network, hasHistory: () => this.#hasHistory() }, store.folder, world.clock, this.memory);
     this.chain = indexedChainReader(this.index);
     this.trade = indexedMarkets(this.index);
-    this.blockClock = new BlockClock(this.index);
 
     const unchecked = new EthersTransactionSender(provider, network.contracts, confirmations, () => feeLimitOf(this.documents));
     const sender = checkedSender(unchecked, this.index, this.memory, () => this.checkNetwork());

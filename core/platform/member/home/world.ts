@@ -14,7 +14,6 @@ import { PanelClient } from '../../clients/panel.ts';
 import type { ProxyClient } from '../../clients/proxy.ts';
 import type { HomeStore } from '../../home/home-store.ts';
 import { proxyClients } from '../../network-file/proxy-clients.ts';
-import { loadPoseidon } from '../../proving/poseidon.ts';
 import { createProver, type FilesOfCircuit } from '../../proving/prover.ts';
 import type { Panel } from '../../rules/authorities/panel.ts';
 import type { TransferOptions } from '../../rules/messages/service-ports.ts';
@@ -22,7 +21,7 @@ import type { Network, NetworkProxy } from '../../rules/network/network-file.ts'
 import { systemClock, systemTimers } from '../../system/system-clock.ts';
 import { systemRandom } from '../../system/system-random.ts';
 import { cleanUpFolders, type FolderKeys } from '../../tables/home-folders.ts';
-import type { PlainTables, TableWorker } from '../../tables/home-tables.ts';
+import type { TableWorker } from '../../tables/home-tables.ts';
 import type { KeyedFolder } from '../../tables/keyed-folder.ts';
 import type { ViewerMethod } from '../../tables/viewer/viewer.ts';
 import type { MigrationWatch } from './home-format.ts';
@@ -70,12 +69,4 @@ export function completeWorld(additions: WorldAdditions, given: Partial<World> =
     ...additions,
     ...given,
   };
-}
-
-/** Opens tables without the features. A call of a feature's method throws. */
-export async function openPlainTables(home: string, keys: FolderKeys): Promise<TableWorker> {
-  const { HomeTables } = await import('../../tables/home-tables.ts');
-  const tables: PlainTables = new HomeTables(home, loadPoseidon, keys);
-  // The two types differ only if features are compiled too.
-  return tables as TableWorker;
 }

@@ -5,6 +5,8 @@
  */
 
 import { hasReleasedPrograms } from '../../../../proofs/released-programs.ts';
+import { nodeSeconds } from '../../../chain/connection/node-time.ts';
+import { withChainErrors } from '../../../chain/contracts/contract-events.ts';
 import { trustOf } from '../../../network-file/trust-view.ts';
 import { networkMakesBlocks } from '../../../network-file/validator-survey.ts';
 import type { FreshnessView } from '../../../operations/network.ts';
@@ -50,7 +52,7 @@ export function networkStatusHandler({ openHome, warnings }: MemberContext): Han
     const ahead = clock.nowMs() / 1000 - (chainClock?.seconds ?? 0) - sinceMs / 1000;
     if (chainClock === undefined || sinceMs > CLOCK_MS || Math.abs(ahead - chainClock.aheadSeconds) > 5) {
       const askedMs = performance.now();
-      const seconds = await openHome.blockClock.nowSeconds();
+      const seconds = await withChainErrors(nodeSeconds)(openHome.index.provider);
       // Assume that the blockchain server read its clock halfway between our request and its response.
       const halfMs = (performance.now() - askedMs) / 2;
       chainClock = { seconds, atMs: askedMs + halfMs, aheadSeconds: Math.round((clock.nowMs() - halfMs) / 1000) - seconds };

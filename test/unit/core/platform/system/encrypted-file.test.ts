@@ -1,7 +1,7 @@
 /** Tests file encryption on disk, including cancellation, disk errors, killed processes and source files that change. */
 
 import { spawn } from 'node:child_process';
-import { createHash, randomBytes } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { appendFile, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -24,33 +24,29 @@ const bytes = 3_000_000;
 const label = { context: utf8('context'), plaintextBytes: bytes, chunkBytes: 65_536 };
 const freshKey = () => new Uint8Array(randomBytes(32));
 
-async function sourceFile(): Promise<{ path: string; content: Uint8Array; plaintextSha256: Uint8Array }> {
+async function sourceFile(): Promise<{ path: string; content: Uint8Array }> {
   const path = join(folder, 'source');
   const content = new Uint8Array(randomBytes(bytes));
   await writeFile(path, content);
-  return { path, content, plaintextSha256: new Uint8Array(createHash('sha256').update(content).digest()) };
+  return { path, content };
 }
 
 describe('files encrypted to disk', () => {
-  test('a source with the expected hash is encrypted to a file that only its owner can read', async () => {
-    const { path, content, plaintextSha256 } = await sourceFile();
+  test('a source of the expected size is encrypted to a file that only its owner can read', async () => {
+    const { path, content } = await sourceFile();
     const outputPath = join(folder, 'out');
     const progress: number[] = [];
     const key = freshKey();
     const onProgress = (done: number) => progress.push(done);
-    await encryptToFile({ source: fileSource(path), outputPath, encapsulatedKey: key, label, plaintextSha256, onProgress });
+    await encryptToFile({ source: fileSource(path), outputPath, encapsulatedKey: key, label, onProgress });
     expect(progress).toEqual([1 << 20, 2 << 20, bytes]);
     expect((await stat(outputPath)).mode & 0o777).toBe(shownMode(0o600));
     expect(Buffer.compare(await readDecrypted({ inputPath: outputPath, encapsulatedKey: key, label }, buffer), content)).toBe(0);
   });
 
-  test('if the content or size of the source has changed, the source is refused and no output file remains', async () => {
-    const { path, content, plaintextSha256 } = await sourceFile();
-    const attempt = () =>
-      encryptToFile({ source: fileSource(path), outputPath: join(folder, 'out'), encapsulatedKey: freshKey(), label, plaintextSha256 });
-    content[1_500_000] = (content[1_500_000] ?? 0) ^ 1;
-    await writeFile(path, content);
-    await expect(attempt()).rejects.toMatchObject({ code: 'FILE_SOURCE_CHANGED', data: { expectedBytes: bytes, readBytes: bytes } });
+  test('if the size of the source has changed, the source is refused and no output file remains', async () => {
+    const { path, content } = await sourceFile();
+    const attempt = () => encryptToFile({ source: fileSource(path), outputPath: join(folder, 'out'), encapsulatedKey: freshKey(), label });
     await appendFile(path, 'x');
     await expect(attempt()).rejects.toMatchObject({ code: 'FILE_SOURCE_CHANGED', data: { expectedBytes: bytes, readBytes: bytes + 1 } });
     await writeFile(path, content.subarray(1));
