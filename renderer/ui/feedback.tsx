@@ -13,7 +13,7 @@ import { Button, IconButton } from './button.tsx';
 import { classNames } from './class-names.ts';
 import { ErrorLink } from './error-link.tsx';
 import styles from './feedback.module.css';
-import { Stack, Text } from './layout.tsx';
+import { type ContainerProps, Stack, stacked, Text } from './layout.tsx';
 
 /**
  * Whether an unreachable network is shown as a plain notice instead of an error.
@@ -107,7 +107,7 @@ function NeedsNetwork({ view, onRetry }: { readonly view: ErrorView; readonly on
   );
 }
 
-export interface NoticeProps {
+export interface NoticeProps extends ContainerProps {
   readonly kind?: 'neutral' | 'info' | 'warning' | 'danger' | 'success';
   readonly title?: string;
   readonly action?: ReactNode;
@@ -116,13 +116,13 @@ export interface NoticeProps {
 const noticeIcons = { neutral: <Info />, info: <Info />, warning: <TriangleAlert />, danger: <CircleAlert />, success: <CircleCheck /> };
 
 /** An inline message with an icon and an optional action. */
-export function Notice({ kind = 'info', title, action, children }: NoticeProps) {
+export function Notice({ kind = 'info', title, action, children, gap }: NoticeProps) {
   return (
     <div className={classNames(styles.panel, styles[kind])}>
       {noticeIcons[kind]}
       <div className={styles.panelText}>
         {title !== undefined && <p className={styles.panelTitle}>{title}</p>}
-        {children !== undefined && <div>{children}</div>}
+        {children !== undefined && <div>{stacked(children, gap)}</div>}
       </div>
       {action}
     </div>

@@ -50,14 +50,14 @@ export function PageHeader({ title, lead, actions, back }: PageHeaderProps) {
   );
 }
 
-export interface CardProps {
+export interface CardProps extends ContainerProps {
   readonly children: ReactNode;
   readonly title?: string;
   readonly actions?: ReactNode;
   readonly padded?: boolean;
 }
 
-export function Card({ children, title, actions, padded = true }: CardProps) {
+export function Card({ children, title, actions, padded = true, gap }: CardProps) {
   const id = useId();
   return (
     <section className={styles.card} {...(title === undefined ? {} : { 'aria-labelledby': id })}>
@@ -71,12 +71,12 @@ export function Card({ children, title, actions, padded = true }: CardProps) {
           {actions !== undefined && <div className={styles.actions}>{actions}</div>}
         </header>
       )}
-      <div className={classNames(padded && styles.cardBody)}>{children}</div>
+      <div className={classNames(padded && styles.cardBody)}>{stacked(children, gap)}</div>
     </section>
   );
 }
 
-export interface SectionProps {
+export interface SectionProps extends ContainerProps {
   readonly children: ReactNode;
   readonly title: string;
   readonly lead?: ReactNode;
@@ -84,7 +84,7 @@ export interface SectionProps {
 }
 
 /** A part of a screen under a heading. */
-export function Section({ children, title, lead, actions }: SectionProps) {
+export function Section({ children, title, lead, actions, gap }: SectionProps) {
   const id = useId();
   return (
     <section aria-labelledby={id} className={styles.section}>
@@ -97,7 +97,7 @@ export function Section({ children, title, lead, actions }: SectionProps) {
         </div>
         {actions !== undefined && <div className={styles.actions}>{actions}</div>}
       </header>
-      {children}
+      {stacked(children, gap)}
     </section>
   );
 }
@@ -215,6 +215,14 @@ type Gap = 0 | 1 | 2 | 3 | 4 | 5 | 6 | 8;
 export function Stack({ children, gap = 4 }: { readonly children: ReactNode; readonly gap?: Gap }) {
   return <div className={classNames(styles.stack, styles[`gap${gap}`])}>{children}</div>;
 }
+
+/** The properties that cards, sections, dialogs and notices share. */
+export interface ContainerProps {
+  /** Arranges the children as a {@link Stack} with this gap. */
+  readonly gap?: Gap;
+}
+
+export const stacked = (children: ReactNode, gap?: Gap) => (gap === undefined ? children : <Stack gap={gap}>{children}</Stack>);
 
 export interface RowProps {
   readonly children: ReactNode;

@@ -22,10 +22,11 @@ import { Button, type ButtonProps, IconButton } from './button.tsx';
 import { classNames } from './class-names.ts';
 import { ErrorLink } from './error-link.tsx';
 import { ErrorPanel } from './feedback.tsx';
+import { type ContainerProps, stacked } from './layout.tsx';
 import styles from './overlays.module.css';
 import { isSecondClick } from './repeated-input.ts';
 
-export interface DialogProps {
+export interface DialogProps extends ContainerProps {
   readonly isOpen: boolean;
   readonly onClose: () => void;
   readonly title: string;
@@ -58,7 +59,7 @@ function useEscapeWithoutFocus(isOpen: boolean, onClose: () => void) {
   return dialog;
 }
 
-export function Dialog({ isOpen, onClose, title, lead, size = 'medium', footer, children, isDismissable = true }: DialogProps) {
+export function Dialog({ isOpen, onClose, title, lead, size = 'medium', footer, children, isDismissable = true, gap }: DialogProps) {
   const t = useTexts('ui');
   const dialog = useEscapeWithoutFocus(isOpen, onClose);
   return (
@@ -82,7 +83,7 @@ export function Dialog({ isOpen, onClose, title, lead, size = 'medium', footer, 
             </div>
             <IconButton label={t('dialog.close')} icon={<X />} onPress={onClose} />
           </header>
-          {children !== undefined && <div className={styles.body}>{children}</div>}
+          {children !== undefined && <div className={styles.body}>{stacked(children, gap)}</div>}
           {footer !== undefined && <footer className={styles.footer}>{footer}</footer>}
         </AriaDialog>
       </Modal>

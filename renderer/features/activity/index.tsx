@@ -166,17 +166,15 @@ function Receipts({
     <Stack gap={0}>
       {subject !== '' && <Text tone="quiet">{subject}</Text>}
       {effect !== '' && <Text strong>{effect}</Text>}
-      <Disclosure title={t('details')}>
-        <Stack gap={4}>
-          {offerId && (
-            <div>
-              <ProtectionButton trade={{ offerId }} size="small" />
-            </div>
-          )}
-          {events.map((event) => (
-            <Receipt key={`${event.transactionHash}-${JSON.stringify(event.fields)}`} event={event} />
-          ))}
-        </Stack>
+      <Disclosure title={t('details')} gap={4}>
+        {offerId && (
+          <div>
+            <ProtectionButton trade={{ offerId }} size="small" />
+          </div>
+        )}
+        {events.map((event) => (
+          <Receipt key={`${event.transactionHash}-${JSON.stringify(event.fields)}`} event={event} />
+        ))}
       </Disclosure>
     </Stack>
   );

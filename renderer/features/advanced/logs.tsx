@@ -4,7 +4,7 @@ import { useState } from 'react';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, Hint, Query, Row, Section, Select, Stack, Text, Time, toast } from '../../ui/index.ts';
+import { Button, ErrorPanel, Hint, Query, Row, Section, Select, Text, Time, toast } from '../../ui/index.ts';
 import styles from '../network/network.module.css';
 
 /** Only this many of the latest lines are shown. */
@@ -42,18 +42,15 @@ export function Logs({ networkId }: { readonly networkId: string }) {
           </Button>
         </Row>
       }
+      gap={3}
     >
-      <Stack gap={3}>
-        <Hint>{t('saveLogsHelp')}</Hint>
-        <ErrorPanel error={saving.error} compact />
-        <Query result={logs}>
-          {(lines) => (
-            <Lines
-              lines={lines.filter(({ service }) => (chosen === 'all' ? ids.includes(service) : service === chosen)).slice(-linesMax)}
-            />
-          )}
-        </Query>
-      </Stack>
+      <Hint>{t('saveLogsHelp')}</Hint>
+      <ErrorPanel error={saving.error} compact />
+      <Query result={logs}>
+        {(lines) => (
+          <Lines lines={lines.filter(({ service }) => (chosen === 'all' ? ids.includes(service) : service === chosen)).slice(-linesMax)} />
+        )}
+      </Query>
     </Section>
   );
 }

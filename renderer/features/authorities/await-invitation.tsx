@@ -22,29 +22,27 @@ export function AwaitInvitation({ network }: { readonly network: OwnNetworkView 
     <Stack gap={4}>
       <NodeChanges network={network} />
       <Proposals networkId={networkId} />
-      <Card title={t('unjoined', { name })}>
-        <Stack gap={3}>
-          {!node.data?.changes.length && <Text>{t('unjoined.text')}</Text>}
-          {isNode ? (
-            <Query result={node}>
-              {({ address, validatorPort }) => (
-                <OwnAddress address={address} validatorPort={validatorPort}>
-                  <FoundNetwork networkId={networkId} />
+      <Card title={t('unjoined', { name })} gap={3}>
+        {!node.data?.changes.length && <Text>{t('unjoined.text')}</Text>}
+        {isNode ? (
+          <Query result={node}>
+            {({ address, validatorPort }) => (
+              <OwnAddress address={address} validatorPort={validatorPort}>
+                <FoundNetwork networkId={networkId} />
+              </OwnAddress>
+            )}
+          </Query>
+        ) : (
+          <Query result={authority}>
+            {(address) =>
+              address !== null && (
+                <OwnAddress address={address}>
+                  <BecomeNode networkId={networkId} />
                 </OwnAddress>
-              )}
-            </Query>
-          ) : (
-            <Query result={authority}>
-              {(address) =>
-                address !== null && (
-                  <OwnAddress address={address}>
-                    <BecomeNode networkId={networkId} />
-                  </OwnAddress>
-                )
-              }
-            </Query>
-          )}
-        </Stack>
+              )
+            }
+          </Query>
+        )}
       </Card>
     </Stack>
   );

@@ -10,7 +10,7 @@ import type { AuthoritiesView } from '../../../core/network/operations/operator-
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { isProposed, useAction, useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Dialog, ErrorPanel, Notice, Stack, TaskProgress, Text, TextField, toast } from '../../ui/index.ts';
+import { Button, Dialog, ErrorPanel, Notice, TaskProgress, Text, TextField, toast } from '../../ui/index.ts';
 import { ChangeNodes } from '../node/change-nodes.tsx';
 import { AddressesField, addressesIn } from './addresses-field.tsx';
 
@@ -76,19 +76,17 @@ export function ChangeAuthorities({ network, seen, change: { kind, name }, onClo
     </>
   );
   return (
-    <Dialog isOpen isDismissable={false} onClose={onClose} title={title} footer={footer}>
-      <Stack gap={4}>
-        {added === undefined && ownName !== null && (
-          <TextField label={t('ownName')} value={ownName} onChange={setOwnName} maxLength={networkNameMax} />
-        )}
-        {added === undefined ? (
-          <AddressesField value={typed} onChange={(text) => finding.running || setTyped(text)} />
-        ) : (
-          <NextList names={names} seen={seen} />
-        )}
-        <ErrorPanel error={finding.error} compact />
-        <TaskProgress task={changing} />
-      </Stack>
+    <Dialog isOpen isDismissable={false} onClose={onClose} title={title} footer={footer} gap={4}>
+      {added === undefined && ownName !== null && (
+        <TextField label={t('ownName')} value={ownName} onChange={setOwnName} maxLength={networkNameMax} />
+      )}
+      {added === undefined ? (
+        <AddressesField value={typed} onChange={(text) => finding.running || setTyped(text)} />
+      ) : (
+        <NextList names={names} seen={seen} />
+      )}
+      <ErrorPanel error={finding.error} compact />
+      <TaskProgress task={changing} />
     </Dialog>
   );
 }

@@ -34,8 +34,8 @@ export function Proposals({ networkId }: { readonly networkId: string }) {
       <ErrorPanel error={error} compact />
       {cards('waiting', 'approved')}
       {closed.length > 0 && (
-        <Disclosure title={t('proposals.closed', { number: closed.length })}>
-          <Stack gap={3}>{closed}</Stack>
+        <Disclosure title={t('proposals.closed', { number: closed.length })} gap={3}>
+          {closed}
         </Disclosure>
       )}
     </Stack>

@@ -7,7 +7,7 @@ import type { TrustView } from '../../../core/platform/operations/network.ts';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, formatTime, type KeyValue, Notice, Stack, Text, toastError } from '../../ui/index.ts';
+import { Button, formatTime, type KeyValue, Notice, Text, toastError } from '../../ui/index.ts';
 import { CheckedKeys } from '../ceremony/contributors.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 
@@ -29,11 +29,9 @@ export function BeforeTrade() {
   if (trust === undefined) return null;
   const isShared = trust.authorities.length > 1 || trust.contributors.length > 0;
   return (
-    <Disclosure title={t('trust')} isOpen={isShared && !hasTraded}>
-      <Stack gap={2}>
-        <Judges trust={trust} />
-        <CheckedKeys {...trust} />
-      </Stack>
+    <Disclosure title={t('trust')} isOpen={isShared && !hasTraded} gap={2}>
+      <Judges trust={trust} />
+      <CheckedKeys {...trust} />
     </Disclosure>
   );
 }

@@ -2,7 +2,7 @@
 
 import { useMutation } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
-import { Dialog, DialogButtons, ErrorPanel, Stack } from '../../ui/index.ts';
+import { Dialog, DialogButtons, ErrorPanel } from '../../ui/index.ts';
 
 interface DecisionProps {
   readonly title: string;
@@ -28,15 +28,13 @@ export function DecisionDialog({ title, size = 'medium', confirmLabel, onConfirm
     </DialogButtons>
   );
   return (
-    <Dialog isOpen size={size} isDismissable={false} onClose={onClose} title={title} footer={footer}>
-      <Stack gap={4}>
-        {deciding.isError && (
-          <div ref={reveal}>
-            <ErrorPanel error={deciding.error} compact />
-          </div>
-        )}
-        {children}
-      </Stack>
+    <Dialog isOpen size={size} isDismissable={false} onClose={onClose} title={title} footer={footer} gap={4}>
+      {deciding.isError && (
+        <div ref={reveal}>
+          <ErrorPanel error={deciding.error} compact />
+        </div>
+      )}
+      {children}
     </Dialog>
   );
 }

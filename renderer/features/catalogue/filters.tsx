@@ -6,7 +6,7 @@ import { call } from '../../api/client.ts';
 import { listingRoute } from '../../app/item-routes.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { hasText, useTexts } from '../../app/texts.ts';
-import { Button, Checkbox, Select, Stack, TextField } from '../../ui/index.ts';
+import { Button, Checkbox, Select, TextField } from '../../ui/index.ts';
 import { CoinsField, Fields, useProblem } from '../listings/fields.tsx';
 import { weiOf } from '../listings/typed.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
@@ -50,19 +50,17 @@ export function Filters({ typed, quantities, onChange }: FiltersProps) {
     label: id === ANY ? t('filter.any') : hasText('listings', `quantity.${id}`) ? t(`quantity.${id}`) : id,
   }));
   return (
-    <Disclosure title={used === 0 ? t('filters') : `${t('filters')} (${used})`}>
-      <Stack gap={3}>
-        <Fields narrow>
-          <Select {...field('quantity')} options={options} />
-          <CoinsField {...field('priceMax')} />
-          {(['from', 'to'] as const).map((name) => (
-            <TextField key={name} {...field(name)} placeholder={t('filter.day')} problem={problemOf(readTime(typed[name]), 'day')} />
-          ))}
-        </Fields>
-        <Checkbox isSelected={typed.alive} onChange={(alive) => onChange({ ...typed, alive })}>
-          {t('filter.alive')}
-        </Checkbox>
-      </Stack>
+    <Disclosure title={used === 0 ? t('filters') : `${t('filters')} (${used})`} gap={3}>
+      <Fields narrow>
+        <Select {...field('quantity')} options={options} />
+        <CoinsField {...field('priceMax')} />
+        {(['from', 'to'] as const).map((name) => (
+          <TextField key={name} {...field(name)} placeholder={t('filter.day')} problem={problemOf(readTime(typed[name]), 'day')} />
+        ))}
+      </Fields>
+      <Checkbox isSelected={typed.alive} onChange={(alive) => onChange({ ...typed, alive })}>
+        {t('filter.alive')}
+      </Checkbox>
     </Disclosure>
   );
 }

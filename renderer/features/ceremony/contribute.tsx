@@ -8,7 +8,7 @@ import { networkNameMax } from '../../../core/base/limits.ts';
 import type { CeremonyView, TrustView } from '../../../core/platform/operations/network.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, Card, ErrorPanel, formatTime, LinkButton, Notice, Row, Section, Stack, Text, TextField } from '../../ui/index.ts';
+import { Button, Card, ErrorPanel, formatTime, LinkButton, Notice, Row, Section, Text, TextField } from '../../ui/index.ts';
 import { TaskRow } from '../tasks/index.tsx';
 import { CheckedKeys, Contributors, titleOf } from './contributors.tsx';
 
@@ -45,24 +45,20 @@ export function MemberKeys({ trust }: { readonly trust: TrustView }) {
   const t = useTexts('ceremony');
   const { open, mine, dropped, error, hasContributed, isWanted } = useCeremony(5_000);
   return (
-    <Section title={t('title')}>
-      <Stack gap={3}>
-        {dropped && (
-          <Notice kind="danger" title={t('dropped')}>
-            {t('dropped.text')}
-          </Notice>
-        )}
-        <CheckedKeys {...trust} mine={mine} />
-        {error !== null && <Text tone="quiet">{t('unknown')}</Text>}
-        {open !== null && (
-          <Card title={t(titleOf(open), { host: open.host })}>
-            <Stack gap={3}>
-              {isWanted ? <Contribute ceremony={open} /> : <Text>{t(hasContributed ? 'contributed' : 'closed')}</Text>}
-              <Contributors contributors={open.contributors} qualityContributors={open.quality?.contributors} mine={mine} />
-            </Stack>
-          </Card>
-        )}
-      </Stack>
+    <Section title={t('title')} gap={3}>
+      {dropped && (
+        <Notice kind="danger" title={t('dropped')}>
+          {t('dropped.text')}
+        </Notice>
+      )}
+      <CheckedKeys {...trust} mine={mine} />
+      {error !== null && <Text tone="quiet">{t('unknown')}</Text>}
+      {open !== null && (
+        <Card title={t(titleOf(open), { host: open.host })} gap={3}>
+          {isWanted ? <Contribute ceremony={open} /> : <Text>{t(hasContributed ? 'contributed' : 'closed')}</Text>}
+          <Contributors contributors={open.contributors} qualityContributors={open.quality?.contributors} mine={mine} />
+        </Card>
+      )}
     </Section>
   );
 }

@@ -80,35 +80,33 @@ export function InviteDialog({ fleet, repeated, onInvited, onClose }: InviteProp
   );
   const title = t(repeated === undefined ? 'invite' : repeated.again ? 'step.again' : 'step.save');
   return (
-    <Dialog isOpen size="large" isDismissable={false} title={title} onClose={onClose} footer={footer}>
-      <Stack gap={4}>
-        {(inviting.running || inviting.error !== null) && (
-          <div ref={reveal}>
-            <TaskProgress task={inviting} />
-          </div>
-        )}
-        <AddressWarning />
-        {repeated === undefined ? (
-          <>
-            {names.fields}
-            <Fields>
-              {sender.field}
-              <LimitField initial={invitationDefaults.machinesMax} onChange={setMachinesMax} />
-            </Fields>
-            <TermsField value={terms} onChange={setTerms} />
-          </>
-        ) : (
-          <>
-            <Notice kind={repeated.again ? 'warning' : 'info'}>
-              {t(repeated.again ? 'again.text' : 'save.text', { name: repeated.customer })}
-            </Notice>
+    <Dialog isOpen size="large" isDismissable={false} title={title} onClose={onClose} footer={footer} gap={4}>
+      {(inviting.running || inviting.error !== null) && (
+        <div ref={reveal}>
+          <TaskProgress task={inviting} />
+        </div>
+      )}
+      <AddressWarning />
+      {repeated === undefined ? (
+        <>
+          {names.fields}
+          <Fields>
             {sender.field}
-          </>
-        )}
-        {letter.field}
-        {admission.field}
-        {keep.field}
-      </Stack>
+            <LimitField initial={invitationDefaults.machinesMax} onChange={setMachinesMax} />
+          </Fields>
+          <TermsField value={terms} onChange={setTerms} />
+        </>
+      ) : (
+        <>
+          <Notice kind={repeated.again ? 'warning' : 'info'}>
+            {t(repeated.again ? 'again.text' : 'save.text', { name: repeated.customer })}
+          </Notice>
+          {sender.field}
+        </>
+      )}
+      {letter.field}
+      {admission.field}
+      {keep.field}
     </Dialog>
   );
 }
@@ -183,17 +181,15 @@ function SendDialog({ folder, invitations, admits, hasLetters, onClose }: SendPr
     </>
   );
   return (
-    <Dialog isOpen title={t('send')} onClose={onClose} footer={footer}>
-      <Stack gap={4}>
-        <p role="status" className={styles.saved}>
-          {t('send.saved', { count: paths.length, folder })}
-        </p>
-        {withdrawn.length > 0 && <Notice kind="warning">{t('send.withdrawn', { names: withdrawn.join(', ') })}</Notice>}
-        <JoiningNeeds admits={admits} />
-        <Text>{t('send.text')}</Text>
-        {hasLetters && paths.length > 0 && <Text>{t('send.letters')}</Text>}
-        <MakerCode code={invitations[0]?.code ?? ''} />
-      </Stack>
+    <Dialog isOpen title={t('send')} onClose={onClose} footer={footer} gap={4}>
+      <p role="status" className={styles.saved}>
+        {t('send.saved', { count: paths.length, folder })}
+      </p>
+      {withdrawn.length > 0 && <Notice kind="warning">{t('send.withdrawn', { names: withdrawn.join(', ') })}</Notice>}
+      <JoiningNeeds admits={admits} />
+      <Text>{t('send.text')}</Text>
+      {hasLetters && paths.length > 0 && <Text>{t('send.letters')}</Text>}
+      <MakerCode code={invitations[0]?.code ?? ''} />
     </Dialog>
   );
 }

@@ -19,11 +19,9 @@ export function MembershipDialog({ customer, onClose }: { readonly customer: Cus
     </Button>
   );
   return (
-    <Dialog isOpen title={t('membership.title', { name: customer.customer })} onClose={onClose} footer={footer}>
-      <Stack gap={4}>
-        <Text>{t('membership.text')}</Text>
-        {networkId ? <Members networkId={networkId} customer={customer} /> : <AskOperator customer={customer} />}
-      </Stack>
+    <Dialog isOpen title={t('membership.title', { name: customer.customer })} onClose={onClose} footer={footer} gap={4}>
+      <Text>{t('membership.text')}</Text>
+      {networkId ? <Members networkId={networkId} customer={customer} /> : <AskOperator customer={customer} />}
     </Dialog>
   );
 }

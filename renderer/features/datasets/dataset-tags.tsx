@@ -6,7 +6,7 @@ import { useState } from 'react';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Badge, Button, Checkbox, Dialog, DialogButtons, ErrorPanel, Form, Row, Stack, TextField } from '../../ui/index.ts';
+import { Badge, Button, Checkbox, Dialog, DialogButtons, ErrorPanel, Form, Row, TextField } from '../../ui/index.ts';
 
 export function TagBadges({ tags }: Pick<DatasetView, 'tags'>) {
   return tags.map((tag) => <Badge key={tag}>{tag}</Badge>);
@@ -75,25 +75,24 @@ export function TagChoice({ datasets, inUse, onSave, onClose }: TagChoiceProps) 
           {t('tags.save')}
         </DialogButtons>
       }
+      gap={4}
     >
-      <Stack>
-        <Form onSubmit={submit}>
-          <TextField label={t('tags.new')} help={t('tags.new-help')} value={typed} onChange={setTyped} autoFocus />
-        </Form>
-        <ErrorPanel error={tagging.error ?? known.error} compact />
-        <Row gap={4} wrap>
-          {known.data?.map((tag) => (
-            <Checkbox
-              key={tag}
-              isSelected={ticks.get(tag) ?? countOf(tag) === datasets.length}
-              isIndeterminate={!ticks.has(tag) && countOf(tag) > 0 && countOf(tag) < datasets.length}
-              onChange={(isTicked) => setTicks(new Map(ticks).set(tag, isTicked))}
-            >
-              {tag}
-            </Checkbox>
-          ))}
-        </Row>
-      </Stack>
+      <Form onSubmit={submit}>
+        <TextField label={t('tags.new')} help={t('tags.new-help')} value={typed} onChange={setTyped} autoFocus />
+      </Form>
+      <ErrorPanel error={tagging.error ?? known.error} compact />
+      <Row gap={4} wrap>
+        {known.data?.map((tag) => (
+          <Checkbox
+            key={tag}
+            isSelected={ticks.get(tag) ?? countOf(tag) === datasets.length}
+            isIndeterminate={!ticks.has(tag) && countOf(tag) > 0 && countOf(tag) < datasets.length}
+            onChange={(isTicked) => setTicks(new Map(ticks).set(tag, isTicked))}
+          >
+            {tag}
+          </Checkbox>
+        ))}
+      </Row>
     </Dialog>
   );
 }

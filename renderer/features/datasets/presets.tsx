@@ -124,16 +124,14 @@ export function PresetList({ onUse }: Partial<Pick<KeepProps, 'onUse'>>) {
     </li>
   );
   return (
-    <Section title={t('preset.all')} lead={t('preset.all-lead')}>
-      <Stack gap={3}>
-        <ErrorPanel error={remove.error ?? load.error} compact />
-        <Query result={presets}>
-          {(all) =>
-            all.length === 0 ? <Text tone="quiet">{t('preset.none')}</Text> : <ul className={styles.files}>{all.toReversed().map(item)}</ul>
-          }
-        </Query>
-        <FileChoice kind="template" label={t('preset.load')} file={undefined} onChange={({ token }) => load.start({ file: token })} />
-      </Stack>
+    <Section title={t('preset.all')} lead={t('preset.all-lead')} gap={3}>
+      <ErrorPanel error={remove.error ?? load.error} compact />
+      <Query result={presets}>
+        {(all) =>
+          all.length === 0 ? <Text tone="quiet">{t('preset.none')}</Text> : <ul className={styles.files}>{all.toReversed().map(item)}</ul>
+        }
+      </Query>
+      <FileChoice kind="template" label={t('preset.load')} file={undefined} onChange={({ token }) => load.start({ file: token })} />
     </Section>
   );
 }

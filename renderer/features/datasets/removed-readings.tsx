@@ -2,7 +2,7 @@
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, Notice, Row, Stack, Text } from '../../ui/index.ts';
+import { Button, ErrorPanel, Notice, Row, Text } from '../../ui/index.ts';
 import { useSaveOriginal } from './save-original.ts';
 
 const COLUMNS_SHOWN = 5;
@@ -15,26 +15,24 @@ export function RemovedReadings({ dataset: { datasetId, name, hasOriginal } }: {
   const confirm = useAction('dataset.confirm-gaps');
   if (!removed.data?.length) return <ErrorPanel error={removed.error} compact />;
   return (
-    <Notice kind="warning" title={t('removed.title', { name })}>
-      <Stack gap={2}>
-        {removed.data
-          .slice(0, COLUMNS_SHOWN)
-          .map(localize)
-          .map((line) => (
-            <Text key={line}>{line}</Text>
-          ))}
-        {removed.data.length > COLUMNS_SHOWN && <Text>{t('removed.more', { columns: removed.data.length - COLUMNS_SHOWN })}</Text>}
-        <Text>{t('removed.help')}</Text>
-        <Row wrap gap={2}>
-          <Button size="small" busy={saving.running} onPress={saving.save}>
-            {t('original.save')}
-          </Button>
-          <Button size="small" busy={confirm.running} onPress={() => confirm.start({ datasetId })}>
-            {t('removed.confirm')}
-          </Button>
-        </Row>
-        <ErrorPanel error={confirm.error} compact />
-      </Stack>
+    <Notice kind="warning" title={t('removed.title', { name })} gap={2}>
+      {removed.data
+        .slice(0, COLUMNS_SHOWN)
+        .map(localize)
+        .map((line) => (
+          <Text key={line}>{line}</Text>
+        ))}
+      {removed.data.length > COLUMNS_SHOWN && <Text>{t('removed.more', { columns: removed.data.length - COLUMNS_SHOWN })}</Text>}
+      <Text>{t('removed.help')}</Text>
+      <Row wrap gap={2}>
+        <Button size="small" busy={saving.running} onPress={saving.save}>
+          {t('original.save')}
+        </Button>
+        <Button size="small" busy={confirm.running} onPress={() => confirm.start({ datasetId })}>
+          {t('removed.confirm')}
+        </Button>
+      </Row>
+      <ErrorPanel error={confirm.error} compact />
     </Notice>
   );
 }

@@ -2,7 +2,7 @@
 import { updateMode } from '../../../core/trade/rules/datasets/versions.ts';
 import type { LocalizedText } from '../../../electron/language.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Card, ErrorPanel, Notice, RadioCards, Stack, TaskProgress, Text } from '../../ui/index.ts';
+import { Card, ErrorPanel, Notice, RadioCards, TaskProgress, Text } from '../../ui/index.ts';
 import { type OpenQuestion, Questions, type ReadingProps } from './how-it-was-read.tsx';
 import { withNewQuestions } from './reading-choices.ts';
 import type { Update, UpdatePlan } from './update-plan.ts';
@@ -56,13 +56,11 @@ export function UpdatePreview({ update, plan, reading, answered, onAnswered }: P
         </Notice>
       )}
       <ExclusiveNotice sale={result?.exclusiveSale} step="update" />
-      <Card title={t('update.changes')}>
-        <Stack gap={2}>
-          {task.running ? <TaskProgress task={task} /> : <ErrorPanel error={task.error} onRetry={retry} />}
-          {result === undefined && !task.running && task.error === null && <Text tone="quiet">{t('update.waiting')}</Text>}
-          {result !== undefined && <VersionChanges changes={result.changes} dataset={update.dataset} />}
-          {plan.needsConsent && result?.report.losses.map(localize).map((loss) => <Text key={loss}>{loss}</Text>)}
-        </Stack>
+      <Card title={t('update.changes')} gap={2}>
+        {task.running ? <TaskProgress task={task} /> : <ErrorPanel error={task.error} onRetry={retry} />}
+        {result === undefined && !task.running && task.error === null && <Text tone="quiet">{t('update.waiting')}</Text>}
+        {result !== undefined && <VersionChanges changes={result.changes} dataset={update.dataset} />}
+        {plan.needsConsent && result?.report.losses.map(localize).map((loss) => <Text key={loss}>{loss}</Text>)}
       </Card>
     </>
   );

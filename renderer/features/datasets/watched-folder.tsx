@@ -92,38 +92,37 @@ function Folder({ folder }: Pick<WatchedFolderView, 'folder'>) {
           </Button>
         </>
       }
+      gap={3}
     >
-      <Stack gap={3}>
-        {folder.error === null ? null : <ErrorPanel error={new CallError(folder.error)} compact />}
-        {problems}
-        {folder.uploads === null && (
-          <Notice
-            kind="warning"
-            title={t('undecided')}
-            action={
-              <Button size="small" busy={change.running} onPress={() => change.start({ uploads: false })}>
-                {t('only-import')}
-              </Button>
-            }
-          >
-            {t('undecided-text')}
-          </Notice>
-        )}
-        {!isStandalone && (
-          <Checkbox isSelected={folder.uploads === true} onChange={(uploads) => change.start({ uploads })} help={t('uploads-help')}>
-            {t('uploads')}
-          </Checkbox>
-        )}
-        <div className={styles.quiet}>
-          <Select
-            label={t('quiet')}
-            help={t('quiet-help')}
-            value={String(folder.quietSeconds)}
-            onChange={(seconds) => change.start({ quietSeconds: Number(seconds) })}
-            options={quiet.map((seconds) => ({ id: String(seconds), label: localDuration(seconds * 1000, language) }))}
-          />
-        </div>
-      </Stack>
+      {folder.error === null ? null : <ErrorPanel error={new CallError(folder.error)} compact />}
+      {problems}
+      {folder.uploads === null && (
+        <Notice
+          kind="warning"
+          title={t('undecided')}
+          action={
+            <Button size="small" busy={change.running} onPress={() => change.start({ uploads: false })}>
+              {t('only-import')}
+            </Button>
+          }
+        >
+          {t('undecided-text')}
+        </Notice>
+      )}
+      {!isStandalone && (
+        <Checkbox isSelected={folder.uploads === true} onChange={(uploads) => change.start({ uploads })} help={t('uploads-help')}>
+          {t('uploads')}
+        </Checkbox>
+      )}
+      <div className={styles.quiet}>
+        <Select
+          label={t('quiet')}
+          help={t('quiet-help')}
+          value={String(folder.quietSeconds)}
+          onChange={(seconds) => change.start({ quietSeconds: Number(seconds) })}
+          options={quiet.map((seconds) => ({ id: String(seconds), label: localDuration(seconds * 1000, language) }))}
+        />
+      </div>
     </Section>
   );
 }

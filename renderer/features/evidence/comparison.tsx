@@ -5,7 +5,7 @@ import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { errorViewOf, useTask } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, Copyable, FileChoice, KeyValueList, Notice, Row, Section, Stack, TaskProgress, Text, Time } from '../../ui/index.ts';
+import { Button, Copyable, FileChoice, KeyValueList, Notice, Row, Section, TaskProgress, Text, Time } from '../../ui/index.ts';
 import { SentenceList } from './sentence-list.tsx';
 
 export function Comparison({ first }: { readonly first: RequestOf<'evidence.verify'> }) {
@@ -20,25 +20,23 @@ export function Comparison({ first }: { readonly first: RequestOf<'evidence.veri
   const isLarge = comparing.error && errorViewOf(comparing.error).code === 'EVIDENCE_TABLE_LARGE';
   const result = comparing.value;
   return (
-    <Section title={t('compare')}>
-      <Stack gap={3}>
-        <Text tone="quiet">{t('compare.help')}</Text>
-        {!comparing.running && (
-          <Row wrap>
-            <FileChoice kind="evidence" label={t('compare.choose')} file={other} onChange={(file) => compare(file)} />
-            {isLarge && other && <Button onPress={() => compare(other, true)}>{t('verify.anyway')}</Button>}
-          </Row>
-        )}
-        <TaskProgress task={comparing} />
-        {result && (
-          <Notice kind={result.columns.length > 0 ? 'warning' : 'info'}>
-            <SentenceList sentences={result.findings} />
-          </Notice>
-        )}
-        {result?.trades.map((trade) => (
-          <ComparedTrade key={trade.offerId} trade={trade} />
-        ))}
-      </Stack>
+    <Section title={t('compare')} gap={3}>
+      <Text tone="quiet">{t('compare.help')}</Text>
+      {!comparing.running && (
+        <Row wrap>
+          <FileChoice kind="evidence" label={t('compare.choose')} file={other} onChange={(file) => compare(file)} />
+          {isLarge && other && <Button onPress={() => compare(other, true)}>{t('verify.anyway')}</Button>}
+        </Row>
+      )}
+      <TaskProgress task={comparing} />
+      {result && (
+        <Notice kind={result.columns.length > 0 ? 'warning' : 'info'}>
+          <SentenceList sentences={result.findings} />
+        </Notice>
+      )}
+      {result?.trades.map((trade) => (
+        <ComparedTrade key={trade.offerId} trade={trade} />
+      ))}
     </Section>
   );
 }

@@ -8,7 +8,7 @@ import { useState } from 'react';
 import type { FileView } from '../../../electron/views.ts';
 import { errorViewOf, useCall, useTask } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, Dialog, FileChoice, KeyValueList, Menu, Notice, Row, Stack, TaskProgress } from '../../ui/index.ts';
+import { Button, Dialog, FileChoice, KeyValueList, Menu, Notice, Row, TaskProgress } from '../../ui/index.ts';
 import { useFormatItems } from '../received/saving.tsx';
 import { Comparison } from './comparison.tsx';
 import { VerifiedTrade } from './verified-trade.tsx';
@@ -88,22 +88,20 @@ export default function VerifyDialog({ onClose }: { readonly onClose: () => void
       </>
     );
   return (
-    <Dialog isOpen onClose={onClose} title={t('verify')} lead={t('verify.lead')} size="large" footer={footer} isDismissable={false}>
-      <Stack gap={4}>
-        <KeyValueList items={choices} />
-        {large ? (
-          <Notice kind="warning" title={t('large')}>
-            {localize(large.what)} {localize(large.remedy)}
-          </Notice>
-        ) : (
-          <TaskProgress task={verifying} />
-        )}
-        <TaskProgress task={exporting} />
-        {savedPath && <Notice kind="success">{t('table.saved', { path: savedPath })}</Notice>}
-        {result !== undefined && (
-          <VerifiedTrade view={result}>{chosen && result.rows !== null && <Comparison first={chosen} />}</VerifiedTrade>
-        )}
-      </Stack>
+    <Dialog isOpen onClose={onClose} title={t('verify')} lead={t('verify.lead')} size="large" footer={footer} isDismissable={false} gap={4}>
+      <KeyValueList items={choices} />
+      {large ? (
+        <Notice kind="warning" title={t('large')}>
+          {localize(large.what)} {localize(large.remedy)}
+        </Notice>
+      ) : (
+        <TaskProgress task={verifying} />
+      )}
+      <TaskProgress task={exporting} />
+      {savedPath && <Notice kind="success">{t('table.saved', { path: savedPath })}</Notice>}
+      {result !== undefined && (
+        <VerifiedTrade view={result}>{chosen && result.rows !== null && <Comparison first={chosen} />}</VerifiedTrade>
+      )}
     </Dialog>
   );
 }

@@ -243,25 +243,23 @@ function Sale({ draft, change, plan }: Editing & { readonly plan: FeedPlanView |
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');
   return (
-    <Section title={t('sale')}>
-      <Stack gap={3}>
-        <Fields>
-          <CoinsField label={t('price')} value={draft.price} onChange={(price) => change({ price })} help={ofListings('price.help')} />
-          <AdmitsField
-            value={draft.admits}
-            onChange={(admits) => change({ admits })}
-            approval={{ value: draft.needsApproval, onChange: (needsApproval) => change({ needsApproval }) }}
-          />
-        </Fields>
-        <DescriptionField value={draft.description} onChange={(description) => change({ description })} />
-        <Checkbox isSelected={draft.chart} onChange={(chart) => change({ chart })} help={t('chart.help')}>
-          {t('chart')}
-        </Checkbox>
-        {draft.template === null && (
-          <CheckField value={draft.checkOnDelivery ?? plan?.proofs === 0} onChange={(checkOnDelivery) => change({ checkOnDelivery })} />
-        )}
-        <TermsField value={draft.terms} onChange={(terms) => change({ terms })} />
-      </Stack>
+    <Section title={t('sale')} gap={3}>
+      <Fields>
+        <CoinsField label={t('price')} value={draft.price} onChange={(price) => change({ price })} help={ofListings('price.help')} />
+        <AdmitsField
+          value={draft.admits}
+          onChange={(admits) => change({ admits })}
+          approval={{ value: draft.needsApproval, onChange: (needsApproval) => change({ needsApproval }) }}
+        />
+      </Fields>
+      <DescriptionField value={draft.description} onChange={(description) => change({ description })} />
+      <Checkbox isSelected={draft.chart} onChange={(chart) => change({ chart })} help={t('chart.help')}>
+        {t('chart')}
+      </Checkbox>
+      {draft.template === null && (
+        <CheckField value={draft.checkOnDelivery ?? plan?.proofs === 0} onChange={(checkOnDelivery) => change({ checkOnDelivery })} />
+      )}
+      <TermsField value={draft.terms} onChange={(terms) => change({ terms })} />
     </Section>
   );
 }
@@ -293,29 +291,27 @@ function Start({ draft, change, planning }: Editing & { readonly planning: Sugge
   // The task holds the error, and TaskProgress shows it.
   const start = () => planned && adding.run({ ...planned, description, terms }).then(open, () => undefined);
   return (
-    <Card title={t('plan')}>
-      <Stack gap={4}>
-        {advice?.suggestedEvery && <SuggestedRows every={advice.suggestedEvery} change={change} />}
-        {choice !== null && <ErrorPanel error={error} compact />}
-        {choice !== null && error === null && (plan ? <Plan plan={plan} draft={draft} /> : <Skeleton lines={4} />)}
-        {choice !== null && error === null && plan && <Remedies plan={plan} draft={draft} change={change} />}
-        {keep.field}
-        <TaskProgress task={adding} />
-        {error === null && <Text tone="quiet">{t(missing ?? consequence, { deposits })}</Text>}
-        <Row justify="end" wrap>
-          {ranged.some((column, index) => column !== columns[index]) && (
-            <Button onPress={() => change({ columns: ranged })}>{t('plan.suggest')}</Button>
-          )}
-          <Button
-            kind="primary"
-            busy={adding.running}
-            isDisabled={missing !== null || planned === null || adding.value !== undefined}
-            onPress={() => void start()}
-          >
-            {t('start')}
-          </Button>
-        </Row>
-      </Stack>
+    <Card title={t('plan')} gap={4}>
+      {advice?.suggestedEvery && <SuggestedRows every={advice.suggestedEvery} change={change} />}
+      {choice !== null && <ErrorPanel error={error} compact />}
+      {choice !== null && error === null && (plan ? <Plan plan={plan} draft={draft} /> : <Skeleton lines={4} />)}
+      {choice !== null && error === null && plan && <Remedies plan={plan} draft={draft} change={change} />}
+      {keep.field}
+      <TaskProgress task={adding} />
+      {error === null && <Text tone="quiet">{t(missing ?? consequence, { deposits })}</Text>}
+      <Row justify="end" wrap>
+        {ranged.some((column, index) => column !== columns[index]) && (
+          <Button onPress={() => change({ columns: ranged })}>{t('plan.suggest')}</Button>
+        )}
+        <Button
+          kind="primary"
+          busy={adding.running}
+          isDisabled={missing !== null || planned === null || adding.value !== undefined}
+          onPress={() => void start()}
+        >
+          {t('start')}
+        </Button>
+      </Row>
     </Card>
   );
 }
@@ -347,15 +343,13 @@ function SuggestedRows({ every, change }: Pick<Editing, 'change'> & { readonly e
   const language = useLanguage();
   const localize = useLocalizedText();
   return (
-    <Notice kind="warning">
-      <Stack gap={2}>
-        <p>{localize(every.why)}</p>
-        <Row>
-          <Button size="small" onPress={() => change({ everyMs: every.ms, take: every.take })}>
-            {t('plan.every', { every: localDuration(every.ms, language) })}
-          </Button>
-        </Row>
-      </Stack>
+    <Notice kind="warning" gap={2}>
+      <p>{localize(every.why)}</p>
+      <Row>
+        <Button size="small" onPress={() => change({ everyMs: every.ms, take: every.take })}>
+          {t('plan.every', { every: localDuration(every.ms, language) })}
+        </Button>
+      </Row>
     </Notice>
   );
 }

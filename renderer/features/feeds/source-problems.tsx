@@ -8,7 +8,7 @@ import { holdsFileBack } from '../../../core/dataset/readings/readings.ts';
 import type { ProblemView, SourceView } from '../../../core/features/sources/operations/sources.ts';
 import { machineRoute } from '../../app/item-routes.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, formatCount, LinkButton, Notice, Pager, Row, Stack, Text, Time } from '../../ui/index.ts';
+import { Button, formatCount, LinkButton, Notice, Pager, Row, Text, Time } from '../../ui/index.ts';
 import { HealthNotice } from '../listings/health.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import styles from './feeds.module.css';
@@ -44,18 +44,16 @@ export function SourceProblems({ source }: { readonly source: SourceView }) {
         </Notice>
       ))}
       {earlier.length + withoutExample.length > 0 && (
-        <Disclosure title={t('setAside')} isOpen={source.series === 0}>
-          <Stack gap={4}>
-            {earlier.map(([why, problems]) => (
-              <div key={why}>
-                <Text strong>{why}</Text>
-                <Problems source={source} problems={problems} onRepair={setRepair} />
-              </div>
-            ))}
-            {withoutExample.map(({ reason, count }) => (
-              <p key={localize(reason)}>{`${formatCount(count, language)} × ${localize(reason)}`}</p>
-            ))}
-          </Stack>
+        <Disclosure title={t('setAside')} isOpen={source.series === 0} gap={4}>
+          {earlier.map(([why, problems]) => (
+            <div key={why}>
+              <Text strong>{why}</Text>
+              <Problems source={source} problems={problems} onRepair={setRepair} />
+            </div>
+          ))}
+          {withoutExample.map(({ reason, count }) => (
+            <p key={localize(reason)}>{`${formatCount(count, language)} × ${localize(reason)}`}</p>
+          ))}
         </Disclosure>
       )}
       {repair !== null && <RepairDialog source={source} repair={repair} onClose={() => setRepair(null)} />}

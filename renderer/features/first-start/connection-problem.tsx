@@ -6,7 +6,7 @@ import { Check, Copy } from 'lucide-react';
 import type { ConnectionProblemView } from '../../../core/platform/operations/connection.ts';
 import { useAction } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, Notice, Row, Stack, Text } from '../../ui/index.ts';
+import { Button, ErrorPanel, Notice, Row, Text } from '../../ui/index.ts';
 
 export function ConnectionProblem({ problem: { cause, why, remedy, forIt } }: { readonly problem: ConnectionProblemView }) {
   const t = useTexts('first-start');
@@ -15,25 +15,23 @@ export function ConnectionProblem({ problem: { cause, why, remedy, forIt } }: { 
   const isCopied = copy.value !== undefined;
   return (
     <div role="alert">
-      <Notice kind="warning" title={t(`test.${cause}`)}>
-        <Stack gap={2}>
-          <Text>
-            {localize(why)} {t('test.unsent')}
-          </Text>
-          <Text>{localize(remedy)}</Text>
-          {forIt !== null && (
-            <>
-              <Text strong>{t('test.it')}</Text>
-              <Text>{localize(forIt)}</Text>
-              <Row>
-                <Button size="small" icon={isCopied ? <Check /> : <Copy />} onPress={() => copy.start({ text: localize(forIt) })}>
-                  {t(isCopied ? 'test.copied' : 'test.copy')}
-                </Button>
-              </Row>
-              <ErrorPanel error={copy.error} compact />
-            </>
-          )}
-        </Stack>
+      <Notice kind="warning" title={t(`test.${cause}`)} gap={2}>
+        <Text>
+          {localize(why)} {t('test.unsent')}
+        </Text>
+        <Text>{localize(remedy)}</Text>
+        {forIt !== null && (
+          <>
+            <Text strong>{t('test.it')}</Text>
+            <Text>{localize(forIt)}</Text>
+            <Row>
+              <Button size="small" icon={isCopied ? <Check /> : <Copy />} onPress={() => copy.start({ text: localize(forIt) })}>
+                {t(isCopied ? 'test.copied' : 'test.copy')}
+              </Button>
+            </Row>
+            <ErrorPanel error={copy.error} compact />
+          </>
+        )}
       </Notice>
     </div>
   );

@@ -15,41 +15,39 @@ export function KeepKeys() {
   const [keeper, setKeeper] = useState<'keychain' | 'passphrase'>(keychain.available ? 'keychain' : 'passphrase');
   const begin = useAction('lock.begin');
   return (
-    <Card>
-      <Stack gap={5}>
-        <Stack gap={1}>
-          <Text size="large" strong as="h2">
-            {t('keys')}
-          </Text>
-          <Text tone="quiet">{t('keys.lead')}</Text>
-        </Stack>
-        {keychain.available ? (
-          <RadioCards
-            label={t('keys.keeper')}
-            hideLabel
-            value={keeper}
-            onChange={setKeeper}
-            options={[
-              {
-                id: 'keychain',
-                title: t('keys.keychain'),
-                detail: t('keys.keychain.text', { backend: keychainName(keychain.backend) }),
-                icon: <KeyRound />,
-              },
-              { id: 'passphrase', title: t('keys.both'), detail: t('keys.both.text'), icon: <LockKeyhole /> },
-            ]}
-          />
-        ) : (
-          <NoKeychain />
-        )}
-        <Text tone="quiet">{t('keys.files')}</Text>
-        <ErrorPanel error={begin.error} />
-        <div className={styles.end}>
-          <Button kind="primary" busy={begin.running} onPress={() => begin.start({ withPassphrase: keeper === 'passphrase' })}>
-            {t(keeper === 'passphrase' ? 'keys.choose' : 'continue')}
-          </Button>
-        </div>
+    <Card gap={5}>
+      <Stack gap={1}>
+        <Text size="large" strong as="h2">
+          {t('keys')}
+        </Text>
+        <Text tone="quiet">{t('keys.lead')}</Text>
       </Stack>
+      {keychain.available ? (
+        <RadioCards
+          label={t('keys.keeper')}
+          hideLabel
+          value={keeper}
+          onChange={setKeeper}
+          options={[
+            {
+              id: 'keychain',
+              title: t('keys.keychain'),
+              detail: t('keys.keychain.text', { backend: keychainName(keychain.backend) }),
+              icon: <KeyRound />,
+            },
+            { id: 'passphrase', title: t('keys.both'), detail: t('keys.both.text'), icon: <LockKeyhole /> },
+          ]}
+        />
+      ) : (
+        <NoKeychain />
+      )}
+      <Text tone="quiet">{t('keys.files')}</Text>
+      <ErrorPanel error={begin.error} />
+      <div className={styles.end}>
+        <Button kind="primary" busy={begin.running} onPress={() => begin.start({ withPassphrase: keeper === 'passphrase' })}>
+          {t(keeper === 'passphrase' ? 'keys.choose' : 'continue')}
+        </Button>
+      </div>
     </Card>
   );
 }

@@ -80,35 +80,33 @@ export function NetworkContents({ file, opened, isJoining = false, onAccept, onO
       <Query result={contents}>
         {(network) => (
           <>
-            <Card title={network.name}>
-              <Stack gap={3}>
-                {sender.length > 0 && <KeyValueList items={sender} />}
-                {opened !== undefined && 'isCompared' in opened ? (
-                  <Text>{t('join.compared')}</Text>
-                ) : (
-                  <>
-                    <Text>{t('join.signer.help')}</Text>
-                    <Text size="title" strong>
-                      {signerCode(network.signer)}
-                    </Text>
-                  </>
-                )}
-                <Text tone="quiet">{network.reach === null ? t('join.local') : t('join.host', { host: hostsOf(network) })}</Text>
-                <Disclosure title={t('details')}>
-                  <KeyValueList
-                    items={[
-                      { label: t('join.file'), value: file.name },
-                      { label: t('join.signer'), value: <Copyable text={network.signer} /> },
-                      { label: t('join.chain'), value: `${network.chainId}${network.ownChain ? ` (${t('join.own-chain')})` : ''}` },
-                      { label: t('join.pkg'), value: network.pkgUrl },
-                      {
-                        label: t('join.proxies'),
-                        value: t('join.proxies.value', { threshold: network.threshold, proxies: network.proxies }),
-                      },
-                    ]}
-                  />
-                </Disclosure>
-              </Stack>
+            <Card title={network.name} gap={3}>
+              {sender.length > 0 && <KeyValueList items={sender} />}
+              {opened !== undefined && 'isCompared' in opened ? (
+                <Text>{t('join.compared')}</Text>
+              ) : (
+                <>
+                  <Text>{t('join.signer.help')}</Text>
+                  <Text size="title" strong>
+                    {signerCode(network.signer)}
+                  </Text>
+                </>
+              )}
+              <Text tone="quiet">{network.reach === null ? t('join.local') : t('join.host', { host: hostsOf(network) })}</Text>
+              <Disclosure title={t('details')}>
+                <KeyValueList
+                  items={[
+                    { label: t('join.file'), value: file.name },
+                    { label: t('join.signer'), value: <Copyable text={network.signer} /> },
+                    { label: t('join.chain'), value: `${network.chainId}${network.ownChain ? ` (${t('join.own-chain')})` : ''}` },
+                    { label: t('join.pkg'), value: network.pkgUrl },
+                    {
+                      label: t('join.proxies'),
+                      value: t('join.proxies.value', { threshold: network.threshold, proxies: network.proxies }),
+                    },
+                  ]}
+                />
+              </Disclosure>
             </Card>
             {opened !== undefined && 'readers' in opened && <InvitedSeal share={opened} />}
             {hasOtherSigner(invitation, network) && (
@@ -155,13 +153,11 @@ function InvitedTrust({ trust, opened }: { readonly trust: TrustView; readonly o
   const isFleet = opened !== undefined && 'template' in opened;
   if (isFleet || (isShare && opened.sealed))
     return (
-      <Notice>
-        <Stack gap={2}>
-          <p>{t('join.sealed')}</p>
-          <Disclosure title={t('join.trust')}>
-            <Trust trust={trust} />
-          </Disclosure>
-        </Stack>
+      <Notice gap={2}>
+        <p>{t('join.sealed')}</p>
+        <Disclosure title={t('join.trust')}>
+          <Trust trust={trust} />
+        </Disclosure>
       </Notice>
     );
   return <Trust trust={trust} concernsShare={isShare} />;
@@ -177,12 +173,10 @@ function Trust({ trust, concernsShare = false }: { readonly trust: TrustView; re
       </Notice>
     );
   return (
-    <Notice kind={hasCeremony ? 'info' : 'warning'}>
-      <Stack gap={2}>
-        <Judges trust={trust} />
-        {concernsShare && <Text>{t('join.unsealed')}</Text>}
-        {hasCeremony ? <Text>{t('join.ceremony')}</Text> : <Keys contributors={[]} />}
-      </Stack>
+    <Notice kind={hasCeremony ? 'info' : 'warning'} gap={2}>
+      <Judges trust={trust} />
+      {concernsShare && <Text>{t('join.unsealed')}</Text>}
+      {hasCeremony ? <Text>{t('join.ceremony')}</Text> : <Keys contributors={[]} />}
     </Notice>
   );
 }

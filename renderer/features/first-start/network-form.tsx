@@ -9,7 +9,7 @@ import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { useAction } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, Checkbox, ErrorPanel, Form, Notice, RadioCards, Row, Stack, Text, TextField, toastError } from '../../ui/index.ts';
+import { Button, Card, Checkbox, ErrorPanel, Form, Notice, RadioCards, Row, Text, TextField, toastError } from '../../ui/index.ts';
 import { AddressesField, addressesIn } from '../authorities/addresses-field.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { HostWarning } from '../node/host-warning.tsx';
@@ -70,36 +70,34 @@ export function NetworkForm({ draft, onChange, restartField, error, onSubmit }: 
   return (
     <Form onSubmit={submit} className={styles.form}>
       <ErrorPanel error={error} />
-      <Card>
-        <Stack gap={5}>
-          <TextField
-            label={t('network.name')}
-            value={draft.name}
-            onChange={(name) => onChange({ name })}
-            help={t('network.name.help')}
-            isRequired
-            autoFocus
-            maxLength={networkNameMax}
-          />
-          <RadioCards
-            label={t('network.users')}
-            value={draft.users}
-            onChange={(users) => onChange({ users })}
-            columns={2}
-            options={[
-              { id: 'others', title: t('network.others'), detail: t('network.others.text'), icon: <Users /> },
-              { id: 'local', title: t('network.local'), detail: t('network.local.text'), icon: <Laptop /> },
-            ]}
-          />
-          {draft.users === 'others' && (
-            <>
-              <Address draft={draft} onChange={onChange} />
-              <Founders draft={draft} onChange={onChange} />
-              <MoreOptions draft={draft} onChange={onChange} />
-            </>
-          )}
-          {restartField}
-        </Stack>
+      <Card gap={5}>
+        <TextField
+          label={t('network.name')}
+          value={draft.name}
+          onChange={(name) => onChange({ name })}
+          help={t('network.name.help')}
+          isRequired
+          autoFocus
+          maxLength={networkNameMax}
+        />
+        <RadioCards
+          label={t('network.users')}
+          value={draft.users}
+          onChange={(users) => onChange({ users })}
+          columns={2}
+          options={[
+            { id: 'others', title: t('network.others'), detail: t('network.others.text'), icon: <Users /> },
+            { id: 'local', title: t('network.local'), detail: t('network.local.text'), icon: <Laptop /> },
+          ]}
+        />
+        {draft.users === 'others' && (
+          <>
+            <Address draft={draft} onChange={onChange} />
+            <Founders draft={draft} onChange={onChange} />
+            <MoreOptions draft={draft} onChange={onChange} />
+          </>
+        )}
+        {restartField}
       </Card>
       {draft.users === 'others' && draft.founding !== null ? (
         <Notice>{t('network.founding.text')}</Notice>
@@ -180,19 +178,17 @@ function MoreOptions({ draft, onChange }: DraftProps) {
   const choose = (part: 'certificate' | 'privateKey') =>
     choosing.run({ kind: 'pem' }).then(([file]) => file && onChange({ tls: { ...tls, [part]: file } }), toastError);
   return (
-    <Disclosure title={t('network.more')}>
-      <Stack gap={4}>
-        <Checkbox isSelected={tls !== null} onChange={(on) => onChange({ tls: on ? {} : null })} help={t('network.tls.help')}>
-          {t('network.tls')}
-        </Checkbox>
-        {tls !== null &&
-          (['certificate', 'privateKey'] as const).map((part) => (
-            <Row key={part} wrap>
-              <Button onPress={() => void choose(part)}>{t(`network.${part}`)}</Button>
-              <Text tone="quiet">{tls[part]?.name}</Text>
-            </Row>
-          ))}
-      </Stack>
+    <Disclosure title={t('network.more')} gap={4}>
+      <Checkbox isSelected={tls !== null} onChange={(on) => onChange({ tls: on ? {} : null })} help={t('network.tls.help')}>
+        {t('network.tls')}
+      </Checkbox>
+      {tls !== null &&
+        (['certificate', 'privateKey'] as const).map((part) => (
+          <Row key={part} wrap>
+            <Button onPress={() => void choose(part)}>{t(`network.${part}`)}</Button>
+            <Text tone="quiet">{tls[part]?.name}</Text>
+          </Row>
+        ))}
     </Disclosure>
   );
 }

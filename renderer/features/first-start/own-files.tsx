@@ -2,7 +2,7 @@
 import { useAction } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, ErrorPanel, Form, Notice, Stack, Text, TextField } from '../../ui/index.ts';
+import { Button, Card, ErrorPanel, Form, Notice, Text, TextField } from '../../ui/index.ts';
 import styles from './first-start.module.css';
 
 export function OwnFiles({ onDone }: { readonly onDone: (to: string) => void }) {
@@ -17,20 +17,18 @@ export function OwnFiles({ onDone }: { readonly onDone: (to: string) => void }) 
   };
   return (
     <Form onSubmit={submit} className={styles.form}>
-      <Card>
-        <Stack gap={4}>
-          <TextField
-            label={t('profile.name')}
-            value={name}
-            onChange={setName}
-            help={t('profile.name.help')}
-            problem={isMissing ? t('profile.missing') : null}
-            isRequired
-            autoFocus
-            maxLength={80}
-          />
-          <Text tone="quiet">{t('files.phrase')}</Text>
-        </Stack>
+      <Card gap={4}>
+        <TextField
+          label={t('profile.name')}
+          value={name}
+          onChange={setName}
+          help={t('profile.name.help')}
+          problem={isMissing ? t('profile.missing') : null}
+          isRequired
+          autoFocus
+          maxLength={80}
+        />
+        <Text tone="quiet">{t('files.phrase')}</Text>
       </Card>
       <Notice title={ofStandalone('backup')}>{ofStandalone('backup.text')}</Notice>
       <ErrorPanel error={create.error} />

@@ -94,70 +94,68 @@ export function ProfileForm({ network, restore, opened, onDone }: ProfileFormPro
   }
   return (
     <Form onSubmit={submit} className={styles.form}>
-      <Card>
-        <Stack gap={5}>
-          {standalone !== null && (
-            <Checkbox isSelected={keepsProfile} onChange={setKeepsProfile} help={t('profile.keep.help')}>
-              {t('profile.keep', { name: standalone.name })}
+      <Card gap={5}>
+        {standalone !== null && (
+          <Checkbox isSelected={keepsProfile} onChange={setKeepsProfile} help={t('profile.keep.help')}>
+            {t('profile.keep', { name: standalone.name })}
+          </Checkbox>
+        )}
+        {joining === null && (
+          <TextField
+            label={t('profile.name')}
+            value={name}
+            onChange={setName}
+            help={t('profile.name.help')}
+            problem={missing(name)}
+            isRequired
+            autoFocus
+            maxLength={80}
+          />
+        )}
+        <div className={styles.pair}>
+          <TextField
+            label={t('profile.real')}
+            value={realName}
+            onChange={setRealName}
+            help={t('profile.real.help')}
+            problem={missing(realName)}
+            isRequired
+            maxLength={200}
+          />
+          <TextField
+            label={t('profile.contact')}
+            value={contact}
+            onChange={setContact}
+            help={t('profile.contact.help')}
+            problem={missing(contact)}
+            isRequired
+            maxLength={300}
+          />
+        </div>
+        {!hasAdmission && !isMaker && (
+          <Stack gap={3}>
+            <Text size="small" tone="quiet" strong>
+              {t('profile.roles')}
+            </Text>
+            <Checkbox
+              isSelected={roles.includes('owner')}
+              isDisabled={joining !== null}
+              onChange={(on) => toggle('owner', on)}
+              help={t('profile.owner.help')}
+            >
+              <Row gap={1}>
+                <Database /> {t('profile.owner')}
+              </Row>
             </Checkbox>
-          )}
-          {joining === null && (
-            <TextField
-              label={t('profile.name')}
-              value={name}
-              onChange={setName}
-              help={t('profile.name.help')}
-              problem={missing(name)}
-              isRequired
-              autoFocus
-              maxLength={80}
-            />
-          )}
-          <div className={styles.pair}>
-            <TextField
-              label={t('profile.real')}
-              value={realName}
-              onChange={setRealName}
-              help={t('profile.real.help')}
-              problem={missing(realName)}
-              isRequired
-              maxLength={200}
-            />
-            <TextField
-              label={t('profile.contact')}
-              value={contact}
-              onChange={setContact}
-              help={t('profile.contact.help')}
-              problem={missing(contact)}
-              isRequired
-              maxLength={300}
-            />
-          </div>
-          {!hasAdmission && !isMaker && (
-            <Stack gap={3}>
-              <Text size="small" tone="quiet" strong>
-                {t('profile.roles')}
-              </Text>
-              <Checkbox
-                isSelected={roles.includes('owner')}
-                isDisabled={joining !== null}
-                onChange={(on) => toggle('owner', on)}
-                help={t('profile.owner.help')}
-              >
-                <Row gap={1}>
-                  <Database /> {t('profile.owner')}
-                </Row>
-              </Checkbox>
-              <Checkbox isSelected={roles.includes('consumer')} onChange={(on) => toggle('consumer', on)} help={t('profile.consumer.help')}>
-                <Row gap={1}>
-                  <FileSearch /> {t('profile.consumer')}
-                </Row>
-              </Checkbox>
-              {pressed && roles.length === 0 && <Text tone="danger">{t('profile.roles.missing')}</Text>}
-            </Stack>
-          )}
-          {lock === 'first-start' && <KeysChoice withPassphrase={withPassphrase} onChange={setWithPassphrase} />}
-        </Stack>
+            <Checkbox isSelected={roles.includes('consumer')} onChange={(on) => toggle('consumer', on)} help={t('profile.consumer.help')}>
+              <Row gap={1}>
+                <FileSearch /> {t('profile.consumer')}
+              </Row>
+            </Checkbox>
+            {pressed && roles.length === 0 && <Text tone="danger">{t('profile.roles.missing')}</Text>}
+          </Stack>
+        )}
+        {lock === 'first-start' && <KeysChoice withPassphrase={withPassphrase} onChange={setWithPassphrase} />}
       </Card>
       {joining === null ? (
         <Notice>{t(restore ? 'profile.enter-phrase' : 'profile.new-phrase')}</Notice>

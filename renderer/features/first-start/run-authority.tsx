@@ -8,7 +8,7 @@ import { networkNameMax } from '../../../core/base/limits.ts';
 import { useTask } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, Checkbox, Form, Stack, TaskProgress, TextField } from '../../ui/index.ts';
+import { Button, Card, Checkbox, Form, TaskProgress, TextField } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { chooseNetwork } from '../network/network-choice.tsx';
 import { freePorts, PortFields, parsePorts } from '../node/port-fields.tsx';
@@ -40,32 +40,30 @@ export function RunAuthority({ onDone }: { readonly onDone: (to: string) => void
   };
   return (
     <Form onSubmit={submit} className={styles.form}>
-      <Card>
-        <Stack gap={5}>
-          <TextField
-            label={t('network.company')}
-            help={t('network.company.help')}
-            value={name}
-            onChange={setName}
-            isRequired
-            maxLength={networkNameMax}
-          />
-          <TextField
-            label={t('network.host')}
-            help={t(isAuthorityOnly ? 'network.host.help' : 'node.host.help')}
-            value={host}
-            onChange={setHost}
-            isRequired
-            maxLength={253}
-          />
-          <PortFields value={typed} onChange={setTyped} hasValidators={!isAuthorityOnly} />
-          <Disclosure title={t('network.more')}>
-            <Checkbox isSelected={isAuthorityOnly} onChange={setAuthorityOnly} help={t('authority.only.help')}>
-              {t('authority.only')}
-            </Checkbox>
-          </Disclosure>
-          {restart.field}
-        </Stack>
+      <Card gap={5}>
+        <TextField
+          label={t('network.company')}
+          help={t('network.company.help')}
+          value={name}
+          onChange={setName}
+          isRequired
+          maxLength={networkNameMax}
+        />
+        <TextField
+          label={t('network.host')}
+          help={t(isAuthorityOnly ? 'network.host.help' : 'node.host.help')}
+          value={host}
+          onChange={setHost}
+          isRequired
+          maxLength={253}
+        />
+        <PortFields value={typed} onChange={setTyped} hasValidators={!isAuthorityOnly} />
+        <Disclosure title={t('network.more')}>
+          <Checkbox isSelected={isAuthorityOnly} onChange={setAuthorityOnly} help={t('authority.only.help')}>
+            {t('authority.only')}
+          </Checkbox>
+        </Disclosure>
+        {restart.field}
       </Card>
       {isAuthorityOnly ? <TaskProgress task={authority} /> : <TaskProgress task={node} />}
       <div className={styles.end}>

@@ -4,7 +4,7 @@ import type { ChannelName } from '../../../electron/ipc-contract.ts';
 import { type Task, useRunning } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { stepsInOrder } from '../../model/steps-in-order.ts';
-import { Button, Card, Notice, ProgressBar, ProgressList, Row, Stack, useStepText } from '../../ui/index.ts';
+import { Button, Card, Notice, ProgressBar, ProgressList, Row, useStepText } from '../../ui/index.ts';
 
 export interface TaskStepsProps<Name extends ChannelName> {
   readonly task: Task<Name>;
@@ -28,24 +28,22 @@ export function TaskSteps<Name extends ChannelName>({ task, title, expected }: T
   const detail = running.progress?.detail === undefined ? undefined : localize(running.progress.detail);
   const isFounding = step === 'network-founders';
   return (
-    <Card>
-      <Stack gap={5}>
-        <ProgressBar label={title} value={running.progress?.fraction ?? null} detail={isFounding ? undefined : detail} />
-        {isFounding && <Notice>{detail}</Notice>}
-        <ProgressList
-          label={title}
-          steps={all.map((name, index) => ({
-            id: name,
-            label: stepText(name),
-            state: index < at ? 'done' : index === at ? 'running' : 'waiting',
-          }))}
-        />
-        {running.task?.cancellable === true && (
-          <Row justify="end">
-            <Button onPress={running.cancel}>{t('cancel')}</Button>
-          </Row>
-        )}
-      </Stack>
+    <Card gap={5}>
+      <ProgressBar label={title} value={running.progress?.fraction ?? null} detail={isFounding ? undefined : detail} />
+      {isFounding && <Notice>{detail}</Notice>}
+      <ProgressList
+        label={title}
+        steps={all.map((name, index) => ({
+          id: name,
+          label: stepText(name),
+          state: index < at ? 'done' : index === at ? 'running' : 'waiting',
+        }))}
+      />
+      {running.task?.cancellable === true && (
+        <Row justify="end">
+          <Button onPress={running.cancel}>{t('cancel')}</Button>
+        </Row>
+      )}
     </Card>
   );
 }

@@ -15,13 +15,11 @@ export function TrySample({ onDone }: { readonly onDone: () => void }) {
   if (task.running) return <TaskSteps task={task} title={t('sample.title')} expected={[...networkSteps, ...ownProfileSteps, 'import']} />;
   return (
     <Stack gap={4}>
-      <Card>
-        <Stack gap={2}>
-          {['network', 'profiles', 'data'].map((part) => (
-            <Text key={part}>{t(`sample.${part}`)}</Text>
-          ))}
-          <Text tone="quiet">{t('sample.note')}</Text>
-        </Stack>
+      <Card gap={2}>
+        {['network', 'profiles', 'data'].map((part) => (
+          <Text key={part}>{t(`sample.${part}`)}</Text>
+        ))}
+        <Text tone="quiet">{t('sample.note')}</Text>
       </Card>
       <ErrorPanel error={task.error} />
       <div className={styles.end}>

@@ -8,7 +8,7 @@ import type { ClaimedSeal, RequestOf, ResponseOf } from '../../../electron/ipc-c
 import type { FileView } from '../../../electron/views.ts';
 import { call } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Dialog, FileChoice, formatTime, LinesNotice, Notice, Stack, Text, TextField } from '../../ui/index.ts';
+import { Dialog, FileChoice, formatTime, LinesNotice, Notice, Text, TextField } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import type { PricedEntry } from '../listings/accepted.ts';
 import { useKeepRunningChoice } from '../listings/keep-running.tsx';
@@ -130,11 +130,9 @@ function InvitedDialog({ shareId, onClose }: { readonly shareId: string; readonl
   const invitation = useInvitation(shareId);
   if (invitation === undefined || invitation.state === 'receiving') return null;
   return (
-    <Dialog isOpen title={t('invitation', { title: invitation.title })} onClose={onClose}>
-      <Stack>
-        <InvitationStep invitation={invitation} />
-        <InvitationFacts invitation={invitation} />
-      </Stack>
+    <Dialog isOpen title={t('invitation', { title: invitation.title })} onClose={onClose} gap={4}>
+      <InvitationStep invitation={invitation} />
+      <InvitationFacts invitation={invitation} />
     </Dialog>
   );
 }

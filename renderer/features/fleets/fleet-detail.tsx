@@ -173,11 +173,9 @@ function Details({ fleet }: { readonly fleet: FleetView }) {
       {!isSample && <RestartNotice work="receiving" />}
       <TemplateSection fleet={fleet} />
       {!fleet.recordsPeriods && <ReplacedPeriods fleet={fleet} />}
-      <Section title={t('onChain')}>
-        <Stack gap={3}>
-          <Text>{localize(fleetOnChain)}</Text>
-          <RecordedPeriods fleet={fleet} />
-        </Stack>
+      <Section title={t('onChain')} gap={3}>
+        <Text>{localize(fleetOnChain)}</Text>
+        <RecordedPeriods fleet={fleet} />
       </Section>
     </Stack>
   );

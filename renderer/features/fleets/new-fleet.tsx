@@ -14,7 +14,7 @@ import { fleetRoute } from '../../app/item-routes.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { useTrader } from '../../app/trader.ts';
-import { Button, Card, ErrorPanel, Notice, Page, PageHeader, Row, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
+import { Button, Card, ErrorPanel, Notice, Page, PageHeader, Row, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { reveal } from '../catalogue/decision-dialog.tsx';
 import { feedRowsMs, PeriodField, RowIntervalField } from '../feeds/feed-settings.tsx';
 import { useTemplateFile } from '../feeds/template-fields.tsx';
@@ -71,25 +71,21 @@ function FleetForm() {
   return (
     <>
       <DraftNotice />
-      <Card>
-        <Stack gap={4}>
-          <TextField
-            label={ofFleets('name')}
-            value={name}
-            onChange={setName}
-            maxLength={80}
-            help={t('name.help')}
-            problem={nameProblem}
-            autoFocus
-          />
-          {feed.fields}
-        </Stack>
+      <Card gap={4}>
+        <TextField
+          label={ofFleets('name')}
+          value={name}
+          onChange={setName}
+          maxLength={80}
+          help={t('name.help')}
+          problem={nameProblem}
+          autoFocus
+        />
+        {feed.fields}
       </Card>
-      <Card title={t('table')}>
-        <Stack gap={4}>
-          <Text tone="quiet">{t('table.text')}</Text>
-          {destination.fields}
-        </Stack>
+      <Card title={t('table')} gap={4}>
+        <Text tone="quiet">{t('table.text')}</Text>
+        {destination.fields}
       </Card>
       <Notice>{localize(fleetOnChain)}</Notice>
       {task.running && <TaskProgress task={task} />}

@@ -98,21 +98,19 @@ export function OrderState({ order }: { readonly order: OrderView }) {
   return (
     <Stack gap={2}>
       <div role="status">
-        <Notice kind={kinds[state]} title={t(`order.${state}`)}>
-          <Stack gap={2}>
-            {reason !== null && <p>{localize(reason)}</p>}
-            {state === 'waiting' && (
-              <>
-                <p>{t('order.until', { time: formatTime(deadline * 1000, language) })}</p>
-                <Row>
-                  <Button size="small" busy={cancelling.running} onPress={() => cancelling.start({ requestId })}>
-                    {t('order.cancel')}
-                  </Button>
-                </Row>
-              </>
-            )}
-            {hasData(order) && <Link to={`/received/${offerId}`}>{t('order.open')}</Link>}
-          </Stack>
+        <Notice kind={kinds[state]} title={t(`order.${state}`)} gap={2}>
+          {reason !== null && <p>{localize(reason)}</p>}
+          {state === 'waiting' && (
+            <>
+              <p>{t('order.until', { time: formatTime(deadline * 1000, language) })}</p>
+              <Row>
+                <Button size="small" busy={cancelling.running} onPress={() => cancelling.start({ requestId })}>
+                  {t('order.cancel')}
+                </Button>
+              </Row>
+            </>
+          )}
+          {hasData(order) && <Link to={`/received/${offerId}`}>{t('order.open')}</Link>}
         </Notice>
       </div>
       {cancelling.error === null ? <Obstacle error={order.obstacle} /> : <ErrorPanel error={cancelling.error} compact />}

@@ -198,19 +198,14 @@ function SaleFields({ dataset, suggested, listed, draft, tests, change, consent 
           </Query>
         </Disclosure>
       )}
-      <Disclosure title={t('more')}>
-        <Stack gap={3}>
-          <CheckField
-            value={isCheckedOnDelivery(draft, tested, dataset.rows)}
-            onChange={(checkOnDelivery) => change({ checkOnDelivery })}
-          />
-          <TextField
-            label={ofCatalogue('keywords')}
-            value={draft.keywords}
-            onChange={(keywords) => change({ keywords })}
-            help={ofCatalogue('keywordsHelp')}
-          />
-        </Stack>
+      <Disclosure title={t('more')} gap={3}>
+        <CheckField value={isCheckedOnDelivery(draft, tested, dataset.rows)} onChange={(checkOnDelivery) => change({ checkOnDelivery })} />
+        <TextField
+          label={ofCatalogue('keywords')}
+          value={draft.keywords}
+          onChange={(keywords) => change({ keywords })}
+          help={ofCatalogue('keywordsHelp')}
+        />
       </Disclosure>
     </Stack>
   );

@@ -204,25 +204,23 @@ function Login({ form, change, hasStored }: LoginProps) {
         )}
       </Fields>
       {form.login === 'certificate' && <KeyValueList items={[file('certificate'), file('key')]} />}
-      <Disclosure title={t('security')}>
-        <Stack gap={3}>
-          <KeyValueList items={[file('authority')]} />
-          <Checkbox isSelected={form.unencrypted} onChange={(unencrypted) => change({ unencrypted })} help={t('unencrypted.help')}>
-            {t('unencrypted')}
-          </Checkbox>
-          {!isOpcua(form.address) && (
-            <Fields>
-              <TextField
-                label={t('clientId')}
-                value={form.clientId}
-                onChange={(clientId) => change({ clientId })}
-                maxLength={128}
-                help={t('clientId.help')}
-              />
-              <TextField label={t('alpn')} value={form.alpn} onChange={(alpn) => change({ alpn })} maxLength={255} help={t('alpn.help')} />
-            </Fields>
-          )}
-        </Stack>
+      <Disclosure title={t('security')} gap={3}>
+        <KeyValueList items={[file('authority')]} />
+        <Checkbox isSelected={form.unencrypted} onChange={(unencrypted) => change({ unencrypted })} help={t('unencrypted.help')}>
+          {t('unencrypted')}
+        </Checkbox>
+        {!isOpcua(form.address) && (
+          <Fields>
+            <TextField
+              label={t('clientId')}
+              value={form.clientId}
+              onChange={(clientId) => change({ clientId })}
+              maxLength={128}
+              help={t('clientId.help')}
+            />
+            <TextField label={t('alpn')} value={form.alpn} onChange={(alpn) => change({ alpn })} maxLength={255} help={t('alpn.help')} />
+          </Fields>
+        )}
       </Disclosure>
     </>
   );

@@ -4,7 +4,7 @@
  */
 import { useState } from 'react';
 import { useTexts } from '../../app/texts.ts';
-import { Dialog, DialogButtons, Stack, TextField } from '../../ui/index.ts';
+import { Dialog, DialogButtons, TextField } from '../../ui/index.ts';
 
 export function Decision({
   outcome,
@@ -30,11 +30,10 @@ export function Decision({
           {t(outcome)}
         </DialogButtons>
       }
+      gap={4}
     >
-      <Stack gap={4}>
-        <p>{t(`ask.${outcome}.text`, { name })}</p>
-        <TextField label={t('reason')} value={reason} onChange={setReason} maxLength={500} help={t('reasonHelp')} />
-      </Stack>
+      <p>{t(`ask.${outcome}.text`, { name })}</p>
+      <TextField label={t('reason')} value={reason} onChange={setReason} maxLength={500} help={t('reasonHelp')} />
     </Dialog>
   );
 }

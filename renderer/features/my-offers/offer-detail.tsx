@@ -89,16 +89,14 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
         {offer.isQueued ? (
           <QueuedNotice subject={offerId} error={obstacle} onCancelled={onClose} />
         ) : (
-          <Notice kind={turnTone(offer, myTurn)} title={t(offer.sale?.isTakenBack ? 'state.revoked' : `state.${chainState}`)}>
-            <Stack gap={1}>
-              <span>{t(`turn.${turnKey(offer)}`)}</span>
-              {dueAt === null || isOver(offer) ? null : (
-                <Row gap={2} align="center" wrap>
-                  <span>{t('due')}</span>
-                  <Due seconds={dueAt} />
-                </Row>
-              )}
-            </Stack>
+          <Notice kind={turnTone(offer, myTurn)} title={t(offer.sale?.isTakenBack ? 'state.revoked' : `state.${chainState}`)} gap={1}>
+            <span>{t(`turn.${turnKey(offer)}`)}</span>
+            {dueAt === null || isOver(offer) ? null : (
+              <Row gap={2} align="center" wrap>
+                <span>{t('due')}</span>
+                <Due seconds={dueAt} />
+              </Row>
+            )}
           </Notice>
         )}
         {resume.running || resume.error !== null ? (
@@ -111,20 +109,18 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
         <Row>
           <ProtectionButton trade={{ offerId, side: 'owner' }} />
         </Row>
-        <Section title={words?.title || t('asked')}>
-          <Stack gap={4}>
-            {words === null ? null : <ConditionRows words={words} />}
-            <KeyValueList items={[{ label: t('consumer'), value: <Party address={consumer} side="consumer" /> }]} />
-            <Row gap={2} wrap>
-              <LinkButton to={`/open-requirements/${offer.requestId}`} kind="secondary">
-                {t('open-requirement')}
-              </LinkButton>
-              <LinkButton to={`/datasets/${datasetId}`} kind="secondary">
-                {t('open-dataset')}
-              </LinkButton>
-              <LinkButton to={`/people/${consumer}`}>{t(isNamed ? 'rename-buyer' : 'name-buyer')}</LinkButton>
-            </Row>
-          </Stack>
+        <Section title={words?.title || t('asked')} gap={4}>
+          {words === null ? null : <ConditionRows words={words} />}
+          <KeyValueList items={[{ label: t('consumer'), value: <Party address={consumer} side="consumer" /> }]} />
+          <Row gap={2} wrap>
+            <LinkButton to={`/open-requirements/${offer.requestId}`} kind="secondary">
+              {t('open-requirement')}
+            </LinkButton>
+            <LinkButton to={`/datasets/${datasetId}`} kind="secondary">
+              {t('open-dataset')}
+            </LinkButton>
+            <LinkButton to={`/people/${consumer}`}>{t(isNamed ? 'rename-buyer' : 'name-buyer')}</LinkButton>
+          </Row>
         </Section>
         <PriceAndDeposit offer={offer} />
         <OfferHistory offerId={offerId} />

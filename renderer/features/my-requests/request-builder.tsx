@@ -227,27 +227,25 @@ function Cost({
   const feeText = fee !== undefined && (fee === '0' ? t('cost.free') : t('cost.fee', { fee: formatCoins(fee, language) }));
   const isShort = balance !== null && price !== null && BigInt(balance) < price;
   return (
-    <Card title={t('cost')}>
-      <Stack gap={4}>
-        {children}
-        {balance !== null && <Text strong>{t('balance', { amount: formatCoins(balance, language) })}</Text>}
-        {words !== null && <SimilarPrices words={words} />}
-        <Hint>{feeText}</Hint>
-        {isShort && <Notice kind="warning">{t('balanceShort')}</Notice>}
-        {!isEnrolled && <Notice kind="warning">{t('notEnrolled')}</Notice>}
-        {wasTried && problems.size > 0 && <Notice kind="danger">{t('problems', { count: problems.size })}</Notice>}
-        <TaskProgress task={task} title={t('publishing')} />
-        {task.error !== null && (
-          <LinkButton to="/requirements" kind="secondary">
-            {t('seeDraft')}
-          </LinkButton>
-        )}
-        {!task.running && (
-          <Button kind="primary" isDisabled={!isEnrolled} onPress={onPublish}>
-            {t('publish')}
-          </Button>
-        )}
-      </Stack>
+    <Card title={t('cost')} gap={4}>
+      {children}
+      {balance !== null && <Text strong>{t('balance', { amount: formatCoins(balance, language) })}</Text>}
+      {words !== null && <SimilarPrices words={words} />}
+      <Hint>{feeText}</Hint>
+      {isShort && <Notice kind="warning">{t('balanceShort')}</Notice>}
+      {!isEnrolled && <Notice kind="warning">{t('notEnrolled')}</Notice>}
+      {wasTried && problems.size > 0 && <Notice kind="danger">{t('problems', { count: problems.size })}</Notice>}
+      <TaskProgress task={task} title={t('publishing')} />
+      {task.error !== null && (
+        <LinkButton to="/requirements" kind="secondary">
+          {t('seeDraft')}
+        </LinkButton>
+      )}
+      {!task.running && (
+        <Button kind="primary" isDisabled={!isEnrolled} onPress={onPublish}>
+          {t('publish')}
+        </Button>
+      )}
     </Card>
   );
 }

@@ -56,33 +56,29 @@ export function Columns({ draft, checkAt, invalidPaths, problemAt, onChange }: C
       columns: draft.columns.map((each) => (each.type === 'number' && hasOwnTests(each) ? { ...each, running } : each)),
     });
   return (
-    <Section title={t('columnsTitle')} lead={t('columnsLead')}>
-      <Stack gap={4}>
-        {draft.columns.map((column, index) => (
-          <Column
-            key={column.key}
-            column={column}
-            title={titleOf(column, index)}
-            numbers={numbers}
-            isFolded={isWide(draft.columns)}
-            needsInput={column.name.trim() === '' || invalidPaths.some((path) => path.startsWith(`columns.${index}.`))}
-            checkAt={(field) => checkAt(`columns.${index}.${field}`)}
-            problemAt={(field) => problemAt(`columns.${index}.${field}`)}
-            onChange={(changed) => onChange(withColumn(draft, changed))}
-            onRunningForAll={setRunning}
-            onRemove={
-              draft.columns.length === 1
-                ? null
-                : () => onChange({ ...draft, columns: draft.columns.filter(({ key }) => key !== column.key) })
-            }
-          />
-        ))}
-        <div className={styles.start}>
-          <Button kind="secondary" icon={<Plus />} isDisabled={draft.columns.length >= REQUEST_SLOTS_MAX} repeats onPress={add}>
-            {t('addColumn')}
-          </Button>
-        </div>
-      </Stack>
+    <Section title={t('columnsTitle')} lead={t('columnsLead')} gap={4}>
+      {draft.columns.map((column, index) => (
+        <Column
+          key={column.key}
+          column={column}
+          title={titleOf(column, index)}
+          numbers={numbers}
+          isFolded={isWide(draft.columns)}
+          needsInput={column.name.trim() === '' || invalidPaths.some((path) => path.startsWith(`columns.${index}.`))}
+          checkAt={(field) => checkAt(`columns.${index}.${field}`)}
+          problemAt={(field) => problemAt(`columns.${index}.${field}`)}
+          onChange={(changed) => onChange(withColumn(draft, changed))}
+          onRunningForAll={setRunning}
+          onRemove={
+            draft.columns.length === 1 ? null : () => onChange({ ...draft, columns: draft.columns.filter(({ key }) => key !== column.key) })
+          }
+        />
+      ))}
+      <div className={styles.start}>
+        <Button kind="secondary" icon={<Plus />} isDisabled={draft.columns.length >= REQUEST_SLOTS_MAX} repeats onPress={add}>
+          {t('addColumn')}
+        </Button>
+      </div>
     </Section>
   );
 }
@@ -302,17 +298,15 @@ export function MoreOptions({ plan, draft, problemAt, onChange }: PartProps & { 
   const hasProblem = ['keywords', 'days', 'exclusiveDays'].some((field) => problemAt(field) !== null);
   const isUnusual = draft.checkOnDelivery || draft.named || draft.exclusive || plan.fullSeconds > PROVING_BUDGET_SECONDS;
   return (
-    <Disclosure title={t('moreOptions')} isOpen={hasProblem || isUnusual}>
-      <Stack gap={6}>
-        <CheckChoice draft={draft} plan={plan} onChange={onChange} />
-        <Section title={t('named.title')}>
-          <Switch isSelected={draft.named} onChange={(named) => onChange({ named })} help={t('named.help')}>
-            {t('named')}
-          </Switch>
-        </Section>
-        <Keywords draft={draft} problemAt={problemAt} onChange={onChange} />
-        <Deadline draft={draft} problemAt={problemAt} onChange={onChange} />
-      </Stack>
+    <Disclosure title={t('moreOptions')} isOpen={hasProblem || isUnusual} gap={6}>
+      <CheckChoice draft={draft} plan={plan} onChange={onChange} />
+      <Section title={t('named.title')}>
+        <Switch isSelected={draft.named} onChange={(named) => onChange({ named })} help={t('named.help')}>
+          {t('named')}
+        </Switch>
+      </Section>
+      <Keywords draft={draft} problemAt={problemAt} onChange={onChange} />
+      <Deadline draft={draft} problemAt={problemAt} onChange={onChange} />
     </Disclosure>
   );
 }

@@ -6,7 +6,7 @@ import type { ExampleView, FileView } from '../../../electron/views.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { boundText, foundText, testFoundText, testText } from '../../model/requirement-sentence.ts';
-import { Button, Card, ErrorPanel, Hint, IconButton, Row, Stack, Text } from '../../ui/index.ts';
+import { Button, Card, ErrorPanel, Hint, IconButton, Row, Text } from '../../ui/index.ts';
 import styles from './request-builder.module.css';
 import { useConditionsText } from './request-text.ts';
 
@@ -27,32 +27,30 @@ export function SampleFiles({ files, words, onAdd, onExample, onRemove }: Sample
     choosing.run({ kind: 'data' }).then(onAdd, () => undefined); // the error panel below shows the error
   };
   return (
-    <Card title={t('samples.title')}>
-      <Stack gap={3}>
-        {files.map((file) => (
-          <Row key={file.token} justify="between" align="start">
-            <div className={styles.sample} aria-live="polite">
-              <Text strong>{file.name}</Text>
-              {words === null ? <Text tone="quiet">{t('samples.waiting')}</Text> : <Trial file={file.token} words={words} />}
-              {words !== null && (
-                <Button
-                  size="small"
-                  busy={advising.running}
-                  onPress={() => advising.run({ file: file.token, words }).then(onExample, () => undefined)}
-                >
-                  {t('samples.sharpen')}
-                </Button>
-              )}
-            </div>
-            <IconButton size="small" label={t('removeColumn', { name: file.name })} icon={<X />} onPress={() => onRemove(file)} />
-          </Row>
-        ))}
-        <Hint>{t('samples.lead')}</Hint>
-        <ErrorPanel error={choosing.error ?? advising.error} compact />
-        <Button icon={<Plus />} onPress={choose}>
-          {t('samples.add')}
-        </Button>
-      </Stack>
+    <Card title={t('samples.title')} gap={3}>
+      {files.map((file) => (
+        <Row key={file.token} justify="between" align="start">
+          <div className={styles.sample} aria-live="polite">
+            <Text strong>{file.name}</Text>
+            {words === null ? <Text tone="quiet">{t('samples.waiting')}</Text> : <Trial file={file.token} words={words} />}
+            {words !== null && (
+              <Button
+                size="small"
+                busy={advising.running}
+                onPress={() => advising.run({ file: file.token, words }).then(onExample, () => undefined)}
+              >
+                {t('samples.sharpen')}
+              </Button>
+            )}
+          </div>
+          <IconButton size="small" label={t('removeColumn', { name: file.name })} icon={<X />} onPress={() => onRemove(file)} />
+        </Row>
+      ))}
+      <Hint>{t('samples.lead')}</Hint>
+      <ErrorPanel error={choosing.error ?? advising.error} compact />
+      <Button icon={<Plus />} onPress={choose}>
+        {t('samples.add')}
+      </Button>
     </Card>
   );
 }

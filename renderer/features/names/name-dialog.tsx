@@ -9,7 +9,7 @@ import type { IdentityView } from '../../../core/platform/operations/identity.ts
 import { call } from '../../api/client.ts';
 import { useProfile } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Checkbox, Notice, Select, Stack, TextField } from '../../ui/index.ts';
+import { Checkbox, Notice, Select, TextField } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 
 interface NameDialogProps {
@@ -48,13 +48,11 @@ export function NameDialog({ choices, suggestion, onClose }: NameDialogProps) {
         options={choices.map(({ index }) => ({ id: String(index), label: ofSettings('pseudonym', { number: index + 1 }) }))}
         help={t('ask.pseudonym.help')}
       />
-      <Notice kind="warning" title={t('reveals')}>
-        <Stack gap={2}>
-          <p>{t('reveals.trades')}</p>
-          {hasDelegate && <p>{t('reveals.delegate')}</p>}
-          <p>{t('reveals.payments')}</p>
-          <p>{t('reveals.others')}</p>
-        </Stack>
+      <Notice kind="warning" title={t('reveals')} gap={2}>
+        <p>{t('reveals.trades')}</p>
+        {hasDelegate && <p>{t('reveals.delegate')}</p>}
+        <p>{t('reveals.payments')}</p>
+        <p>{t('reveals.others')}</p>
       </Notice>
       <Checkbox isSelected={isUnderstood} onChange={setUnderstood}>
         {t('ask.understood')}

@@ -5,7 +5,7 @@ import type { NetworkHealth } from '../../../core/network/operations/network-hea
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { ErrorPanel, Notice, Skeleton, Stack } from '../../ui/index.ts';
+import { ErrorPanel, Notice, Skeleton } from '../../ui/index.ts';
 import { useIsAlone } from '../node/node-status.ts';
 import { DownParts } from './down-parts.tsx';
 import { runOnOneComputer } from './one-computer.ts';
@@ -54,22 +54,20 @@ export function Health({ network, children }: { readonly network: OwnNetworkView
     </>
   );
   return (
-    <Notice kind={kinds[level]} title={t(`health.${level}`)}>
-      <Stack gap={2}>
-        <DownParts groups={groups} storage={storage.data.filter(({ retired }) => !retired)} isPkgDown={!isOwnPkgRunning} />
-        {findings.map(({ company, what, remedy }) => (
-          <p key={`${company} ${localize(what)}`}>
-            {company !== null && <strong>{company}: </strong>}
-            {localize(what)} {localize(remedy)}
-          </p>
-        ))}
-        {trading === 'possible' && (
-          <div>
-            {isLoneNode ? <p>{t('health.alone')}</p> : tolerance}
-            {waitedSeconds !== null && <p>{t('health.waited', { count: waitedSeconds })}</p>}
-          </div>
-        )}
-      </Stack>
+    <Notice kind={kinds[level]} title={t(`health.${level}`)} gap={2}>
+      <DownParts groups={groups} storage={storage.data.filter(({ retired }) => !retired)} isPkgDown={!isOwnPkgRunning} />
+      {findings.map(({ company, what, remedy }) => (
+        <p key={`${company} ${localize(what)}`}>
+          {company !== null && <strong>{company}: </strong>}
+          {localize(what)} {localize(remedy)}
+        </p>
+      ))}
+      {trading === 'possible' && (
+        <div>
+          {isLoneNode ? <p>{t('health.alone')}</p> : tolerance}
+          {waitedSeconds !== null && <p>{t('health.waited', { count: waitedSeconds })}</p>}
+        </div>
+      )}
     </Notice>
   );
 }

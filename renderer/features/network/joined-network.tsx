@@ -51,12 +51,10 @@ export function JoinedNetwork({ isOwn }: { readonly isOwn: boolean }) {
             <Judges trust={network.trust} />
           </Section>
           <Proxies network={network} />
-          <Disclosure title={t('details')}>
-            <Stack gap={6}>
-              <Status network={network} />
-              {isOwn && <Notice title={t('ordering')}>{t('orderingText')}</Notice>}
-              <Contracts contracts={network.contracts} />
-            </Stack>
+          <Disclosure title={t('details')} gap={6}>
+            <Status network={network} />
+            {isOwn && <Notice title={t('ordering')}>{t('orderingText')}</Notice>}
+            <Contracts contracts={network.contracts} />
           </Disclosure>
         </Stack>
       )}
@@ -130,13 +128,11 @@ function Proxies({ network: { proxies, threshold } }: { readonly network: Networ
 function Contracts({ contracts }: { readonly contracts: NetworkStatusView['contracts'] }) {
   const t = useTexts('network');
   return (
-    <Disclosure title={t('contracts')}>
-      <Stack gap={3}>
-        <p>{t('contractsText')}</p>
-        <KeyValueList
-          items={Object.entries(contracts).map(([name, address]) => ({ label: name, value: <Copyable text={address} label={name} /> }))}
-        />
-      </Stack>
+    <Disclosure title={t('contracts')} gap={3}>
+      <p>{t('contractsText')}</p>
+      <KeyValueList
+        items={Object.entries(contracts).map(([name, address]) => ({ label: name, value: <Copyable text={address} label={name} /> }))}
+      />
     </Disclosure>
   );
 }

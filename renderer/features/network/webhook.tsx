@@ -6,7 +6,7 @@ import { useMutation } from '@tanstack/react-query';
 import type { WebhookChange } from '../../../core/platform/operations/webhook.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, Row, Section, Stack, Switch, Text, toast } from '../../ui/index.ts';
+import { Button, ErrorPanel, Row, Section, Switch, Text, toast } from '../../ui/index.ts';
 
 const POLL_MS = 15_000;
 
@@ -36,21 +36,19 @@ export function WebhookSection({ networkId = '' }: { readonly networkId?: string
     </Button>
   );
   return (
-    <Section title={t('webhook')} lead={t(isProfile ? 'webhook.profile' : 'webhook.network')}>
-      <Stack gap={3}>
-        {data?.host && <Text>{t('webhook.host', { host: data.host, count: data.waiting })}</Text>}
-        <ErrorPanel error={change.error ?? values.error ?? error ?? data?.failure ?? null} compact />
-        <Row gap={2} wrap>
-          {button('set', t(data?.host ? 'webhook.change' : 'webhook.set'))}
-          {data?.host && button('test', t('webhook.test'))}
-          {data?.host && button('remove', t('webhook.remove'))}
-        </Row>
-        {isProfile && data?.host && (
-          <Switch isSelected={data.withValues === true} onChange={values.mutate} help={t('webhook.values.help')}>
-            {t('webhook.values')}
-          </Switch>
-        )}
-      </Stack>
+    <Section title={t('webhook')} lead={t(isProfile ? 'webhook.profile' : 'webhook.network')} gap={3}>
+      {data?.host && <Text>{t('webhook.host', { host: data.host, count: data.waiting })}</Text>}
+      <ErrorPanel error={change.error ?? values.error ?? error ?? data?.failure ?? null} compact />
+      <Row gap={2} wrap>
+        {button('set', t(data?.host ? 'webhook.change' : 'webhook.set'))}
+        {data?.host && button('test', t('webhook.test'))}
+        {data?.host && button('remove', t('webhook.remove'))}
+      </Row>
+      {isProfile && data?.host && (
+        <Switch isSelected={data.withValues === true} onChange={values.mutate} help={t('webhook.values.help')}>
+          {t('webhook.values')}
+        </Switch>
+      )}
     </Section>
   );
 }

@@ -5,7 +5,7 @@
 import { type CompanyStatus, shownState } from '../../../core/network/operations/node-status.ts';
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Badge, Count, type DataColumn, Hint, Section, Stack } from '../../ui/index.ts';
+import { Badge, Count, type DataColumn, Hint, Section } from '../../ui/index.ts';
 import { ShortTable } from '../network/short-table.tsx';
 import { useNodeStatus } from './node-status.ts';
 import { SwitchOff } from './switch-off.tsx';
@@ -31,12 +31,10 @@ export function CompanyTable({ network }: { readonly network: OwnNetworkView }) 
     { id: 'copies', header: t('copies'), width: '1.5fr', align: 'end', cell: ({ missingCopies }) => count(missingCopies) },
   ];
   return (
-    <Section title={t('companies')}>
-      <Stack gap={3}>
-        {companies.length > 0 && <ShortTable label={t('companies')} rows={companies} rowKey={({ url }) => url} columns={columns} />}
-        <SwitchOff network={network} />
-        {limits.length > 0 && <Hint>{limits.map((limit) => localize(limit)).join(' ')}</Hint>}
-      </Stack>
+    <Section title={t('companies')} gap={3}>
+      {companies.length > 0 && <ShortTable label={t('companies')} rows={companies} rowKey={({ url }) => url} columns={columns} />}
+      <SwitchOff network={network} />
+      {limits.length > 0 && <Hint>{limits.map((limit) => localize(limit)).join(' ')}</Hint>}
     </Section>
   );
 }

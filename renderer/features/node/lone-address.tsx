@@ -7,7 +7,7 @@ import { addressWarning } from '../../../core/platform/rules/network/address-war
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { KeyValueList, Notice, Query, Row, Section, Stack, Time } from '../../ui/index.ts';
+import { KeyValueList, Notice, Query, Row, Section, Time } from '../../ui/index.ts';
 import { MoveNode } from './move-node.tsx';
 import { useNodeStatus } from './node-status.ts';
 import { OnePort } from './one-port.tsx';
@@ -44,12 +44,10 @@ function NodeAddress({ network }: { readonly network: OwnNetworkView }) {
           { label: t('address.reached'), value: <LastReached reach={nodeStatus.reach} /> },
         ];
         return (
-          <Section title={t('address')} actions={<MoveNode networkId={network.id} seen={nodeStatus} isAlone />}>
-            <Stack gap={3}>
-              {protocol === 'https:' && <KeyValueList items={facts} />}
-              {warning !== null && <Notice>{localize(warning)}</Notice>}
-              {warning === null && unreached && <Notice>{`${localize(unreached.what)} ${localize(unreached.remedy)}`}</Notice>}
-            </Stack>
+          <Section title={t('address')} actions={<MoveNode networkId={network.id} seen={nodeStatus} isAlone />} gap={3}>
+            {protocol === 'https:' && <KeyValueList items={facts} />}
+            {warning !== null && <Notice>{localize(warning)}</Notice>}
+            {warning === null && unreached && <Notice>{`${localize(unreached.what)} ${localize(unreached.remedy)}`}</Notice>}
           </Section>
         );
       }}

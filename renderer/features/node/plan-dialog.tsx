@@ -2,7 +2,7 @@
 import { useMutation } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Dialog, ErrorPanel, Stack, toast } from '../../ui/index.ts';
+import { Button, Dialog, ErrorPanel, toast } from '../../ui/index.ts';
 import { reveal } from '../catalogue/decision-dialog.tsx';
 
 interface PlanProps {
@@ -34,15 +34,13 @@ export function PlanDialog({ title, onPropose, onClose, isDanger = false, isAlon
     </>
   );
   return (
-    <Dialog isOpen isDismissable={false} onClose={onClose} title={title} footer={footer}>
-      <Stack gap={4}>
-        {children}
-        {error !== null && (
-          <div ref={reveal}>
-            <ErrorPanel error={error} compact />
-          </div>
-        )}
-      </Stack>
+    <Dialog isOpen isDismissable={false} onClose={onClose} title={title} footer={footer} gap={4}>
+      {children}
+      {error !== null && (
+        <div ref={reveal}>
+          <ErrorPanel error={error} compact />
+        </div>
+      )}
     </Dialog>
   );
 }

@@ -1,7 +1,7 @@
 /** A notice that tells an operator whether the company's node can be shut down now without stopping the network, and gives the reasons. */
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { ErrorPanel, Notice, Skeleton, Stack } from '../../ui/index.ts';
+import { ErrorPanel, Notice, Skeleton } from '../../ui/index.ts';
 import { useNodeStatus } from './node-status.ts';
 
 export function SwitchOff({ network }: { readonly network: OwnNetworkView }) {
@@ -14,12 +14,10 @@ export function SwitchOff({ network }: { readonly network: OwnNetworkView }) {
   const { answer } = data.switchOff;
   const reasons = data.switchOff.reasons.map((reason) => localize(reason));
   return (
-    <Notice kind={answer === 'no' ? 'warning' : 'info'} title={t(`switchOff.${answer}`)}>
-      <Stack gap={1}>
-        {reasons.map((reason) => (
-          <p key={reason}>{reason}</p>
-        ))}
-      </Stack>
+    <Notice kind={answer === 'no' ? 'warning' : 'info'} title={t(`switchOff.${answer}`)} gap={1}>
+      {reasons.map((reason) => (
+        <p key={reason}>{reason}</p>
+      ))}
     </Notice>
   );
 }

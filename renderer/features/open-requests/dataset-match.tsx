@@ -29,7 +29,6 @@ import {
   RadioCards,
   Row,
   Section,
-  Stack,
   TaskProgress,
   usePage,
 } from '../../ui/index.ts';
@@ -414,11 +413,9 @@ function Step({
   ...notice
 }: Pick<NoticeProps, 'kind' | 'title'> & { readonly text: string; readonly children: ReactNode }) {
   return (
-    <Notice {...notice}>
-      <Stack gap={3}>
-        <p>{text}</p>
-        <Row wrap>{children}</Row>
-      </Stack>
+    <Notice {...notice} gap={3}>
+      <p>{text}</p>
+      <Row wrap>{children}</Row>
     </Notice>
   );
 }

@@ -5,7 +5,7 @@ import type { DryRunView, RequirementDescriptionView } from '../../../core/trade
 import { useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import type { Slot } from '../../model/requirement-sentence.ts';
-import { Section, Select, Stack, Text } from '../../ui/index.ts';
+import { Section, Select, Text } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { ConditionRows } from './conditions.tsx';
 
@@ -44,11 +44,9 @@ export function Conditions({
     return slot && tried && <OwnColumn slot={slot} tried={tried} all={result.columns} onChoose={(column) => choose(index, column)} />;
   };
   return (
-    <Disclosure title={t('conditions')} isOpen={isOpen}>
-      <Stack gap={3}>
-        <Text tone="quiet">{t('dry-run.lead')}</Text>
-        <ConditionRows words={words} trial={result} belowName={choice} />
-      </Stack>
+    <Disclosure title={t('conditions')} isOpen={isOpen} gap={3}>
+      <Text tone="quiet">{t('dry-run.lead')}</Text>
+      <ConditionRows words={words} trial={result} belowName={choice} />
     </Disclosure>
   );
 }

@@ -9,7 +9,7 @@ import type { ColumnView, DatasetView } from '../../../core/trade/operations/dat
 import type { DryRunView, RequirementDescriptionView } from '../../../core/trade/operations/requests.ts';
 import { localeOf } from '../../../electron/language.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Card, Chart, formatCount, Query, Skeleton, Stack, Text } from '../../ui/index.ts';
+import { Card, Chart, formatCount, Query, Skeleton, Text } from '../../ui/index.ts';
 import { zoneName, zoneOfDataset } from '../parts/part-draft.ts';
 import { useReadings } from '../viewer/use-readings.ts';
 
@@ -43,18 +43,16 @@ export function FailedTests({ words, dataset, cut, result }: FailedTestsProps) {
       const unit = unitAsked(slot);
       const key = `${slotIndex} ${index}`;
       return (
-        <Card key={key} title={t('tests.title', { test: localize(describeTest(test, unit, words.slots)) })}>
-          <Stack gap={2}>
-            <Text tone="danger">{t('row.yours', { found: localize(describeFound(test, unit, tried.found)) })}</Text>
-            {tried.faults.slice(0, FAULTS_LISTED).map((fault) => (
-              <Text key={`${fault.firstRow} ${fault.part}`}>
-                {placeOf(fault)}: {fault.part && `${localize(describePart(fault.part))}, `}
-                {localize(describeReadings(fault, unit))}
-              </Text>
-            ))}
-            {tried.faults.length > FAULTS_LISTED && <Text tone="quiet">{t('tests.more')}</Text>}
-            <MarkedChart words={words} dataset={dataset} cut={cut} column={column} faults={tried.faults} />
-          </Stack>
+        <Card key={key} title={t('tests.title', { test: localize(describeTest(test, unit, words.slots)) })} gap={2}>
+          <Text tone="danger">{t('row.yours', { found: localize(describeFound(test, unit, tried.found)) })}</Text>
+          {tried.faults.slice(0, FAULTS_LISTED).map((fault) => (
+            <Text key={`${fault.firstRow} ${fault.part}`}>
+              {placeOf(fault)}: {fault.part && `${localize(describePart(fault.part))}, `}
+              {localize(describeReadings(fault, unit))}
+            </Text>
+          ))}
+          {tried.faults.length > FAULTS_LISTED && <Text tone="quiet">{t('tests.more')}</Text>}
+          <MarkedChart words={words} dataset={dataset} cut={cut} column={column} faults={tried.faults} />
         </Card>
       );
     }),

@@ -24,7 +24,6 @@ import {
   Notice,
   Query,
   Row,
-  Stack,
   TaskProgress,
   Text,
   toast,
@@ -81,11 +80,9 @@ export function MakeOffer({ requirement: { requestId, terms, words }, dataset, c
         {(contents) => (
           <div className={styles.offer}>
             <OfferSummary contents={contents} source={dataset} terms={terms} hasOriginal={original} preview={preview} />
-            <Disclosure title={t(contents.original === null ? 'make.add' : 'make.add-file')}>
-              <Stack gap={4}>
-                <OriginalFileCheckbox file={contents.original} isTicked={original} onTick={make.running ? null : setOriginal} />
-                <PreviewChoice datasetId={dataset.datasetId} cut={contents.cut} level={preview} onChange={setPreview} />
-              </Stack>
+            <Disclosure title={t(contents.original === null ? 'make.add' : 'make.add-file')} gap={4}>
+              <OriginalFileCheckbox file={contents.original} isTicked={original} onTick={make.running ? null : setOriginal} />
+              <PreviewChoice datasetId={dataset.datasetId} cut={contents.cut} level={preview} onChange={setPreview} />
             </Disclosure>
             <Disclosure title={t('make.details')}>
               <OfferDetails contents={contents} source={dataset} />

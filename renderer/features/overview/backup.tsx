@@ -4,7 +4,7 @@ import { Archive } from 'lucide-react';
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, formatBytes, formatTime, Notice, Row, Section, Stack, TaskProgress, toast } from '../../ui/index.ts';
+import { Button, formatBytes, formatTime, Notice, Row, Section, TaskProgress, toast } from '../../ui/index.ts';
 import { ScheduleButtons, ScheduleFacts, useBackingUp, useSchedule } from './schedule.tsx';
 
 /**
@@ -38,21 +38,20 @@ export function Backup({
     <Section
       title={t('backups')}
       lead={lastBackupAtMs === null ? undefined : t('backupLast', { time: formatTime(lastBackupAtMs, language) })}
+      gap={4}
     >
-      <Stack gap={4}>
-        {lastBackupAtMs === null && isBackingUp && <Notice title={overview('schedule.first')}>{overview('schedule.firstText')}</Notice>}
-        {lastBackupAtMs === null && !isBackingUp && (
-          <Notice kind="warning" title={t('backupNever')}>
-            {t('backupNeverText')}
-          </Notice>
-        )}
-        {schedule && <ScheduleFacts schedule={schedule} isRunning={state !== 'stopped'} isBackingUp={isBackingUp} />}
-        <Row gap={2} wrap>
-          {button}
-          <ScheduleButtons networkId={networkId} />
-        </Row>
-        <TaskProgress task={saving} title={t('backup')} />
-      </Stack>
+      {lastBackupAtMs === null && isBackingUp && <Notice title={overview('schedule.first')}>{overview('schedule.firstText')}</Notice>}
+      {lastBackupAtMs === null && !isBackingUp && (
+        <Notice kind="warning" title={t('backupNever')}>
+          {t('backupNeverText')}
+        </Notice>
+      )}
+      {schedule && <ScheduleFacts schedule={schedule} isRunning={state !== 'stopped'} isBackingUp={isBackingUp} />}
+      <Row gap={2} wrap>
+        {button}
+        <ScheduleButtons networkId={networkId} />
+      </Row>
+      <TaskProgress task={saving} title={t('backup')} />
     </Section>
   );
 }

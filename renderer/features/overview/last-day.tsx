@@ -20,38 +20,36 @@ export function LastDay({ network }: { readonly network: OwnNetworkView }) {
   const counts = { validator: network.groups.length, pkg: 1, proxy: network.proxies };
   const kinds = (['validator', 'pkg', 'proxy'] as const).filter((kind) => network.isNode || counts[kind] > 0);
   return (
-    <Section title={t('day')} lead={t('day.lead')}>
-      <Stack gap={4}>
-        <Query result={day}>
-          {({ spans: all, nowMs }) => {
-            const spans = all.filter(({ toMs }) => toMs > nowMs - DAY_MS && toMs <= nowMs);
-            return (
-              <Stack gap={3}>
-                <div className={styles.rows}>
-                  {kinds.map((kind) => (
-                    <UptimeStrip key={kind} kind={kind} spans={spans} nowMs={nowMs} />
+    <Section title={t('day')} lead={t('day.lead')} gap={4}>
+      <Query result={day}>
+        {({ spans: all, nowMs }) => {
+          const spans = all.filter(({ toMs }) => toMs > nowMs - DAY_MS && toMs <= nowMs);
+          return (
+            <Stack gap={3}>
+              <div className={styles.rows}>
+                {kinds.map((kind) => (
+                  <UptimeStrip key={kind} kind={kind} spans={spans} nowMs={nowMs} />
+                ))}
+                <div className={styles.axis} aria-hidden>
+                  {hoursAgo.map((hours) => (
+                    <span key={hours}>{hours === 0 ? t('day.now') : t('day.ago', { hours })}</span>
                   ))}
-                  <div className={styles.axis} aria-hidden>
-                    {hoursAgo.map((hours) => (
-                      <span key={hours}>{hours === 0 ? t('day.now') : t('day.ago', { hours })}</span>
-                    ))}
-                  </div>
                 </div>
-                <ul className={styles.legend}>
-                  {(['up', 'down', 'unknown'] as const).map((state) => (
-                    <li key={state}>
-                      <span className={styles[state]} aria-hidden />
-                      {t(`day.${state}`)}
-                    </li>
-                  ))}
-                </ul>
-                <Outages spans={spans} />
-              </Stack>
-            );
-          }}
-        </Query>
-        <Transactions networkId={network.id} />
-      </Stack>
+              </div>
+              <ul className={styles.legend}>
+                {(['up', 'down', 'unknown'] as const).map((state) => (
+                  <li key={state}>
+                    <span className={styles[state]} aria-hidden />
+                    {t(`day.${state}`)}
+                  </li>
+                ))}
+              </ul>
+              <Outages spans={spans} />
+            </Stack>
+          );
+        }}
+      </Query>
+      <Transactions networkId={network.id} />
     </Section>
   );
 }

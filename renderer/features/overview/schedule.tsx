@@ -20,7 +20,6 @@ import {
   Notice,
   NumberField,
   Select,
-  Stack,
 } from '../../ui/index.ts';
 import styles from './overview.module.css';
 
@@ -122,33 +121,31 @@ function ScheduleDialog(props: { readonly networkId: string; readonly schedule: 
     </DialogButtons>
   );
   return (
-    <Dialog isOpen onClose={onClose} title={t('schedule.title')} lead={t('schedule.lead')} footer={footer}>
-      <Stack gap={4}>
-        <Select
-          label={t('schedule.interval')}
-          value={String(everyHours)}
-          onChange={(hours) => setEveryHours(Number(hours))}
-          options={[...new Set([...intervalHours, everyHours])].map((count) => ({
-            id: String(count),
-            label: t('schedule.every', { count }),
-          }))}
-        />
-        <NumberField
-          label={t('schedule.keep')}
-          help={t('schedule.keepHelp')}
-          initial={keep}
-          onChange={setKeep}
-          min={1}
-          max={backupsKeptMax}
-        />
-        {schedule !== null && (
-          <Checkbox isSelected={newFolder} onChange={setNewFolder} help={t('schedule.moveHelp')}>
-            {t('schedule.move')}
-          </Checkbox>
-        )}
-        <Hint>{t('schedule.locked')}</Hint>
-        <ErrorPanel error={saving.error} compact />
-      </Stack>
+    <Dialog isOpen onClose={onClose} title={t('schedule.title')} lead={t('schedule.lead')} footer={footer} gap={4}>
+      <Select
+        label={t('schedule.interval')}
+        value={String(everyHours)}
+        onChange={(hours) => setEveryHours(Number(hours))}
+        options={[...new Set([...intervalHours, everyHours])].map((count) => ({
+          id: String(count),
+          label: t('schedule.every', { count }),
+        }))}
+      />
+      <NumberField
+        label={t('schedule.keep')}
+        help={t('schedule.keepHelp')}
+        initial={keep}
+        onChange={setKeep}
+        min={1}
+        max={backupsKeptMax}
+      />
+      {schedule !== null && (
+        <Checkbox isSelected={newFolder} onChange={setNewFolder} help={t('schedule.moveHelp')}>
+          {t('schedule.move')}
+        </Checkbox>
+      )}
+      <Hint>{t('schedule.locked')}</Hint>
+      <ErrorPanel error={saving.error} compact />
     </Dialog>
   );
 }

@@ -47,11 +47,9 @@ export function OfferChart({ offer, described }: { readonly offer: OfferView; re
           {t(preview.sample.length > 0 ? 'open.rows' : 'open.chart')}
         </Button>
       </Row>
-      <Dialog isOpen={isOpen} onClose={() => setOpen(false)} title={t('title')} size="large">
-        <Stack gap={3}>
-          <Assurance fetched={result.data} />
-          <PreviewContent preview={preview} />
-        </Stack>
+      <Dialog isOpen={isOpen} onClose={() => setOpen(false)} title={t('title')} size="large" gap={3}>
+        <Assurance fetched={result.data} />
+        <PreviewContent preview={preview} />
       </Dialog>
     </Stack>
   );
@@ -79,15 +77,13 @@ function LoadingOrError({ result: { error, refetch } }: { readonly result: Retur
   if (error === null) return <Skeleton lines={3} />;
   const { what, consequence } = errorViewOf(error);
   return (
-    <Notice kind="warning" title={localize(what)}>
-      <Stack gap={2}>
-        <p>{localize(consequence)}</p>
-        <Row>
-          <Button size="small" onPress={() => void refetch()}>
-            {t('error.retry')}
-          </Button>
-        </Row>
-      </Stack>
+    <Notice kind="warning" title={localize(what)} gap={2}>
+      <p>{localize(consequence)}</p>
+      <Row>
+        <Button size="small" onPress={() => void refetch()}>
+          {t('error.retry')}
+        </Button>
+      </Row>
     </Notice>
   );
 }

@@ -9,7 +9,7 @@ import { sampleNetworkName } from '../../../electron/views.ts';
 import { call, useCall, useTask } from '../../api/client.ts';
 import { useApp, useProfile } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Notice, Query, Section, Stack, TaskProgress, toastError } from '../../ui/index.ts';
+import { Button, Notice, Query, Section, TaskProgress, toastError } from '../../ui/index.ts';
 import { SaveEvidence } from '../evidence/save-evidence.tsx';
 import { SentenceList } from '../evidence/sentence-list.tsx';
 import { CheckResults } from './check-results.tsx';
@@ -41,18 +41,16 @@ function Explanation({ trade, view }: { readonly trade: TradeRef; readonly view:
     </>
   );
   return (
-    <Section title={t(view.isOnlySigned ? 'titleOfPeriod' : 'title')} actions={actions}>
-      <Stack gap={4}>
-        <KeyTradeNotice trade={view} />
-        {view.isOffline && <Notice kind="info">{t('offline')}</Notice>}
-        <TaskProgress task={checking} title={t('checking')} />
-        {checking.value !== undefined && <CheckResults {...checking.value} />}
-        {!view.isOnlySigned && <PartyDiagram view={view} />}
-        <Steps view={view} />
-        <Notice kind="info" title={t('limits')}>
-          <SentenceList sentences={view.limits} />
-        </Notice>
-      </Stack>
+    <Section title={t(view.isOnlySigned ? 'titleOfPeriod' : 'title')} actions={actions} gap={4}>
+      <KeyTradeNotice trade={view} />
+      {view.isOffline && <Notice kind="info">{t('offline')}</Notice>}
+      <TaskProgress task={checking} title={t('checking')} />
+      {checking.value !== undefined && <CheckResults {...checking.value} />}
+      {!view.isOnlySigned && <PartyDiagram view={view} />}
+      <Steps view={view} />
+      <Notice kind="info" title={t('limits')}>
+        <SentenceList sentences={view.limits} />
+      </Notice>
     </Section>
   );
 }

@@ -8,19 +8,7 @@ import { receivedName } from '../../../core/features/listings/rules/received-nam
 import type { ReceivedView } from '../../../core/trade/operations/purchases.ts';
 import { useAction } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import {
-  ConfirmDialog,
-  Dialog,
-  DialogButtons,
-  ErrorPanel,
-  Form,
-  Menu,
-  type MenuEntry,
-  Stack,
-  Text,
-  TextField,
-  toast,
-} from '../../ui/index.ts';
+import { ConfirmDialog, Dialog, DialogButtons, ErrorPanel, Form, Menu, type MenuEntry, Text, TextField, toast } from '../../ui/index.ts';
 import { TagChoice } from '../datasets/dataset-tags.tsx';
 import { OriginWarnings } from './received-origin.tsx';
 import { useSaving } from './saving.tsx';
@@ -99,12 +87,10 @@ function SaveDialog({ received, onClose }: DialogProps) {
   const t = useTexts('received');
   const { menu, status } = useSaving(received);
   return (
-    <Dialog isOpen onClose={onClose} title={receivedName(received)} footer={menu}>
-      <Stack gap={3}>
-        <Text tone="quiet">{t('saveLead')}</Text>
-        <OriginWarnings offerId={received.offerId} />
-        {status}
-      </Stack>
+    <Dialog isOpen onClose={onClose} title={receivedName(received)} footer={menu} gap={3}>
+      <Text tone="quiet">{t('saveLead')}</Text>
+      <OriginWarnings offerId={received.offerId} />
+      {status}
     </Dialog>
   );
 }

@@ -3,7 +3,7 @@ import type { ReactNode } from 'react';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { afterRestart } from '../../model/after-restart.ts';
-import { Button, Notice, Row, Stack } from '../../ui/index.ts';
+import { Button, Notice, Row } from '../../ui/index.ts';
 import { continueAfterRestart } from './restart-choice.tsx';
 
 /** `children` shows the alternative for a computer where nobody logs in. */
@@ -12,18 +12,16 @@ export function RestartNotice({ work, children }: { readonly work: 'sending' | '
   const app = useApp();
   const outcome = afterRestart(app);
   return (
-    <Notice kind={outcome === 'continues' ? 'info' : 'warning'} title={t(`${work}.${outcome}`)}>
-      <Stack gap={2}>
-        <Row wrap>
-          <span>{t(outcome)}</span>
-          {outcome === 'stops' && (
-            <Button size="small" onPress={() => continueAfterRestart(app)}>
-              {t('turn-on')}
-            </Button>
-          )}
-        </Row>
-        {children}
-      </Stack>
+    <Notice kind={outcome === 'continues' ? 'info' : 'warning'} title={t(`${work}.${outcome}`)} gap={2}>
+      <Row wrap>
+        <span>{t(outcome)}</span>
+        {outcome === 'stops' && (
+          <Button size="small" onPress={() => continueAfterRestart(app)}>
+            {t('turn-on')}
+          </Button>
+        )}
+      </Row>
+      {children}
     </Notice>
   );
 }

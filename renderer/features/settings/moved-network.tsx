@@ -9,7 +9,7 @@ import type { FileView } from '../../../electron/views.ts';
 import { call } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { useTrader } from '../../app/trader.ts';
-import { DropZone, ErrorPanel, Notice, Stack } from '../../ui/index.ts';
+import { DropZone, ErrorPanel, Notice } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 
 type Outcome =
@@ -29,20 +29,18 @@ export function MovedNetwork() {
     );
   };
   return (
-    <Disclosure title={t('network.moved')}>
-      <Stack gap={3}>
-        {outcome?.kind === 'used' && (
-          <Notice kind="success" title={t('network.moved.done')}>
-            {t('network.moved.address', { name: outcome.network.name, addresses: outcome.network.addresses.join(', ') })}
-          </Notice>
-        )}
-        {outcome?.kind === 'failed' && <ErrorPanel error={outcome.error} compact />}
-        {outcome?.kind === 'checking' ? (
-          <Notice title={t('network.moved.checking')} />
-        ) : (
-          <DropZone kind="network" compact title={t('network.moved.drop')} detail={t('network.moved.help')} onFile={take} />
-        )}
-      </Stack>
+    <Disclosure title={t('network.moved')} gap={3}>
+      {outcome?.kind === 'used' && (
+        <Notice kind="success" title={t('network.moved.done')}>
+          {t('network.moved.address', { name: outcome.network.name, addresses: outcome.network.addresses.join(', ') })}
+        </Notice>
+      )}
+      {outcome?.kind === 'failed' && <ErrorPanel error={outcome.error} compact />}
+      {outcome?.kind === 'checking' ? (
+        <Notice title={t('network.moved.checking')} />
+      ) : (
+        <DropZone kind="network" compact title={t('network.moved.drop')} detail={t('network.moved.help')} onFile={take} />
+      )}
     </Disclosure>
   );
 }

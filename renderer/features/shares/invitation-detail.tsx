@@ -180,13 +180,11 @@ export function Joining() {
 function Code({ code, why }: { readonly code: string; readonly why: 'unconfirmed' | 'vouched' }) {
   const t = useTexts('shares');
   return (
-    <Card title={t('next.code')}>
-      <Stack gap={3}>
-        <Text size="title" strong>
-          {code}
-        </Text>
-        <Text tone="quiet">{t(`next.code.${why}`)}</Text>
-      </Stack>
+    <Card title={t('next.code')} gap={3}>
+      <Text size="title" strong>
+        {code}
+      </Text>
+      <Text tone="quiet">{t(`next.code.${why}`)}</Text>
     </Card>
   );
 }
@@ -205,18 +203,16 @@ function Consent({ invitation }: InvitationProps) {
   const isCovered = !needsBudget || BigInt(budget ?? 0) >= BigInt(price);
   const consent = { ...refOf(invitation), price, ...(terms !== null && { terms: terms.hash }), ...(budget !== null && { budget }) };
   return (
-    <Card title={price === '0' ? t('consent.terms') : t('consent.price', { price: format.price(invitation) })}>
-      <Stack gap={3}>
-        {terms !== null && <Agreement terms={terms} isAgreed={isAgreed} onChange={setAgreed} />}
-        {needsBudget && <CoinsField label={t('budget')} value={typed} onChange={setTyped} help={t('budget.help')} autoFocus />}
-        {needsBudget && <BudgetSum budget={budget} />}
-        <TaskProgress task={consenting} />
-        <Row>
-          <Button kind="primary" busy={consenting.running} isDisabled={!isAgreed || !isCovered} onPress={() => consenting.start(consent)}>
-            {t(price === '0' ? 'accept' : 'consent')}
-          </Button>
-        </Row>
-      </Stack>
+    <Card title={price === '0' ? t('consent.terms') : t('consent.price', { price: format.price(invitation) })} gap={3}>
+      {terms !== null && <Agreement terms={terms} isAgreed={isAgreed} onChange={setAgreed} />}
+      {needsBudget && <CoinsField label={t('budget')} value={typed} onChange={setTyped} help={t('budget.help')} autoFocus />}
+      {needsBudget && <BudgetSum budget={budget} />}
+      <TaskProgress task={consenting} />
+      <Row>
+        <Button kind="primary" busy={consenting.running} isDisabled={!isAgreed || !isCovered} onPress={() => consenting.start(consent)}>
+          {t(price === '0' ? 'accept' : 'consent')}
+        </Button>
+      </Row>
     </Card>
   );
 }

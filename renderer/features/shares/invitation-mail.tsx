@@ -63,24 +63,22 @@ function Mail({ saved: { path, mail } }: { readonly saved: Saved }) {
   const copying = useAction('app.copy');
   const text = [mail.subject, ...mail.body].map(localize).join('\n\n');
   return (
-    <Section title={t('send')}>
-      <Stack gap={2}>
-        <p role="status" className={styles.saved}>
-          {t('send.text', { path })}
-        </p>
-        <Row wrap>
-          <Button icon={copying.value ? <Check /> : <Copy />} onPress={() => copying.start({ text })}>
-            {t(copying.value ? 'mail.copied' : 'mail.copy')}
-          </Button>
-          <Button icon={<FolderOpen />} onPress={() => void call('file.show', { path }).catch(toastError)}>
-            {t('file.show')}
-          </Button>
-        </Row>
-        <ErrorPanel error={copying.error} compact />
-        <Disclosure title={t('mail')}>
-          <p className={styles.message}>{text}</p>
-        </Disclosure>
-      </Stack>
+    <Section title={t('send')} gap={2}>
+      <p role="status" className={styles.saved}>
+        {t('send.text', { path })}
+      </p>
+      <Row wrap>
+        <Button icon={copying.value ? <Check /> : <Copy />} onPress={() => copying.start({ text })}>
+          {t(copying.value ? 'mail.copied' : 'mail.copy')}
+        </Button>
+        <Button icon={<FolderOpen />} onPress={() => void call('file.show', { path }).catch(toastError)}>
+          {t('file.show')}
+        </Button>
+      </Row>
+      <ErrorPanel error={copying.error} compact />
+      <Disclosure title={t('mail')}>
+        <p className={styles.message}>{text}</p>
+      </Disclosure>
     </Section>
   );
 }

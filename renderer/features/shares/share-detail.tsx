@@ -133,11 +133,9 @@ function PhoneCall({ share, confirming, sinceBackup }: Confirming) {
   const t = useTexts('shares');
   const name = useShareFormat().party(share);
   return (
-    <Section title={t('call', { name })}>
-      <Stack gap={4}>
-        <NetworkCode share={share} />
-        <CodeForm share={share} confirming={confirming} sinceBackup={sinceBackup} />
-      </Stack>
+    <Section title={t('call', { name })} gap={4}>
+      <NetworkCode share={share} />
+      <CodeForm share={share} confirming={confirming} sinceBackup={sinceBackup} />
     </Section>
   );
 }

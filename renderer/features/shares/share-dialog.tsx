@@ -28,7 +28,6 @@ import {
   LinesNotice,
   Notice,
   Skeleton,
-  Stack,
   TaskProgress,
   Text,
   TextField,
@@ -203,49 +202,45 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
     </DialogButtons>
   );
   return (
-    <Dialog isOpen size="large" isDismissable={false} title={t('share.title', { name })} onClose={onClose} footer={footer}>
-      <Stack gap={4}>
-        {(adding.running || adding.error !== null) && (
-          <div ref={reveal}>
-            <TaskProgress task={adding} />
-          </div>
-        )}
-        <ErrorPanel error={queuing.error} compact />
-        {isOffline && <Notice kind="neutral">{t('queue.text')}</Notice>}
-        <AddressWarning />
+    <Dialog isOpen size="large" isDismissable={false} title={t('share.title', { name })} onClose={onClose} footer={footer} gap={4}>
+      {(adding.running || adding.error !== null) && (
+        <div ref={reveal}>
+          <TaskProgress task={adding} />
+        </div>
+      )}
+      <ErrorPanel error={queuing.error} compact />
+      {isOffline && <Notice kind="neutral">{t('queue.text')}</Notice>}
+      <AddressWarning />
+      <Fields>
+        <TextField label={t('partner')} value={partner} onChange={setPartner} help={t('partner.help')} maxLength={80} autoFocus />
+        {!isOffline && sender.field}
+      </Fields>
+      {!adding.running && !adding.value && <EarlierShares partner={partner.trim()} datasetId={subject.datasetId ?? null} />}
+      {beginsNow && (
+        <Checkbox isSelected={withPast} onChange={setWithPast} help={t('past.help')}>
+          {t('past')}
+        </Checkbox>
+      )}
+      <Disclosure title={t('options')} gap={3}>
         <Fields>
-          <TextField label={t('partner')} value={partner} onChange={setPartner} help={t('partner.help')} maxLength={80} autoFocus />
-          {!isOffline && sender.field}
+          {zone && <StretchFields stretch={draft} zone={zone} onChange={(changed) => setDraft({ ...draft, ...changed })} />}
+          <CoinsField
+            label={t(subject.datasetId === undefined ? 'price.period' : 'price')}
+            value={draft.price}
+            onChange={(price) => setDraft({ ...draft, price })}
+            help={t(plan?.isPriceFixed ? 'price.fixed' : 'price.help')}
+          />
         </Fields>
-        {!adding.running && !adding.value && <EarlierShares partner={partner.trim()} datasetId={subject.datasetId ?? null} />}
-        {beginsNow && (
-          <Checkbox isSelected={withPast} onChange={setWithPast} help={t('past.help')}>
-            {t('past')}
-          </Checkbox>
-        )}
-        <Disclosure title={t('options')}>
-          <Stack gap={3}>
-            <Fields>
-              {zone && <StretchFields stretch={draft} zone={zone} onChange={(changed) => setDraft({ ...draft, ...changed })} />}
-              <CoinsField
-                label={t(subject.datasetId === undefined ? 'price.period' : 'price')}
-                value={draft.price}
-                onChange={(price) => setDraft({ ...draft, price })}
-                help={t(plan?.isPriceFixed ? 'price.fixed' : 'price.help')}
-              />
-            </Fields>
-            {children}
-          </Stack>
-        </Disclosure>
-        <ErrorPanel error={error} compact />
-        {limits === null && <Text tone="danger">{t('options.unclear')}</Text>}
-        {conditions.field}
-        {limits !== null && error === null && (plan ? <Plan plan={plan} /> : <Skeleton lines={4} />)}
-        {admission.field}
-        <UsesCoins value={usesCoins || draft.price.trim() !== ''}>
-          {typeof keep.field === 'function' ? keep.field(draft.price) : keep.field}
-        </UsesCoins>
-      </Stack>
+        {children}
+      </Disclosure>
+      <ErrorPanel error={error} compact />
+      {limits === null && <Text tone="danger">{t('options.unclear')}</Text>}
+      {conditions.field}
+      {limits !== null && error === null && (plan ? <Plan plan={plan} /> : <Skeleton lines={4} />)}
+      {admission.field}
+      <UsesCoins value={usesCoins || draft.price.trim() !== ''}>
+        {typeof keep.field === 'function' ? keep.field(draft.price) : keep.field}
+      </UsesCoins>
     </Dialog>
   );
 }

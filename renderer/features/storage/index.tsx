@@ -55,22 +55,21 @@ function StorageNode({ network, storage }: { readonly network: OwnNetworkView; r
     <Card
       title={index === null ? t('external') : t('proxy', { index })}
       actions={<ServiceBadge state={reachable ? 'running' : isStarting ? 'starting' : 'unreachable'} />}
+      gap={3}
     >
-      <Stack gap={3}>
-        {retired && <Notice title={t('retired')}>{t('retiredText')}</Notice>}
-        {index === null && (
-          <>
-            <p className={styles.address}>{url}</p>
-            <Text tone="quiet">{t(reachable ? 'externalText' : 'externalSilent')}</Text>
-          </>
-        )}
-        {index !== null &&
-          (reachable ? (
-            <Storage networkId={network.id} index={index} storage={storage} />
-          ) : (
-            <UnreachableNode network={network} index={index} />
-          ))}
-      </Stack>
+      {retired && <Notice title={t('retired')}>{t('retiredText')}</Notice>}
+      {index === null && (
+        <>
+          <p className={styles.address}>{url}</p>
+          <Text tone="quiet">{t(reachable ? 'externalText' : 'externalSilent')}</Text>
+        </>
+      )}
+      {index !== null &&
+        (reachable ? (
+          <Storage networkId={network.id} index={index} storage={storage} />
+        ) : (
+          <UnreachableNode network={network} index={index} />
+        ))}
     </Card>
   );
 }

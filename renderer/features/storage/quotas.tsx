@@ -7,7 +7,7 @@ import type { ProxyStorageView } from '../../../core/network/operations/operator
 import { nearlyUsedQuotas, type QuotaSettings, quotaBytes } from '../../../core/platform/operations/unattended.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Checkbox, Dialog, DialogButtons, ErrorPanel, formatBytes, Hint, Notice, NumberField, Stack } from '../../ui/index.ts';
+import { Checkbox, Dialog, DialogButtons, ErrorPanel, formatBytes, Hint, Notice, NumberField } from '../../ui/index.ts';
 import { diskCapacity } from './storage-shares.ts';
 
 const gigabyte = 1e9;
@@ -70,28 +70,26 @@ export function QuotaDialog({ networkId, index, storage, onClose }: QuotaDialogP
     </DialogButtons>
   );
   return (
-    <Dialog isOpen onClose={onClose} title={t('quota.title', { index })} footer={footer}>
-      <Stack gap={4}>
-        {quotaNames.map((name) => (
-          <NumberField
-            key={name}
-            label={t(`quota.${name}`)}
-            suffix="GB"
-            min={quotaBytes.least / gigabyte}
-            max={quotaBytes.most / gigabyte}
-            decimals={3}
-            initial={shownGigabytes(storage[name])}
-            onChange={(size) => setQuotas({ ...quotas, [name]: Math.round(size * gigabyte) })}
-          />
-        ))}
-        {quotas.totalBytesMax > capacity && <Notice>{t('quota.aboveDisk', { size: formatBytes(capacity, language) })}</Notice>}
-        {quotas.ownerBytesMax > quotas.totalBytesMax && <Notice kind="warning">{t('quota.aboveTotal')}</Notice>}
-        <Checkbox isSelected={forAll} onChange={setForAll}>
-          {t('quota.forAll')}
-        </Checkbox>
-        <Hint>{t('quota.help')}</Hint>
-        <ErrorPanel error={saving.error} compact />
-      </Stack>
+    <Dialog isOpen onClose={onClose} title={t('quota.title', { index })} footer={footer} gap={4}>
+      {quotaNames.map((name) => (
+        <NumberField
+          key={name}
+          label={t(`quota.${name}`)}
+          suffix="GB"
+          min={quotaBytes.least / gigabyte}
+          max={quotaBytes.most / gigabyte}
+          decimals={3}
+          initial={shownGigabytes(storage[name])}
+          onChange={(size) => setQuotas({ ...quotas, [name]: Math.round(size * gigabyte) })}
+        />
+      ))}
+      {quotas.totalBytesMax > capacity && <Notice>{t('quota.aboveDisk', { size: formatBytes(capacity, language) })}</Notice>}
+      {quotas.ownerBytesMax > quotas.totalBytesMax && <Notice kind="warning">{t('quota.aboveTotal')}</Notice>}
+      <Checkbox isSelected={forAll} onChange={setForAll}>
+        {t('quota.forAll')}
+      </Checkbox>
+      <Hint>{t('quota.help')}</Hint>
+      <ErrorPanel error={saving.error} compact />
     </Dialog>
   );
 }

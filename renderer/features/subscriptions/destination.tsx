@@ -18,7 +18,6 @@ import {
   Row,
   Section,
   Select,
-  Stack,
   Switch,
   TaskProgress,
   TextField,
@@ -76,28 +75,26 @@ export function Destination({ holder, saving }: HolderProps & { readonly saving:
           { label: t('keep'), value: keepDays === null ? t('keep.all') : t('keep.days', { count: keepDays }) },
         ];
   return (
-    <Section title={t('table')}>
-      <Stack gap={3}>
-        <KeyValueList items={items} />
-        {into !== null && (
-          <Row>
-            <Button size="small" onPress={() => setChanging(true)}>
-              {t('keep.change')}
-            </Button>
-          </Row>
-        )}
-        {isChanging && <RetentionDialog holder={holder} onClose={() => setChanging(false)} />}
-        {into !== null && !isCsvPath(into) && (
-          <Switch
-            isSelected={compact}
-            isDisabled={saving.running}
-            onChange={(isOn) => saving.start({ ...refOf(holder), compact: isOn })}
-            help={t('compact.help')}
-          >
-            {t('compact')}
-          </Switch>
-        )}
-      </Stack>
+    <Section title={t('table')} gap={3}>
+      <KeyValueList items={items} />
+      {into !== null && (
+        <Row>
+          <Button size="small" onPress={() => setChanging(true)}>
+            {t('keep.change')}
+          </Button>
+        </Row>
+      )}
+      {isChanging && <RetentionDialog holder={holder} onClose={() => setChanging(false)} />}
+      {into !== null && !isCsvPath(into) && (
+        <Switch
+          isSelected={compact}
+          isDisabled={saving.running}
+          onChange={(isOn) => saving.start({ ...refOf(holder), compact: isOn })}
+          help={t('compact.help')}
+        >
+          {t('compact')}
+        </Switch>
+      )}
     </Section>
   );
 }

@@ -142,15 +142,13 @@ function NewVersion({ subscription }: SubscriptionProps) {
   return (
     <>
       {subscription.newVersion !== null && (
-        <Notice title={t('accept.notice')}>
-          <Stack gap={2}>
-            <p>{t('accept.notice.text')}</p>
-            <Row>
-              <Button size="small" onPress={() => setOffered(subscription.newVersion)}>
-                {t('accept.review')}
-              </Button>
-            </Row>
-          </Stack>
+        <Notice title={t('accept.notice')} gap={2}>
+          <p>{t('accept.notice.text')}</p>
+          <Row>
+            <Button size="small" onPress={() => setOffered(subscription.newVersion)}>
+              {t('accept.review')}
+            </Button>
+          </Row>
         </Notice>
       )}
       {offered !== null && <AcceptDialog subscription={subscription} offered={offered} onClose={() => setOffered(null)} />}

@@ -48,11 +48,9 @@ export function NewcomerCode({ invitation }: Opened) {
   return (
     <Form onSubmit={submit}>
       <Stack gap={4}>
-        <Card>
-          <Stack gap={4}>
-            <Facts invitation={invitation} />
-            <CodeField value={code} onChange={setCode} />
-          </Stack>
+        <Card gap={4}>
+          <Facts invitation={invitation} />
+          <CodeField value={code} onChange={setCode} />
         </Card>
         {comparing.error !== null && (
           <div ref={reveal}>
@@ -106,18 +104,16 @@ export function FleetInvitationDialog({ invitation }: Opened) {
   );
   const title = t('invitation', { name: template.name });
   return (
-    <Dialog isOpen size="large" isDismissable={false} onClose={() => discardLink(id)} title={title} footer={footer}>
-      <Stack gap={4}>
-        <Facts invitation={invitation} />
-        {field}
-        {needsCode && <CodeField value={code} onChange={setCode} />}
-        <Text tone="quiet">{member === undefined ? ofShares('invitation.join') : t('invitation.text')}</Text>
-        {deciding.error !== null && (
-          <div ref={reveal}>
-            <ErrorPanel error={deciding.error} compact />
-          </div>
-        )}
-      </Stack>
+    <Dialog isOpen size="large" isDismissable={false} onClose={() => discardLink(id)} title={title} footer={footer} gap={4}>
+      <Facts invitation={invitation} />
+      {field}
+      {needsCode && <CodeField value={code} onChange={setCode} />}
+      <Text tone="quiet">{member === undefined ? ofShares('invitation.join') : t('invitation.text')}</Text>
+      {deciding.error !== null && (
+        <div ref={reveal}>
+          <ErrorPanel error={deciding.error} compact />
+        </div>
+      )}
     </Dialog>
   );
 }

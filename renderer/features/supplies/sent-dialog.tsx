@@ -15,7 +15,6 @@ import {
   Hint,
   Query,
   Select,
-  Stack,
   Text,
   Time,
   TitleCell,
@@ -57,25 +56,23 @@ export function SentDialog({ onClose, ...chosen }: Selection & { readonly onClos
     </Button>
   );
   return (
-    <Dialog isOpen size="large" title={t('sent')} lead={t('sent.lead')} footer={save} onClose={onClose}>
-      <Stack gap={4}>
-        <Checkbox isSelected={hasRange} onChange={setHasRange}>
-          {t('sent.range')}
-        </Checkbox>
-        {hasRange && (
-          <Fields>
-            <StretchFields stretch={stretch} onChange={(changed) => setStretch({ ...stretch, ...changed })} />
-          </Fields>
-        )}
-        {selection && <SentPeriods selection={selection} />}
-        <Select
-          label={ofSubscriptions('export.format')}
-          value={format}
-          onChange={(id) => setFormat(exportFormats.find((each) => each === id) ?? format)}
-          options={exportFormats.map((id) => ({ id, label: ofReceived(`format.${id}`), detail: ofReceived(`formatDetail.${id}`) }))}
-        />
-        <ExportStatus exporting={exporting} />
-      </Stack>
+    <Dialog isOpen size="large" title={t('sent')} lead={t('sent.lead')} footer={save} onClose={onClose} gap={4}>
+      <Checkbox isSelected={hasRange} onChange={setHasRange}>
+        {t('sent.range')}
+      </Checkbox>
+      {hasRange && (
+        <Fields>
+          <StretchFields stretch={stretch} onChange={(changed) => setStretch({ ...stretch, ...changed })} />
+        </Fields>
+      )}
+      {selection && <SentPeriods selection={selection} />}
+      <Select
+        label={ofSubscriptions('export.format')}
+        value={format}
+        onChange={(id) => setFormat(exportFormats.find((each) => each === id) ?? format)}
+        options={exportFormats.map((id) => ({ id, label: ofReceived(`format.${id}`), detail: ofReceived(`formatDetail.${id}`) }))}
+      />
+      <ExportStatus exporting={exporting} />
     </Dialog>
   );
 }

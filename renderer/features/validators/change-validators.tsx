@@ -21,7 +21,6 @@ import {
   Notice,
   RadioCards,
   Select,
-  Stack,
   shortHex,
   TaskProgress,
   Text,
@@ -117,38 +116,37 @@ export function ChangeValidators({ networkId, seen, change, incoming, onClose }:
           </Button>
         </>
       }
+      gap={4}
     >
-      <Stack gap={4}>
-        {incoming !== undefined && (
-          <Select
-            label={t('group')}
-            value={String(group)}
-            onChange={(id) => incoming.onGroup(Number(id))}
-            isDisabled={busy}
-            options={seen.groups.map((all, index) => ({
-              id: String(index),
-              label: t('groupSize', { group: index + 1, size: all.length }),
-            }))}
-          />
-        )}
-        <p>{t(`${change.kind}Text`, values)}</p>
-        {change.kind !== 'remove' && incoming === undefined && (
-          <CandidateChoice
-            waiting={waiting}
-            chosen={chosen}
-            onChoose={setWanted}
-            inFile={inFile}
-            onFile={setInFile}
-            isClosed={isClosed}
-            isDisabled={busy}
-          />
-        )}
-        {isMember && <Text tone="danger">{t('alreadyMember', { member: nameOf(candidate.key) })}</Text>}
-        <ErrorPanel error={authorities.error} compact />
-        <TaskProgress task={joining} />
-        <TaskProgress task={following} />
-        <TaskProgress task={changing} />
-      </Stack>
+      {incoming !== undefined && (
+        <Select
+          label={t('group')}
+          value={String(group)}
+          onChange={(id) => incoming.onGroup(Number(id))}
+          isDisabled={busy}
+          options={seen.groups.map((all, index) => ({
+            id: String(index),
+            label: t('groupSize', { group: index + 1, size: all.length }),
+          }))}
+        />
+      )}
+      <p>{t(`${change.kind}Text`, values)}</p>
+      {change.kind !== 'remove' && incoming === undefined && (
+        <CandidateChoice
+          waiting={waiting}
+          chosen={chosen}
+          onChoose={setWanted}
+          inFile={inFile}
+          onFile={setInFile}
+          isClosed={isClosed}
+          isDisabled={busy}
+        />
+      )}
+      {isMember && <Text tone="danger">{t('alreadyMember', { member: nameOf(candidate.key) })}</Text>}
+      <ErrorPanel error={authorities.error} compact />
+      <TaskProgress task={joining} />
+      <TaskProgress task={following} />
+      <TaskProgress task={changing} />
     </Dialog>
   );
 }

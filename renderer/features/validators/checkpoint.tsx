@@ -4,7 +4,7 @@
  */
 import { useAction, useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Badge, Button, ErrorPanel, Notice, Row, Stack, Text, toast } from '../../ui/index.ts';
+import { Badge, Button, ErrorPanel, Notice, Row, Text, toast } from '../../ui/index.ts';
 import styles from '../network/network.module.css';
 
 export function CheckpointSteps({ networkId }: { readonly networkId: string }) {
@@ -16,23 +16,21 @@ export function CheckpointSteps({ networkId }: { readonly networkId: string }) {
   if (data === undefined || data.state === 'current') return null;
   const publish = () => publishing.start({ networkId }, () => toast({ kind: 'success', text: t('checkpoint.published') }));
   return (
-    <Notice kind="warning" title={localize(data.summary)}>
-      <Stack gap={3}>
-        <ol className={styles.steps}>
-          {data.steps.map(({ text, isDone }) => (
-            <li key={localize(text)}>
-              {localize(text)} {isDone && <Badge tone="success">{t('checkpoint.done')}</Badge>}
-            </li>
-          ))}
-        </ol>
-        <Row wrap>
-          <Button busy={publishing.running} isDisabled={!data.mayPublish} onPress={() => void publish()}>
-            {t('checkpoint.publish')}
-          </Button>
-          {!data.mayPublish && <Text tone="quiet">{t('checkpoint.notYet')}</Text>}
-        </Row>
-        <ErrorPanel error={publishing.error} compact />
-      </Stack>
+    <Notice kind="warning" title={localize(data.summary)} gap={3}>
+      <ol className={styles.steps}>
+        {data.steps.map(({ text, isDone }) => (
+          <li key={localize(text)}>
+            {localize(text)} {isDone && <Badge tone="success">{t('checkpoint.done')}</Badge>}
+          </li>
+        ))}
+      </ol>
+      <Row wrap>
+        <Button busy={publishing.running} isDisabled={!data.mayPublish} onPress={() => void publish()}>
+          {t('checkpoint.publish')}
+        </Button>
+        {!data.mayPublish && <Text tone="quiet">{t('checkpoint.notYet')}</Text>}
+      </Row>
+      <ErrorPanel error={publishing.error} compact />
     </Notice>
   );
 }

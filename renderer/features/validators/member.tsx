@@ -38,81 +38,79 @@ export function Member({ member, isStopped, seen, onChange, onClose }: MemberPro
   const connections = member.connections && t('ofMembers', { signed: member.connections.connected, members: member.connections.others });
   const ahead = member.clockAheadSeconds;
   return (
-    <Dialog isOpen onClose={onClose} title={nameOf(member.key)} size="large">
-      <Stack gap={5}>
-        {ahead !== null && (
-          <Notice kind="warning" title={t(ahead > 0 ? 'memberClockAhead' : 'memberClockBehind')}>
-            {t('memberClockText', { difference: localDuration(Math.abs(ahead) * 1000, language) })}
-          </Notice>
-        )}
-        {member.blocker !== null && (
-          <Notice kind="warning" title={localize(member.blocker.what)}>
-            {localize(member.blocker.remedy)}
-          </Notice>
-        )}
-        {member.blocker === null && (member.state === 'behind' || member.state === 'alone') && (
-          <Notice kind="warning">{t(`memberState.${member.state}`)}</Notice>
-        )}
-        {isStopped && <Notice>{t('memberState.stopped')}</Notice>}
-        {member.state === 'running' && member.height === null && <Notice>{t('memberState.unreported')}</Notice>}
-        {isUnreachable && member.fault === null && <Notice kind="warning">{t('memberState.unreachable')}</Notice>}
-        {isUnreachable && <ErrorPanel error={member.fault} compact />}
-        <KeyValueList
-          columns={2}
-          items={[
-            { label: t('state'), value: <ServiceBadge state={isStopped ? 'stopped' : member.state} isConfirmed={member.isConfirmed} /> },
-            { label: t('role'), value: member.role === null ? t('unknownNow') : t(`role.${member.role}`) },
-            { label: t('company'), value: member.company ?? t('unknownNow') },
-            { label: t('connected'), value: connections ?? t('unknownNow') },
-            { label: t('key'), value: <Copyable text={member.key} label={t('key')} /> },
-            { label: t('answersAt'), value: member.url === null ? t('unknownNow') : member.url },
-            { label: t('height'), value: number(member.height) },
-            { label: t('lag'), value: number(member.lag) },
-            { label: t('view'), value: number(member.view) },
-            { label: t('term'), value: number(member.term) },
-            { label: t('messagesDropped'), value: number(total(({ dropped }) => dropped)), help: t('messagesDroppedHelp') },
-            { label: t('messagesRefused'), value: number(total(({ refused }) => refused)), help: t('messagesRefusedHelp') },
-            { label: t('strangers'), value: number(hasCounters ? member.strangersRefused : null), help: t('strangersHelp') },
+    <Dialog isOpen onClose={onClose} title={nameOf(member.key)} size="large" gap={5}>
+      {ahead !== null && (
+        <Notice kind="warning" title={t(ahead > 0 ? 'memberClockAhead' : 'memberClockBehind')}>
+          {t('memberClockText', { difference: localDuration(Math.abs(ahead) * 1000, language) })}
+        </Notice>
+      )}
+      {member.blocker !== null && (
+        <Notice kind="warning" title={localize(member.blocker.what)}>
+          {localize(member.blocker.remedy)}
+        </Notice>
+      )}
+      {member.blocker === null && (member.state === 'behind' || member.state === 'alone') && (
+        <Notice kind="warning">{t(`memberState.${member.state}`)}</Notice>
+      )}
+      {isStopped && <Notice>{t('memberState.stopped')}</Notice>}
+      {member.state === 'running' && member.height === null && <Notice>{t('memberState.unreported')}</Notice>}
+      {isUnreachable && member.fault === null && <Notice kind="warning">{t('memberState.unreachable')}</Notice>}
+      {isUnreachable && <ErrorPanel error={member.fault} compact />}
+      <KeyValueList
+        columns={2}
+        items={[
+          { label: t('state'), value: <ServiceBadge state={isStopped ? 'stopped' : member.state} isConfirmed={member.isConfirmed} /> },
+          { label: t('role'), value: member.role === null ? t('unknownNow') : t(`role.${member.role}`) },
+          { label: t('company'), value: member.company ?? t('unknownNow') },
+          { label: t('connected'), value: connections ?? t('unknownNow') },
+          { label: t('key'), value: <Copyable text={member.key} label={t('key')} /> },
+          { label: t('answersAt'), value: member.url === null ? t('unknownNow') : member.url },
+          { label: t('height'), value: number(member.height) },
+          { label: t('lag'), value: number(member.lag) },
+          { label: t('view'), value: number(member.view) },
+          { label: t('term'), value: number(member.term) },
+          { label: t('messagesDropped'), value: number(total(({ dropped }) => dropped)), help: t('messagesDroppedHelp') },
+          { label: t('messagesRefused'), value: number(total(({ refused }) => refused)), help: t('messagesRefusedHelp') },
+          { label: t('strangers'), value: number(hasCounters ? member.strangersRefused : null), help: t('strangersHelp') },
+        ]}
+      />
+      <Changes member={member} seen={seen} onChange={onChange} />
+      {hasCounters && (
+        <ShortTable
+          label={t('connections')}
+          rows={member.peers}
+          rowKey={({ key }) => key}
+          columns={[
+            { id: 'peer', header: t('member'), width: '1fr', cell: ({ key }: Peer) => nameOf(key) },
+            {
+              id: 'state',
+              header: t('state'),
+              width: '8.5rem',
+              cell: ({ isConnected }: Peer) => <StateBadge state={isConnected ? 'reachable' : 'unreachable'} />,
+            },
+            ...(['received', 'sent', 'dropped', 'refused'] as const).map((counter) => ({
+              id: counter,
+              header: t(`messages.${counter}`),
+              width: '5.5rem',
+              align: 'end' as const,
+              secondary: true,
+              cell: (peer: Peer) => <Count value={peer[counter]} />,
+            })),
           ]}
         />
-        <Changes member={member} seen={seen} onChange={onChange} />
-        {hasCounters && (
-          <ShortTable
-            label={t('connections')}
-            rows={member.peers}
-            rowKey={({ key }) => key}
-            columns={[
-              { id: 'peer', header: t('member'), width: '1fr', cell: ({ key }: Peer) => nameOf(key) },
-              {
-                id: 'state',
-                header: t('state'),
-                width: '8.5rem',
-                cell: ({ isConnected }: Peer) => <StateBadge state={isConnected ? 'reachable' : 'unreachable'} />,
-              },
-              ...(['received', 'sent', 'dropped', 'refused'] as const).map((counter) => ({
-                id: counter,
-                header: t(`messages.${counter}`),
-                width: '5.5rem',
-                align: 'end' as const,
-                secondary: true,
-                cell: (peer: Peer) => <Count value={peer[counter]} />,
-              })),
-            ]}
-          />
-        )}
-        {faults.length > 0 && (
-          <ul className={styles.checks}>
-            {faults.map(({ key, fault }) => (
-              <li key={key}>
-                <Text as="span" strong>
-                  {nameOf(key)}:
-                </Text>{' '}
-                {fault === null ? '' : `${localize(fault.what)} ${localize(fault.consequence)} ${localize(fault.remedy)}`}
-              </li>
-            ))}
-          </ul>
-        )}
-      </Stack>
+      )}
+      {faults.length > 0 && (
+        <ul className={styles.checks}>
+          {faults.map(({ key, fault }) => (
+            <li key={key}>
+              <Text as="span" strong>
+                {nameOf(key)}:
+              </Text>{' '}
+              {fault === null ? '' : `${localize(fault.what)} ${localize(fault.consequence)} ${localize(fault.remedy)}`}
+            </li>
+          ))}
+        </ul>
+      )}
     </Dialog>
   );
 }

@@ -61,22 +61,21 @@ export function Validators({ network }: { readonly network: OwnNetworkView }) {
               groups: overview.groups.length,
               quorum: overview.resilience.quorum,
             })}
+            gap={3}
           >
-            <Stack gap={3}>
-              {overview.groups.map((members, group) => (
-                <Group
-                  // biome-ignore lint/suspicious/noArrayIndexKey: the index identifies the group.
-                  key={group}
-                  network={network}
-                  group={group}
-                  members={members}
-                  joined={joined}
-                  seen={overview}
-                  service={serviceOf(group)}
-                  onChange={setChange}
-                />
-              ))}
-            </Stack>
+            {overview.groups.map((members, group) => (
+              <Group
+                // biome-ignore lint/suspicious/noArrayIndexKey: the index identifies the group.
+                key={group}
+                network={network}
+                group={group}
+                members={members}
+                joined={joined}
+                seen={overview}
+                service={serviceOf(group)}
+                onChange={setChange}
+              />
+            ))}
           </Section>
           <Details seen={overview} />
           {change !== null && <ChangeValidators networkId={networkId} seen={overview} change={change} onClose={() => setChange(null)} />}
@@ -91,18 +90,16 @@ function Details({ seen }: { readonly seen: ValidatorsView }) {
   const { lyingGroupsMax, liarsThatFork } = seen.resilience;
   const proposing = seen.primary === null ? t('proposingNone') : t('groupName', { group: seen.primary + 1 });
   return (
-    <Disclosure title={t('details')}>
-      <Stack gap={4}>
-        <KeyValueList
-          items={[
-            { label: t('height'), value: <Count value={seen.height} />, help: t('heightHelp') },
-            { label: t('proposing'), value: proposing, help: t('proposingHelp', { view: seen.view }) },
-            { label: t('epoch'), value: <Count value={seen.epoch} />, help: t('epochHelp') },
-          ]}
-        />
-        <Text tone="quiet">{t('lies', { count: lyingGroupsMax, liars: liarsThatFork })}</Text>
-        <Text tone="quiet">{t('oneMachine')}</Text>
-      </Stack>
+    <Disclosure title={t('details')} gap={4}>
+      <KeyValueList
+        items={[
+          { label: t('height'), value: <Count value={seen.height} />, help: t('heightHelp') },
+          { label: t('proposing'), value: proposing, help: t('proposingHelp', { view: seen.view }) },
+          { label: t('epoch'), value: <Count value={seen.epoch} />, help: t('epochHelp') },
+        ]}
+      />
+      <Text tone="quiet">{t('lies', { count: lyingGroupsMax, liars: liarsThatFork })}</Text>
+      <Text tone="quiet">{t('oneMachine')}</Text>
     </Disclosure>
   );
 }

@@ -8,7 +8,7 @@ import type { MouseEvent } from 'react';
 import type { ViewerPeriod, ViewerPeriods } from '../../../core/features/subscriptions/operations/period-viewer.ts';
 import type { PeriodFinding } from '../../../core/features/subscriptions/operations/subscriptions.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, classNames, formatCount, Hint, IconButton, Notice, Row, Stack } from '../../ui/index.ts';
+import { Button, classNames, formatCount, Hint, IconButton, Notice, Row } from '../../ui/index.ts';
 import { reveal } from '../catalogue/decision-dialog.tsx';
 import looks from '../listings/period-strip.module.css';
 import { appearances, findingStates, useRangeText } from '../listings/period-strip.tsx';
@@ -121,18 +121,16 @@ export function Findings({ view }: { readonly view: View }) {
   const rankOf = ({ kind }: PeriodFinding) => Number(kind === 'incomplete');
   const shown = all.sort((left, right) => rankOf(left) - rankOf(right) || right.startMs - left.startMs).slice(0, FINDINGS_SHOWN);
   return (
-    <Notice kind={shown[0]?.kind === 'incomplete' ? 'info' : 'warning'} title={t('findings', { count: all.length })}>
-      <Stack gap={2}>
-        {shown.map(({ name, startMs: from, endMs: to, why }) => (
-          <Row key={`${name} ${from}`} wrap>
-            <p>{`${view.isFleet ? `${name}, ` : ''}${format.range({ from, to })}: ${localize(why)}`}</p>
-            <Button size="small" onPress={() => view.change({ choice: { from, to } })}>
-              {t('period.zoom')}
-            </Button>
-          </Row>
-        ))}
-        {all.length > shown.length && <p>{t('findings.more')}</p>}
-      </Stack>
+    <Notice kind={shown[0]?.kind === 'incomplete' ? 'info' : 'warning'} title={t('findings', { count: all.length })} gap={2}>
+      {shown.map(({ name, startMs: from, endMs: to, why }) => (
+        <Row key={`${name} ${from}`} wrap>
+          <p>{`${view.isFleet ? `${name}, ` : ''}${format.range({ from, to })}: ${localize(why)}`}</p>
+          <Button size="small" onPress={() => view.change({ choice: { from, to } })}>
+            {t('period.zoom')}
+          </Button>
+        </Row>
+      ))}
+      {all.length > shown.length && <p>{t('findings.more')}</p>}
     </Notice>
   );
 }
@@ -164,31 +162,30 @@ export function PeriodNotice({ view, period }: { readonly view: View; readonly p
         kind={appearances[state] === 'failed' ? 'warning' : 'info'}
         title={`${format.range({ from: startMs, to: endMs })}: ${ofListings(`period.${state}`)}`}
         action={<IconButton size="small" label={t('period.close')} icon={<X />} onPress={() => view.change({ periodAtMs: null })} />}
+        gap={1}
       >
-        <Stack gap={1}>
-          {state === 'outside' && <p>{t('period.outside', { name: view.own.name })}</p>}
-          {reason !== null && cause?.value == null && <p>{localize(reason)}</p>}
-          {reason === null && state === 'unsold' && <p>{t('period.unsold')}</p>}
-          {cause !== null && !cause.failsTest && <p>{causeText(cause)}</p>}
-          <Row wrap>
-            {cause !== null && (
-              <Button size="small" onPress={() => view.change({ choice: between(cause.from - margin, cause.to + margin) })}>
-                {t(cause.failsTest ? 'cause.zoomTest' : cause.value === null ? 'cause.zoomGap' : 'cause.zoom')}
-              </Button>
-            )}
-            <Button size="small" onPress={() => view.change({ choice: { from: startMs, to: endMs } })}>
-              {t('period.zoom')}
+        {state === 'outside' && <p>{t('period.outside', { name: view.own.name })}</p>}
+        {reason !== null && cause?.value == null && <p>{localize(reason)}</p>}
+        {reason === null && state === 'unsold' && <p>{t('period.unsold')}</p>}
+        {cause !== null && !cause.failsTest && <p>{causeText(cause)}</p>}
+        <Row wrap>
+          {cause !== null && (
+            <Button size="small" onPress={() => view.change({ choice: between(cause.from - margin, cause.to + margin) })}>
+              {t(cause.failsTest ? 'cause.zoomTest' : cause.value === null ? 'cause.zoomGap' : 'cause.zoom')}
             </Button>
-            {offerIds.map((offerId, index) => (
-              <ProtectionButton
-                key={offerId}
-                trade={{ offerId, side, inDelegate: true }}
-                size="small"
-                number={offerIds.length > 1 ? index + 1 : undefined}
-              />
-            ))}
-          </Row>
-        </Stack>
+          )}
+          <Button size="small" onPress={() => view.change({ choice: { from: startMs, to: endMs } })}>
+            {t('period.zoom')}
+          </Button>
+          {offerIds.map((offerId, index) => (
+            <ProtectionButton
+              key={offerId}
+              trade={{ offerId, side, inDelegate: true }}
+              size="small"
+              number={offerIds.length > 1 ? index + 1 : undefined}
+            />
+          ))}
+        </Row>
       </Notice>
     </div>
   );
