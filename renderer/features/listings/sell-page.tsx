@@ -278,7 +278,7 @@ function Publish({
       {isQueuing && <Notice kind="neutral">{t('sell.offline')}</Notice>}
       <div className={styles.decision}>
         <Text tone="quiet">{t(missing === null ? 'price.consequence' : `sell.missing.${missing}`)}</Text>
-        <Button kind="primary" busy={adding.running} isDisabled={missing !== null} onPress={() => void publish()}>
+        <Button kind="primary" busy={adding.running} isDisabled={missing !== null} onPress={publish}>
           {t('publish')}
         </Button>
       </div>

@@ -46,7 +46,7 @@ export function NewPart({ dataset, forSale, first = forSale, onClose }: NewPartP
       first={first ?? { ...emptyPartDraft, columns: dataset.columns.flatMap(({ source }) => (fixed.includes(source) ? [] : source)) }}
       confirmLabel={t(forSale ? 'make.sell' : 'make.confirm')}
       busy={cutting.running}
-      onConfirm={(_, cut) => void make(cut)}
+      onConfirm={(_, cut) => make(cut)}
       onClose={onClose}
       status={cutting.running || cutting.error !== null ? <TaskProgress task={cutting} /> : null}
     >

@@ -25,7 +25,7 @@ export function CheckpointSteps({ networkId }: { readonly networkId: string }) {
         ))}
       </ol>
       <Row wrap>
-        <Button busy={publishing.running} isDisabled={!data.mayPublish} onPress={() => void publish()}>
+        <Button busy={publishing.running} isDisabled={!data.mayPublish} onPress={publish}>
           {t('checkpoint.publish')}
         </Button>
         {!data.mayPublish && <Text tone="quiet">{t('checkpoint.notYet')}</Text>}
