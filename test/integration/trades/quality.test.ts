@@ -360,7 +360,7 @@ test.for([
   const perform = outbox.perform.bind(outbox);
   vi.spyOn(outbox, 'perform').mockImplementationOnce((step, account, call, ...rest) => {
     const sent = (call as { readonly arguments: readonly unknown[] }).arguments;
-    const changed = sent.map((argument) => (argument === draft.words ? draft.words.replace(from, to) : argument));
+    const changed = sent.map((argument) => (typeof argument === 'string' ? argument.replace(from, to) : argument));
     return perform(step, account, { ...call, arguments: changed } as unknown as typeof call, ...rest);
   });
   await publishRequest(net.buyer, requestId);

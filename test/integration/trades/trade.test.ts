@@ -196,8 +196,9 @@ async function expectPaidDespiteComplaint(offerId: bigint): Promise<void> {
 
 /** Buys bad data, and expects that the buyer's program complains, and gets the price and the owner's deposit. */
 async function expectRefunded(offerId: bigint, fault: { readonly step: number; readonly reason?: string }): Promise<void> {
-  // The buyer pays from its balance in the market first.
-  const held = await buyer.trade.balanceOf(buyer.keysOf(0).account.address);
+  // The buyer pays from its balance in the market first, unless it has paid already.
+  const isOpen = (await buyer.trade.offer(offerId))?.state === 'open';
+  const held = isOpen ? await buyer.trade.balanceOf(buyer.keysOf(0).account.address) : 0n;
   const gained = await gains(async () => {
     expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'refused', reason: fault.reason ?? expect.any(String) });
     await expect.poll(async () => (await owner.trade.offer(offerId))?.state, { timeout: 300_000 }).toBe('at-fault');
