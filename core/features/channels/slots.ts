@@ -137,10 +137,8 @@ function addWatcher({ scheduler, openHome }: MemberContext, pseudonymIndex: numb
 }
 
 function slotsOf(openHome: SlotHome, pseudonymIndex: number): PseudonymSlots {
-  const ofHome = slotsOfHomes.get(openHome) ?? new Map<number, PseudonymSlots>();
-  const state = ofHome.get(pseudonymIndex) ?? { nodes: connect(openHome, pseudonymIndex), listeners: new Map() };
-  slotsOfHomes.set(openHome, ofHome.set(pseudonymIndex, state));
-  return state;
+  const ofHome = slotsOfHomes.getOrInsert(openHome, new Map());
+  return ofHome.getOrInsertComputed(pseudonymIndex, () => ({ nodes: connect(openHome, pseudonymIndex), listeners: new Map() }));
 }
 
 function connect({ network, keysOf, proxies }: SlotHome, pseudonymIndex: number): SlotNode[] {

@@ -185,8 +185,7 @@ export class Sources implements Feature<OperationNames> {
   }
 
   #journal(source: StoredSource): Journal {
-    const journal = this.#journals.get(source.id) ?? new Journal(journalLocation(this.#member.openHome.home, source));
-    this.#journals.set(source.id, journal);
+    const journal = this.#journals.getOrInsertComputed(source.id, () => new Journal(journalLocation(this.#member.openHome.home, source)));
     journal.resets = new Map(source.resets?.map(({ series, epoch }) => [series, epoch]));
     return journal;
   }

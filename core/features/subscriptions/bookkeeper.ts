@@ -164,12 +164,10 @@ const orderedListings = new WeakMap<ChainChanges, ListingIds>();
 
 /** Returns the listing that each new request names. The result is cached, so all subscriptions share one parsing. */
 function listingsOrderedIn(changes: ChainChanges): ListingIds {
-  const known = orderedListings.get(changes);
-  if (known !== undefined) return known;
-  const published = changes.events.filter(({ event }) => event === 'Published');
-  const listings = new Map(published.map(({ fields }) => [fields.requestId, orderIn(fields.words ?? '')?.listing]));
-  orderedListings.set(changes, listings);
-  return listings;
+  return orderedListings.getOrInsertComputed(changes, () => {
+    const published = changes.events.filter(({ event }) => event === 'Published');
+    return new Map(published.map(({ fields }) => [fields.requestId, orderIn(fields.words ?? '')?.listing]));
+  });
 }
 
 type RequestIds = ReadonlyMap<Hex | undefined, readonly Hex[]>;

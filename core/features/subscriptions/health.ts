@@ -59,9 +59,7 @@ function networkFacts(member: MemberContext): Promise<NetworkFacts> {
     connection: await neededParts(member, 'subscription'),
     error: await forkErrorOf(member.openHome.index.provider),
   });
-  const reading = pendingNetworkReads.get(member) ?? read().finally(() => pendingNetworkReads.delete(member));
-  pendingNetworkReads.set(member, reading);
-  return reading;
+  return pendingNetworkReads.getOrInsertComputed(member, () => read().finally(() => pendingNetworkReads.delete(member)));
 }
 
 interface ChainFacts {

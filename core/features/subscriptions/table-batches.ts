@@ -60,9 +60,8 @@ export class TableBatches {
         this.#failed.delete(writer);
         return;
       }
-      const own = this.#waiting.get(writer) ?? new Map<number, QueuedDelivery>();
+      const own = this.#waiting.getOrInsert(writer, new Map());
       for (const queued of deliveries) own.set(queued.delivery.period, queued);
-      this.#waiting.set(writer, own);
       await this.#writeDue(signal, writer);
     });
   }

@@ -68,9 +68,8 @@ export class TableWatcher {
   }
 
   static join(member: MemberContext, target: GrowingTarget, record: SubscriptionRecord, writer: TableWriter): TableWatcher {
-    const watchers = watchersOfMembers.get(member) ?? new Map<string, TableWatcher>();
-    const watcher = watchers.get(keyOf(target)) ?? new TableWatcher(member, target, record);
-    watchersOfMembers.set(member, watchers.set(keyOf(target), watcher));
+    const watchers = watchersOfMembers.getOrInsert(member, new Map());
+    const watcher = watchers.getOrInsertComputed(keyOf(target), () => new TableWatcher(member, target, record));
     watcher.#writers.add(writer);
     return watcher;
   }

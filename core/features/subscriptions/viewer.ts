@@ -47,13 +47,12 @@ export async function cachedViewer(
 ): Promise<Viewer> {
   const { mtimeMs, nlink } = await stat(openHome.receivedFolder(''));
   const stamp = [mtimeMs, nlink, archiveOf(openHome.home).revision, ...subscriptions.map(cacheKeyOf)].join();
-  const cache = viewers.get(openHome) ?? new Map();
-  viewers.set(openHome, cache);
+  const cache = viewers.getOrInsert(openHome, new Map());
   const known = cache.get(subject);
   const viewer = known?.stamp === stamp ? known.viewer : create();
   cache.delete(subject);
   cache.set(subject, { stamp, viewer });
-  if (cache.size > VIEWERS_MAX) cache.delete(cache.keys().next().value);
+  if (cache.size > VIEWERS_MAX) cache.delete(cache.keys().next().value as object);
   return viewer;
 }
 

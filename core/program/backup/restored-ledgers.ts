@@ -16,9 +16,7 @@ const groupsCache = new WeakMap<BackupManifest, string[][]>();
 function sharingHomes(manifest: BackupManifest): string[][] {
   const hasRun = (home: string) => isValidatorHome(home) && manifest.files.some(({ path }) => path === `${home}/genesis.json`);
   const homes = manifest.version === 3 ? Object.keys(manifest.homes) : [];
-  const groups = groupsCache.get(manifest) ?? [...Map.groupBy(homes.filter(hasRun), groupParity).values()];
-  groupsCache.set(manifest, groups);
-  return groups;
+  return groupsCache.getOrInsertComputed(manifest, () => [...Map.groupBy(homes.filter(hasRun), groupParity).values()]);
 }
 
 /**

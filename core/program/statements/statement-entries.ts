@@ -24,8 +24,7 @@ export function entryViews(index: ChainIndex, entries: readonly Entry<IndexedPay
     // Cache the descriptions by request, because all deliveries of a subscription share a few requests.
     const requests = new Map<Hex, Pick<EntryView, 'subject' | 'listingId'>>();
     return entries.map(({ payment: { atSeconds, offerId, requestId }, kind, other, wei, rate, money }) => {
-      const request = requests.get(requestId) ?? describeRequest(tables.request(requestId)?.words ?? '{}');
-      requests.set(requestId, request);
+      const request = requests.getOrInsertComputed(requestId, () => describeRequest(tables.request(requestId)?.words ?? '{}'));
       return { atSeconds, kind, other, rate, money, offerId: String(offerId), wei: String(wei), ...request };
     });
   });

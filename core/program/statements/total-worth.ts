@@ -38,10 +38,7 @@ function orderedPrices(index: ChainIndex, direction: 'to' | 'from', address: Hex
     for (const [requestId, paid] of Map.groupBy(payments, (payment) => payment.requestId)) {
       const order = orderIn(tables.request(requestId)?.words ?? '');
       const id = direction === 'to' ? order?.listing : order?.subscription?.id;
-      if (id === undefined) continue;
-      const prices = grouped.get(id) ?? [];
-      prices.push(...paid);
-      grouped.set(id, prices);
+      if (id !== undefined) grouped.getOrInsert(id, []).push(...paid);
     }
     return grouped;
   });

@@ -46,12 +46,10 @@ const overviews = new WeakMap<readonly DatasetWork[], Overview>();
 
 export async function datasetOverview(openHome: LocalHome): Promise<Overview> {
   const all = await datasets(openHome);
-  const overview = overviews.get(all) ?? {
+  return overviews.getOrInsertComputed(all, () => ({
     newestFirst: all.toSorted((left, right) => right.createdAtMs - left.createdAtMs),
     halfDone: all.filter(({ state }) => state !== 'imported' && state !== 'ready'),
-  };
-  overviews.set(all, overview);
-  return overview;
+  }));
 }
 
 /** Loads a dataset by its id. @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED` */

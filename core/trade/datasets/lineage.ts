@@ -52,8 +52,7 @@ const derived = new WeakMap<LocalHome, Map<Hex, Lineage>>();
  * @throws AppError if the dataset has neither a stored lineage nor a readable table
  */
 export async function lineageOf(openHome: LocalHome, datasetId: Hex): Promise<Lineage> {
-  const known = derived.get(openHome) ?? new Map<Hex, Lineage>();
-  derived.set(openHome, known);
+  const known = derived.getOrInsert(openHome, new Map());
   const stored = (await openHome.documents.load(lineageDocument(datasetId))) ?? known.get(datasetId);
   if (stored !== undefined) return stored;
   const lineage = lineageOfTable(datasetId, await (await openHome.tables).document(datasetId));
@@ -106,9 +105,8 @@ const partsCache = new WeakMap<readonly Lineage[], Parts>();
 /** Maps the id of each part, also of a deleted one, to how it was made. Reads no table. */
 export async function knownParts(openHome: LocalHome): Promise<Parts> {
   const stored = await openHome.records(lineageDocument);
-  const found = partsCache.get(stored) ?? new Map(stored.flatMap(({ datasetId, part }) => (part ? [[datasetId, part] as const] : [])));
-  partsCache.set(stored, found);
-  return found;
+  const entriesOf = ({ datasetId, part }: Lineage) => (part ? [[datasetId, part] as const] : []);
+  return partsCache.getOrInsertComputed(stored, () => new Map(stored.flatMap(entriesOf)));
 }
 
 /** Lists the existing parts of a dataset, including parts of parts, even where the intermediate part has been deleted. */

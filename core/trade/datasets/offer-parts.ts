@@ -16,8 +16,7 @@ const finders = new WeakMap<object, (datasetId: Hex) => Hex[]>();
 /** Lists a dataset's offer parts, also the deleted ones. */
 export async function offerPartsOf(openHome: LocalHome, datasetId: Hex): Promise<Hex[]> {
   const parts = await knownParts(openHome);
-  const find = finders.get(parts) ?? offerPartFinder(parts);
-  finders.set(parts, find);
+  const find = finders.getOrInsertComputed(parts, () => offerPartFinder(parts));
   return find(datasetId);
 }
 

@@ -10,8 +10,7 @@ import { lineageDocument } from '../rules/datasets/lineage.ts';
 function cachedFact<Fact>(read: (openHome: LocalHome, datasetId: Hex) => Promise<Fact>) {
   const caches = new WeakMap<LocalHome, Map<Hex, Fact>>();
   return async (openHome: LocalHome, datasetId: Hex): Promise<Fact | null> => {
-    const known = caches.get(openHome) ?? new Map<Hex, Fact>();
-    caches.set(openHome, known);
+    const known = caches.getOrInsert(openHome, new Map());
     try {
       if (!known.has(datasetId)) known.set(datasetId, await read(openHome, datasetId));
     } catch (error) {

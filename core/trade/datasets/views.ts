@@ -37,8 +37,7 @@ const salesByDataset = new WeakMap<readonly SaleWork[], ReadonlyMap<Hex, readonl
 
 async function countOffers(openHome: LocalHome, datasetIds: readonly Hex[]): Promise<number> {
   const sales = await openHome.records(saleDocument);
-  const grouped = salesByDataset.get(sales) ?? Map.groupBy(sales, ({ datasetId }) => datasetId);
-  salesByDataset.set(sales, grouped);
+  const grouped = salesByDataset.getOrInsertComputed(sales, () => Map.groupBy(sales, ({ datasetId }) => datasetId));
   return datasetIds.reduce((sum, datasetId) => sum + (grouped.get(datasetId)?.length ?? 0), 0);
 }
 

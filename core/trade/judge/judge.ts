@@ -145,9 +145,7 @@ export class Judge {
 
   /** Returns the stored verdict on an offer. If there is none, checks the data of a sale with a complaint. Sends nothing to the chain. */
   judge(offerId: bigint): Promise<JudgeOutcome> {
-    const running = this.#running.get(offerId) ?? this.#judgeTwice(offerId).finally(() => this.#running.delete(offerId));
-    this.#running.set(offerId, running);
-    return running;
+    return this.#running.getOrInsertComputed(offerId, () => this.#judgeTwice(offerId).finally(() => this.#running.delete(offerId)));
   }
 
   /** Judges a sold offer and sends the verdict to the chain. @throws AppError `AUTHORITIES_WAITING` if too few judges agree so far */

@@ -71,8 +71,7 @@ async function readUses(openHome: ReadingHome, all: readonly SaleWork[]): Promis
       // An offer that is being prepared does not conflict with itself.
       if (lineage === undefined || !matchingVerdicts.includes(match.verdict) || offers.some((sale) => sourcesOf(sale).includes(datasetId)))
         return match;
-      const whole = wholeUses.get(datasetId) ?? jointUseOf(lineage);
-      wholeUses.set(datasetId, whole);
+      const whole = wholeUses.getOrInsertComputed(datasetId, () => jointUseOf(lineage));
       if (exclusiveConflict(whole, request, now) === null) return match;
       const conflict = exclusiveConflict(jointUseOf(requestedFootprint(lineage, columns, askedPeriod(requirement))), request, now);
       return conflict === null ? { ...match, onlyAsPart: true } : { verdict: conflict };

@@ -79,9 +79,7 @@ export class Matcher {
 
   /** Returns the matcher of an open home, the folder with the member's keys and data. Each home has a single matcher. */
   static of({ openHome, closing }: MemberContext): Matcher {
-    const matcher = matchers.get(openHome) ?? new Matcher(openHome, closing);
-    matchers.set(openHome, matcher);
-    return matcher;
+    return matchers.getOrInsertComputed(openHome, () => new Matcher(openHome, closing));
   }
 
   constructor(openHome: LocalHome, closing: AbortSignal, cellsMax = UNOPENED_CELLS_MAX) {
@@ -122,8 +120,7 @@ export class Matcher {
   async matches({ request, requirement }: KnownRequest, isOpened = false): Promise<(candidate: Candidate) => DatasetMatch> {
     if (testsRefusal(this.#openHome, requirement) !== null) return () => ({ verdict: 'unknown-tests', columns: [] });
     const cells = requirement.version === 2 ? Number.POSITIVE_INFINITY : this.#cellsMax;
-    const state = this.#matches.get(request.requestId) ?? { matches: [], mutex: createQueue(), budget: { cells }, waiting: [] };
-    this.#matches.set(request.requestId, state);
+    const state = this.#matches.getOrInsert(request.requestId, { matches: [], mutex: createQueue(), budget: { cells }, waiting: [] });
     const { matches, mutex, budget, waiting } = state;
     if (isOpened) budget.cells = Number.POSITIVE_INFINITY;
     const options = { ...this.#options, budget };
@@ -136,8 +133,7 @@ export class Matcher {
     const resumed = isOpened ? waiting.splice(0) : [];
     const tries = resumed.map((resume) => resume());
     for (const { datasetId, headings, columns } of this.#tables.slice(matches.length)) {
-      const match = matchers.get(headings) ?? matcherOf(requirement, columns);
-      matchers.set(headings, match);
+      const match = matchers.getOrInsertComputed(headings, () => matcherOf(requirement, columns));
       const ofFacts = match(columns);
       const awaitsTests = testsAsked(requirement).length > 0 && meetsConditions(ofFacts);
       // A dataset does not fit until its tests have passed, also if reading its cells fails.
@@ -174,8 +170,7 @@ export class Matcher {
 
   /** Caches {@link readKnownColumns}. Failures are not cached. */
   columnsOf(work: DatasetWork): Promise<KnownColumn[]> {
-    const known = this.#columns.get(work.datasetId) ?? readKnownColumns(this.#openHome, work, this.#options);
-    this.#columns.set(work.datasetId, known);
+    const known = this.#columns.getOrInsertComputed(work.datasetId, () => readKnownColumns(this.#openHome, work, this.#options));
     known.catch(() => this.#columns.delete(work.datasetId));
     return known;
   }

@@ -14,8 +14,7 @@ export function sampleReader(filesMax: number): (file: string) => Promise<Sample
   return async (file) => {
     const status = await stat(file).catch(() => null); // reading the file reports the error
     const key = `${status?.ctimeMs} ${status?.size} ${file}`;
-    const reading = known.get(key) ?? readSample(file);
-    known.set(key, reading);
+    const reading = known.getOrInsertComputed(key, () => readSample(file));
     for (const old of [...known.keys()].slice(0, -filesMax)) known.delete(old);
     return reading;
   };

@@ -54,8 +54,7 @@ export function addArtifactRoutes(app: FastifyInstance, artifactsFolder: string,
   app.get<{ Params: { sha256: string } }>('/v2/compact-keys/:sha256', async (request) => {
     const key = blobNameOf(request.params.sha256);
     if ((await artifacts.size(key)) === null) throw blobMissing();
-    const conversion = conversions.get(key) ?? queue(() => convert(key));
-    conversions.set(key, conversion);
+    const conversion = conversions.getOrInsertComputed(key, () => queue(() => convert(key)));
     const compact = await conversion;
     if (compact === null) throw blobMissing();
     return compact;

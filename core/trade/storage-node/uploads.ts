@@ -258,8 +258,7 @@ export class ProxyUploads {
   }
 
   #removeBlob(sha256: Hex): Promise<void> {
-    const removal = this.#removing.get(sha256) ?? this.#options.blobs.remove(sha256);
-    this.#removing.set(sha256, removal);
+    const removal = this.#removing.getOrInsertComputed(sha256, () => this.#options.blobs.remove(sha256));
     return removal.finally(() => this.#removing.delete(sha256));
   }
 
@@ -362,11 +361,9 @@ export class ProxyUploads {
   }
 
   #finish(upload: UploadRow): Promise<void> {
-    const running = this.#finishing.get(upload.id);
-    if (running !== undefined) return running;
-    const finishing = this.#checkAndStore(upload).finally(() => this.#finishing.delete(upload.id));
-    this.#finishing.set(upload.id, finishing);
-    return finishing;
+    return this.#finishing.getOrInsertComputed(upload.id, () =>
+      this.#checkAndStore(upload).finally(() => this.#finishing.delete(upload.id)),
+    );
   }
 
   /** If the proxy is checking the hash of this upload, waits until the check has ended. */

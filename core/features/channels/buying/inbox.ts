@@ -61,9 +61,8 @@ export class Inbox {
   charge({ nodes, bytes }: ListedSlot): void {
     const nowMs = this.#nowMs();
     for (const node of nodes) {
-      const allowance = this.#allowances.get(node) ?? new TokenBucket(ALLOWANCE);
+      const allowance = this.#allowances.getOrInsertComputed(node, () => new TokenBucket(ALLOWANCE));
       allowance.spend(Math.max(1, Math.ceil(bytes / 2 ** 20)), nowMs);
-      this.#allowances.set(node, allowance);
     }
   }
 

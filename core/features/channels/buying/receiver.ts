@@ -266,8 +266,7 @@ const grouped = new WeakMap<readonly ListedSlot[], Map<string, ListedSlot[]>>();
 
 /** All machines get the same list, so it is grouped only once. */
 function slotsByCustomer(slots: readonly ListedSlot[]): Map<string, ListedSlot[]> {
-  const groups =
-    grouped.get(slots) ?? Map.groupBy(slots, ({ kind, sender, recipient }) => (kind === 'acknowledgement' ? recipient : sender));
-  grouped.set(slots, groups);
-  return groups;
+  return grouped.getOrInsertComputed(slots, () =>
+    Map.groupBy(slots, ({ kind, sender, recipient }) => (kind === 'acknowledgement' ? recipient : sender)),
+  );
 }

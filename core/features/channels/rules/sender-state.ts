@@ -104,9 +104,7 @@ export class Receipts {
 const cachedReceipts = new WeakMap<SenderState, Receipts>();
 
 export function receiptsOf(state: SenderState): Receipts {
-  const receipts = cachedReceipts.get(state) ?? new Receipts(state);
-  cachedReceipts.set(state, receipts);
-  return receipts;
+  return cachedReceipts.getOrInsertComputed(state, () => new Receipts(state));
 }
 
 /** Notes an upload before it begins. `isNew` says that this revision was never uploaded before. */

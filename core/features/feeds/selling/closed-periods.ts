@@ -231,8 +231,7 @@ export class ClosedPeriods extends PeriodDocuments {
 
     const items: StockItem[] = [];
     const key = verdictKey({ ...listing, cadence });
-    const unfit = this.#unfit.get(key) ?? new Set();
-    this.#unfit.set(key, unfit);
+    const unfit = this.#unfit.getOrInsert(key, new Set());
     for (const period of this.#unboughtPeriods(bought)) {
       if (period > last || items.length >= count) break;
       const closed = period >= first && !unfit.has(period) && isDue(period) ? await this.get(period) : undefined;

@@ -116,7 +116,7 @@ async function* readBlocks(store: TableStore, stored: StoredFile, columns: reado
 
 /** Returns a function that finds a row's machine and period. It caches the last period, because consecutive rows usually share it. */
 function periodFinder({ cadence, fleet }: GrowingTarget): (block: Block, row: number) => MachinePeriod {
-  const keys = new Map<unknown, string>();
+  const keys = new Map<string, string>();
   let period = 0;
   let range = { fromMs: 0, toMs: 0 };
   return (block, row) => {
@@ -127,8 +127,7 @@ function periodFinder({ cadence, fleet }: GrowingTarget): (block: Block, row: nu
     }
     const name = fleet ? block[1]?.[row] : '';
     if (typeof name !== 'string' || period < 0) throw new RangeError('the row has no machine or no period');
-    if (!keys.has(name)) keys.set(name, machineKey(name));
-    return [keys.get(name) as string, period];
+    return [keys.getOrInsertComputed(name, machineKey), period];
   };
 }
 

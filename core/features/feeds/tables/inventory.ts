@@ -71,8 +71,7 @@ export class Inventory {
     this.#columns = columns;
     this.#noted = notedContents(note);
     this.#notedMs = this.checkedMs;
-    this.#verdicts = checkResultsByTable.get(location) ?? new Map();
-    checkResultsByTable.set(location, this.#verdicts);
+    this.#verdicts = checkResultsByTable.getOrInsert(location, new Map());
     for (const name of this.#verdicts.keys()) if (!listing.has(name)) this.#verdicts.delete(name);
   }
 

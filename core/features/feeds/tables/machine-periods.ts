@@ -12,12 +12,7 @@ export class MachinePeriods {
   readonly #sets = new Map<string, PeriodSet>();
 
   of(machine: string): PeriodSet {
-    let set = this.#sets.get(machine);
-    if (set === undefined) {
-      set = new PeriodSet();
-      this.#sets.set(machine, set);
-    }
-    return set;
+    return this.#sets.getOrInsertComputed(machine, () => new PeriodSet());
   }
 
   has([machine, period]: MachinePeriod): boolean {

@@ -48,9 +48,8 @@ export class Revisions {
   /** Records a revision, unless the same or a newer one is known. */
   raise([machine, period]: MachinePeriod, revision = 0, isEmpty = false): void {
     if (revision <= this.of([machine, period]).revision) return;
-    const revised = this.#byMachine.get(machine) ?? new PeriodMap<Revision>();
+    const revised = this.#byMachine.getOrInsertComputed(machine, () => new PeriodMap());
     revised.set({ first: period, count: 1, value: { revision, isEmpty } });
-    this.#byMachine.set(machine, revised);
     this.#unnoted.of(machine).add(period);
   }
 

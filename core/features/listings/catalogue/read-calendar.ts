@@ -23,8 +23,7 @@ const versionCaches = new WeakMap<TradingHome, Map<string, Version>>();
 export async function readCalendar(openHome: TradingHome, { listing: newest, secret }: KnownListing): Promise<Calendar> {
   if (newest.feed?.hours === undefined) return [];
   const { listingId } = newest;
-  const known = versionCaches.get(openHome) ?? new Map<string, Version>();
-  versionCaches.set(openHome, known);
+  const known = versionCaches.getOrInsert(openHome, new Map());
   if (known.size > VERSIONS_CACHED) known.clear();
 
   const numbers = Array.from({ length: newest.version - 1 }, (_, index) => index + 1);

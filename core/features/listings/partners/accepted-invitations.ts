@@ -81,8 +81,7 @@ const indexes = new WeakMap<readonly InvitationRecord[], Map<Hex | null, Invitat
 
 async function recordFor(openHome: LocalHome, id: Hex): Promise<InvitationRecord | undefined> {
   const records = await openHome.records(invitationDocument);
-  const index = indexes.get(records) ?? Map.groupBy(records, ({ askedWith }) => askedWith);
-  indexes.set(records, index);
+  const index = indexes.getOrInsertComputed(records, () => Map.groupBy(records, ({ askedWith }) => askedWith));
   return index.get(id)?.[0];
 }
 
@@ -94,9 +93,7 @@ const listingSets = new WeakMap<readonly InvitationRecord[], ReadonlySet<Hex>>()
  */
 export async function acceptedListings(openHome: LocalHome): Promise<ReadonlySet<Hex>> {
   const records = await openHome.records(invitationDocument);
-  const listings = listingSets.get(records) ?? new Set(records.map(({ share }) => share.listingId));
-  listingSets.set(records, listings);
-  return listings;
+  return listingSets.getOrInsertComputed(records, () => new Set(records.map(({ share }) => share.listingId)));
 }
 
 /**

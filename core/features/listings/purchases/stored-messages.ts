@@ -33,12 +33,10 @@ export function lastMessageMs(openHome: LocalHome, record: SubscribedFeed, { boo
 
 /** Returns the periods that a feed has sent. All subscriptions of the feed share the result, so each sees what another receives. */
 export function sentPeriodsOf(openHome: LocalHome, feed: ReceivedFeed): SentPeriods {
-  const byFeed = loaded.get(openHome) ?? new Map<string, SentPeriods>();
+  const byFeed = loaded.getOrInsert(openHome, new Map());
   const name = `${feed.buyer} ${feed.listingId}`;
   const idOf = (period: number, revision: number) => messageIdOf(feed, period, revision);
-  const sent = byFeed.get(name) ?? new SentPeriods(archiveOf(openHome.home).messages.runs(feed), idOf);
-  loaded.set(openHome, byFeed.set(name, sent));
-  return sent;
+  return byFeed.getOrInsertComputed(name, () => new SentPeriods(archiveOf(openHome.home).messages.runs(feed), idOf));
 }
 
 /** Returns the message with this id, or undefined for any other id, such as an offer's. */

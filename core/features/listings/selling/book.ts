@@ -210,8 +210,7 @@ function noteRequest(book: BookState, { words, ...request }: IndexedRequest): vo
   account.requests[at === -1 ? account.requests.length : at] = booked;
   account.requests.sort((left, right) => left.blockNumber - right.blockNumber);
   if (order.subscription === undefined) return;
-  const key = historyKey(order);
-  account.history.set(key, (account.history.get(key) ?? new Map()).set(request.requestId, booked));
+  account.history.getOrInsert(historyKey(order), new Map()).set(request.requestId, booked);
 }
 
 function noteOffer(book: BookState, tables: IndexTables, offer: IndexedOffer): void {
@@ -233,7 +232,7 @@ function noteOffer(book: BookState, tables: IndexTables, offer: IndexedOffer): v
   } else book.running.delete(offerId);
   if (state !== 'unsold') return;
   for (const key of share ? [buyer, shareAccount(listingId, share.id)] : [buyer])
-    book.unsold.set(key, (book.unsold.get(key) ?? new Map()).set(`${offerId} ${offer.dueAt}`, offer.dueAt));
+    book.unsold.getOrInsert(key, new Map()).set(`${offerId} ${offer.dueAt}`, offer.dueAt);
 }
 
 function noteSales(book: BookState, { request, state, periods: claimed }: SaleGroup): void {
@@ -249,14 +248,13 @@ function noteSales(book: BookState, { request, state, periods: claimed }: SaleGr
   const periods = claimed.filter((period) => period === null || offered?.has(period) !== false);
   // An entry without periods stands for a delivered dataset, so a key trade must not make one.
   if (share && (subscription === undefined || periods.some((period) => period !== null))) {
-    const sold = unrecorded.get(share.id) ?? new PeriodSet();
+    const sold = unrecorded.getOrInsertComputed(share.id, () => new PeriodSet());
     for (const period of periods) if (period !== null) sold.add(period);
-    unrecorded.set(share.id, sold);
   }
   for (const item of periods.map((period) => period ?? requestId)) {
     const isKeyTrade = share !== undefined && subscription !== undefined && item === requestId;
     if (isKeyTrade) keyed.add(share.id);
-    else if (share) shared.set(share.id, (shared.get(share.id) ?? new Set<number | Hex>()).add(item));
+    else if (share) shared.getOrInsertComputed(share.id, () => new Set()).add(item);
     account.bought.add(item);
     if (state !== 'paid' || account.paidFor.has(item)) continue;
     account.paidFor.add(item);

@@ -42,13 +42,11 @@ const admittedCache = new WeakMap<Listing, Admitted>();
 
 /** Returns the conditions that an order for this version may have (rule O2). */
 function admittedConditions(listing: Listing, poseidon: FieldHash): Admitted {
-  const cached = admittedCache.get(listing);
-  if (cached !== undefined) return cached;
   const hashOf = (conditions: Requirement) => requirementHash(encodeSlots(conditions), poseidon);
-  const tested = listing.tests && { requirementHash: hashOf(testedConditions(listing)), slots: testedSlotsOf(listing) };
-  const admitted = { requirementHash: hashOf(listing.conditions), tested };
-  admittedCache.set(listing, admitted);
-  return admitted;
+  return admittedCache.getOrInsertComputed(listing, () => ({
+    requirementHash: hashOf(listing.conditions),
+    tested: listing.tests && { requirementHash: hashOf(testedConditions(listing)), slots: testedSlotsOf(listing) },
+  }));
 }
 
 export async function listBuyers(openHome: LocalHome, stored: StoredListing, book: BookState, now: bigint): Promise<Buyer[]> {

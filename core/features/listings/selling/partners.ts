@@ -88,11 +88,10 @@ export function validClaim(openHome: LocalHome, stored: StoredListing, { buyer, 
   const share = sharesOf(stored).find(({ shareId }) => shareId === claim?.id);
   if (claim === undefined || share === undefined) return undefined;
   const { listingId, sealedData } = newestListing(stored);
-  if (!claimants.has(claim)) {
+  const claimant = claimants.getOrInsertComputed(claim, () => {
     const key = keyOfShare(openHome, stored, share.shareId);
-    claimants.set(claim, sealedData && !hasSignedKey(key, listingId, buyer, claim) ? null : claimantOf(key, buyer, claim));
-  }
-  const claimant = claimants.get(claim);
+    return sealedData && !hasSignedKey(key, listingId, buyer, claim) ? null : claimantOf(key, buyer, claim);
+  });
   return claimant ? { share, claimant, version, partnerKey: sealedData && claim.seal?.key } : undefined;
 }
 

@@ -44,8 +44,7 @@ export class Problems {
   /** Adds newer problems. If a reason exceeds its limit, its oldest problems are dropped. */
   merge(later: readonly Problem[]): void {
     for (const problem of later) {
-      const bySeries = this.#byCode.get(problem.code) ?? new Map<string | null, Problem>();
-      this.#byCode.set(problem.code, bySeries);
+      const bySeries = this.#byCode.getOrInsert(problem.code, new Map());
       const count = problem.count + (bySeries.get(problem.series)?.count ?? 0);
       bySeries.delete(problem.series);
       bySeries.set(problem.series, { ...problem, count });

@@ -192,7 +192,6 @@ const caches = new WeakMap<LocalHome, TradeCache>();
  * Returns the same array until a trade changes. @throws AppError `CHAIN_UNREACHABLE` if `readsChain` is set
  */
 export function ownTrades(openHome: ReadingHome, readsChain = true): Promise<readonly OwnTrade[]> {
-  const cache = caches.get(openHome) ?? new TradeCache(openHome);
-  caches.set(openHome, cache);
+  const cache = caches.getOrInsertComputed(openHome, () => new TradeCache(openHome));
   return cache.trades(readsChain && openHome.network.markets.length > 0);
 }

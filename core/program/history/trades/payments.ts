@@ -55,8 +55,7 @@ interface IndexedSide {
 async function payments(member: MemberContext, side: RoleName | undefined): Promise<{ paid: Payment[]; indexed: IndexedSide[] }> {
   const { openHome } = member;
   const { ended } = sortedTrades(member, await ownTrades(openHome));
-  const own = paymentsCache.get(ended) ?? paymentsIn(ended);
-  paymentsCache.set(ended, own);
+  const own = paymentsCache.getOrInsertComputed(ended, () => paymentsIn(ended));
 
   const older = await firstPayments(openHome);
   const large = await openHome.index.read((tables) => largeSellers(openHome, tables));

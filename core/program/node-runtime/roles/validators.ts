@@ -152,8 +152,7 @@ class Validators {
    * The key is cached, because `status()` reads the clock and the disk, which is too much work for every validator at each poll.
    */
   #keyOf(service: Running): string | undefined {
-    if (!this.#runningKeys.has(service)) this.#runningKeys.set(service, service.status?.().key);
-    return this.#runningKeys.get(service);
+    return this.#runningKeys.getOrInsertComputed(service, () => service.status?.().key);
   }
 
   #running(): Running[] {

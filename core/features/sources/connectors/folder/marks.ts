@@ -143,8 +143,6 @@ export class Marks {
 
   #shared(series: readonly string[]): readonly string[] {
     const key = series.join('\n');
-    const list = this.#lists.get(key) ?? series;
-    this.#lists.set(key, list);
-    return list;
+    return this.#lists.getOrInsert(key, series);
   }
 }

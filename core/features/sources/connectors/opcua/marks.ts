@@ -63,9 +63,7 @@ export class Marks {
   }
 
   of({ series: { name, origin } }: Variable): Mark {
-    const mark = this.#marks.get(origin) ?? { name, known: null, gaps: [] };
-    this.#marks.set(origin, mark);
-    return mark;
+    return this.#marks.getOrInsertComputed(origin, () => ({ name, known: null, gaps: [] }));
   }
 
   nameOf(origin: string): string | undefined {
