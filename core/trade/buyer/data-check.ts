@@ -8,25 +8,17 @@ import { fromHex, type Hex } from '../../base/bytes.ts';
 import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
 import { TOO_LARGE } from '../../dataset/table/size-limit.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
-import { loadPoseidon } from '../../platform/proving/poseidon.ts';
 import { transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
 import type { TableKey } from '../../platform/tables/payload-file.ts';
 import { hasReceived } from '../../platform/tables/received-files.ts';
-import { readPublishedMapping } from '../../proofs/conditions/column-mapping.ts';
 import { isAsPreviewed } from '../market/previews/previews.ts';
-import { verifiedRequirement } from '../market/requests/published-requests.ts';
+import { conditionsOf } from '../market/requests/published-requests.ts';
 import { statedIn } from '../rules/offer-description.ts';
 import type { Refusal, StoredSale } from '../rules/purchase-workflow.ts';
 import type { SaleFacts } from '../rules/seals/sale-facts.ts';
 import { checkDeliveredTests } from './offered-tests.ts';
 import { loadOrigin, saveOrigin, savePositions } from './origin.ts';
 import type { BuyerPolicy } from './policy.ts';
-
-/** Returns a sale's conditions and its offered columns. Each is null if its text does not match its hash. */
-export async function conditionsOf({ requestText, requirementHash, offerText, answer }: SaleFacts) {
-  const requirement = await verifiedRequirement({ words: requestText, requirementHash: BigInt(requirementHash) });
-  return { requirement, mapping: requirement && readPublishedMapping(offerText, requirement, BigInt(answer), await loadPoseidon()) };
-}
 
 /** Decrypts, checks and stores the data of a sale. Returns null if it passes. A damaged file or a full disk causes an error instead. */
 export async function checkData(
@@ -48,10 +40,9 @@ export async function checkData(
   const opening = await policy.open(offerText, owner);
   if ('reason' in opening) return { reason: opening.reason, mayComplain: false };
   const origin = { ...opening.origin, owner, requestId, datasetId, stated: statedIn(offerText) };
-  const { requirement, mapping } = await conditionsOf(facts);
+  const { requirement, mapping, asked } = await conditionsOf(facts);
 
   if (!wasReceived) {
-    const asked = requirement && mapping && { requirement, positions: mapping.columns.map(({ position }) => position) };
     await saveOrigin(openHome, offerId, origin);
     await savePositions(openHome, offerId, asked?.positions ?? null);
     const bound = sale.bound === undefined ? policy.bound : (sale.bound ?? undefined);

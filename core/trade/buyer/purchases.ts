@@ -24,7 +24,7 @@ import type { Offered } from '../../proofs/conditions/as-requested.ts';
 import { hasTests } from '../../proofs/conditions/requirement.ts';
 import { requireAgreed } from '../datasets/terms-of-use.ts';
 import { requireJudges } from '../market/judge-check.ts';
-import { requestOfPurchase, requirePublishedRequest } from '../market/requests/published-requests.ts';
+import { conditionsOf, requestOfPurchase, requirePublishedRequest } from '../market/requests/published-requests.ts';
 import { requireFreeElsewhere } from '../rules/exclusivity.ts';
 import {
   type BoughtPorts,
@@ -39,7 +39,7 @@ import { readSaleFacts, type SaleFacts } from '../rules/seals/sale-facts.ts';
 import { requireStatedPrice } from '../rules/stated-price.ts';
 import { dropCiphertexts, isFinished } from './bought-ciphertexts.ts';
 import { sendComplaint } from './complaints.ts';
-import { checkData, conditionsOf, requireSameData } from './data-check.ts';
+import { checkData, requireSameData } from './data-check.ts';
 import { requireOfferedTests } from './offered-tests.ts';
 import { requireOfferAsRead } from './offers-read.ts';
 import { provedPositions } from './origin.ts';

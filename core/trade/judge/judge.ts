@@ -25,23 +25,20 @@ import { decodeIdentityKey } from '../../crypto/scheme-encodings.ts';
 import { ProxyClient } from '../../platform/clients/proxy.ts';
 import type { RequestSigner } from '../../platform/http/request-signature.ts';
 import type { ServiceLog } from '../../platform/http/server/http-service.ts';
-import { loadPoseidon } from '../../platform/proving/poseidon.ts';
 import { notJudged } from '../../platform/rules/authorities/judges.ts';
 import type { ChainDataRecord } from '../../platform/rules/chain/chain-reader.ts';
 import type { TradeOffer } from '../../platform/rules/market/market.ts';
 import type { Markets } from '../../platform/rules/market/markets.ts';
 import type { Judgement, JudgeOutcome } from '../../platform/rules/market/messages.ts';
-import { bindingClaimIn, type PreviewClaim } from '../../platform/rules/market/preview-claim.ts';
+import { bindingClaimIn } from '../../platform/rules/market/preview-claim.ts';
 import { downloadTimeoutMs } from '../../platform/rules/messages/proxy-messages.ts';
 import type { NetworkAuthority, NetworkProxy } from '../../platform/rules/network/network-file.ts';
 import { holdersOf } from '../../platform/rules/network/network-proxies.ts';
 import type { ServiceScheduler } from '../../platform/scheduler/service-scheduler.ts';
-import { type ColumnMapping, readPublishedMapping } from '../../proofs/conditions/column-mapping.ts';
-import { readPublishedRequirement } from '../../proofs/conditions/encoding.ts';
 import { promisesTests } from '../../proofs/quality/promise.ts';
+import { conditionsOf } from '../market/requests/published-requests.ts';
 import { TESTS_WITHOUT_COLUMNS } from '../rules/failed-tests.ts';
 import { type RecordDeployment, readHeader } from '../rules/header-check.ts';
-import type { SaleFacts } from '../rules/seals/sale-facts.ts';
 import type { Complaints, StoredComplaint } from './complaints.ts';
 import type { JudgePolicy } from './policy.ts';
 import type { JudgedSale } from './sale-check.ts';
@@ -77,20 +74,6 @@ const POLL_MS = 10 * 60 * 1000;
 const OWNERS_AT_ONCE = 4;
 /** The memory limit of the thread that parses untrusted data. */
 export const JUDGE_LIMITS = { maxOldGenerationSizeMb: 1024 };
-
-/**
- * What an offer promises besides its dataset. `asked` holds the request's conditions and the positions of the offered columns.
- * `claims` holds what the policy has read in the offer.
- */
-interface OfferPromises {
-  readonly asked: JudgedSale['expected']['asked'];
-  /** Whether the offer promises the quality tests and further columns of its request. */
-  readonly hasTests: boolean;
-  /** How the offer describes its columns. It is null if `asked` is. */
-  readonly mapping: ColumnMapping | null;
-  readonly preview: PreviewClaim | null;
-  readonly claims: unknown;
-}
 
 export class Judge {
   readonly #options: JudgeOptions;
@@ -214,10 +197,15 @@ export class Judge {
     if (stored !== undefined) return stored;
     if ((await access.toJudge([await this.#offer(offerId)])).length === 0) throw notJudged();
     if (complaint === undefined) return 'waiting';
-    const promised = await this.#promisedIn(complaint.facts);
-    if (promised.hasTests && promised.asked === null) return { ok: false, step: 4, reason: TESTS_WITHOUT_COLUMNS };
-    const first = await this.#judgeOnce(complaint, promised);
-    const second = first.ok ? first : await this.#judgeOnce(complaint, promised);
+    const { facts } = complaint;
+    const { requirement, mapping, asked } = await conditionsOf(facts);
+    const hasTests = requirement !== null && promisesTests(requirement, facts.requestText, facts.offerText);
+    // Unless the offer promises tests, the owner is not blamed for a text that differs from its hash, because the buyer could see the
+    // mismatch before buying.
+    if (hasTests && asked === null) return { ok: false, step: 4, reason: TESTS_WITHOUT_COLUMNS };
+    const check = () => this.#judgeOnce(complaint, asked, hasTests ? mapping : null);
+    const first = await check();
+    const second = first.ok ? first : await check();
     if (first.ok || second.ok || second.step === first.step) return second;
     throw new Error(`the two checks disagree: the first failed at step ${first.step}, the second at step ${second.step}`);
   }
@@ -225,7 +213,8 @@ export class Judge {
   /** Checks a sale against the facts that were stored with its complaint, and reads nothing from the chain. */
   async #judgeOnce(
     { complaint, facts, market }: StoredComplaint,
-    { asked, hasTests, mapping, preview, claims }: OfferPromises,
+    asked: JudgedSale['expected']['asked'],
+    promised: JudgedSale['promised'],
   ): Promise<Judgement> {
     const { engine, parameters, policy, trade, folder } = this.#options;
     const { chainId, contract: dataRecords } = parseIdentity(facts.identity);
@@ -248,28 +237,13 @@ export class Judge {
         folder: join(workFolder, 'table'),
         key: { key, label: fileLabelOf(context), innerKey: complaint.innerKey === null ? undefined : fromHex(complaint.innerKey) },
         expected: { datasetId, datasetRoot, asked, origin: { owner, sealedFor: null } },
-        promised: hasTests ? mapping : null,
-        preview,
-        claims,
+        promised,
+        preview: bindingClaimIn(facts.offerText),
+        claims: policy.claimsIn(facts.offerText),
       });
     } finally {
       await rm(workFolder, { recursive: true, force: true });
     }
-  }
-
-  /**
-   * Reads what an offer promises from the published JSON of the request and of the offer (`words`).
-   * `answer` is the hash of the offered columns. `asked` is null if either JSON text does not match its hash on the chain.
-   * Unless the offer promises tests, the judge does not blame the owner for that, because the buyer could see the mismatch before buying.
-   */
-  async #promisedIn({ requestText, requirementHash, offerText: words, answer }: SaleFacts): Promise<OfferPromises> {
-    const { policy } = this.#options;
-    const hash = await loadPoseidon();
-    const requirement = readPublishedRequirement(requestText, BigInt(requirementHash), hash);
-    const mapping = requirement === null ? null : readPublishedMapping(words, requirement, BigInt(answer), hash);
-    const asked = requirement && mapping && { requirement, positions: mapping.columns.map(({ position }) => position) };
-    const hasTests = requirement !== null && promisesTests(requirement, requestText, words);
-    return { asked, hasTests, mapping, preview: bindingClaimIn(words), claims: policy.claimsIn(words) };
   }
 
   async #inThread(script: URL, data: JudgedSale): Promise<Judgement> {

@@ -12,10 +12,12 @@ import { loadPoseidon } from '../../../platform/proving/poseidon.ts';
 import { noContract } from '../../../platform/rules/chain/chain.ts';
 import type { IndexedRequest } from '../../../platform/rules/chain/chain-index.ts';
 import type { TradeRequest } from '../../../platform/rules/market/market.ts';
+import { readPublishedMapping } from '../../../proofs/conditions/column-mapping.ts';
 import { encodeSlots, requirementHash as hashOfSlots, readPublishedRequirement } from '../../../proofs/conditions/encoding.ts';
 import { tradeRequestId } from '../../../proofs/conditions/identifiers.ts';
 import { needsNewerVersion, type Requirement } from '../../../proofs/conditions/requirement.ts';
 import { type RequestWork, requestDocument, requirementOf } from '../../rules/request-workflow.ts';
+import type { SaleFacts } from '../../rules/seals/sale-facts.ts';
 
 /** A request on the chain, with its decoded conditions. */
 export interface KnownRequest {
@@ -132,6 +134,17 @@ export async function verifiedRequirement({
   if (verificationCache.size >= CHECKED_MAX) verificationCache.delete(verificationCache.keys().next().value as string);
   verificationCache.set(key, requirement);
   return requirement;
+}
+
+/**
+ * Reads a sale's conditions and its offered columns, for the buyer and the judge. Each is null if its text does not match its hash.
+ * `asked` holds the conditions with the positions of those columns.
+ */
+export async function conditionsOf({ requestText, requirementHash, offerText, answer }: SaleFacts) {
+  const requirement = await verifiedRequirement({ words: requestText, requirementHash: BigInt(requirementHash) });
+  const mapping = requirement && readPublishedMapping(offerText, requirement, BigInt(answer), await loadPoseidon());
+  const asked = requirement && mapping && { requirement, positions: mapping.columns.map(({ position }) => position) };
+  return { requirement, mapping, asked };
 }
 
 /** A request with the result of {@link verifiedRequirement}. */

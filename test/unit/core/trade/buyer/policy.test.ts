@@ -14,11 +14,13 @@ import type { BuyerPolicy, ChooseBuyerPolicy, Opening } from '../../../../../cor
 import { advanceBoughtWork } from '../../../../../core/trade/buyer/purchases.ts';
 import { type BoughtWork, boughtDocument, type StoredSale } from '../../../../../core/trade/rules/purchase-workflow.ts';
 
-vi.mock('../../../../../core/platform/proving/poseidon.ts', () => ({ loadPoseidon: async () => undefined }));
-vi.mock('../../../../../core/proofs/conditions/column-mapping.ts', () => ({ readPublishedMapping: () => ({ columns: [] }) }));
 vi.mock('../../../../../core/trade/market/requests/published-requests.ts', () => ({
   requirePublishedRequest: async () => ({ request: { words: 'request', market: address, price: 1n }, requirement: { slots: [] } }),
-  verifiedRequirement: async () => ({ slots: [] }),
+  conditionsOf: async () => ({
+    requirement: { slots: [] },
+    mapping: { columns: [] },
+    asked: { requirement: { slots: [] }, positions: [] },
+  }),
 }));
 
 const root = mkdtempSync(join(tmpdir(), 'vouchsafe-buyer-policy-'));
