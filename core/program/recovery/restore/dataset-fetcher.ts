@@ -6,7 +6,6 @@
 
 import { AppError } from '../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
-import { DecodeError } from '../../../base/codec.ts';
 import { listed, type Sentence, say, verbatim } from '../../../base/sentence.ts';
 import { createKeyedQueue } from '../../../base/task-queue.ts';
 import { decodeSourceContext } from '../../../crypto/context.ts';
@@ -23,7 +22,6 @@ import { type ChainHistory, createChainHistory, type RecordedDataset } from '../
 import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import type { ChainDataRecord } from '../../../platform/rules/chain/chain-reader.ts';
 import { type Keyed, notRestorable, type Restored } from '../../../platform/rules/documents/restored.ts';
-import type { CheckedSeal } from '../../../platform/rules/market/sealed-payload.ts';
 import { sealPurposeSchema } from '../../../platform/rules/market/sealed-payload.ts';
 import { downloadFromFastest } from '../../../platform/rules/messages/fastest-download.ts';
 import { everyProxy } from '../../../platform/rules/network/network-proxies.ts';
@@ -44,15 +42,8 @@ import {
   type ReadyDataset,
 } from '../../../trade/rules/datasets/dataset-record.ts';
 import { datasetIdentity } from '../../../trade/rules/datasets/dataset-workflow.ts';
+import { readHeader } from '../../../trade/rules/header-check.ts';
 import { innerKeyOf } from '../../../trade/rules/seals/inner-key.ts';
-
-interface FolderDescription {
-  readonly isConverted: boolean;
-  readonly seed: Hex | null;
-  readonly fileName: string | undefined;
-  readonly isOriginalPrivate: boolean;
-  readonly seal?: CheckedSeal | undefined;
-}
 
 interface FetchOptions {
   readonly signal?: AbortSignal | undefined;
@@ -160,7 +151,7 @@ export class DatasetFetcher {
       state: 'ready',
       datasetId,
       salt,
-      name: (known?.name ?? found.fileName ?? (await this.#nameOf(datasetId))).slice(0, 200),
+      name: (known?.name ?? found.original?.name ?? (await this.#nameOf(datasetId))).slice(0, 200),
       pseudonymIndex: keys.index,
       owner,
       seed,
@@ -188,11 +179,9 @@ export class DatasetFetcher {
   }
 
   /** Reads the description of a dataset from the dataset's folder. Returns undefined if there is no description. */
-  async #describeFolder(datasetId: Hex): Promise<FolderDescription | undefined> {
+  async #describeFolder(datasetId: Hex) {
     const tables = await this.#openHome.tables;
-    if (!holdsTable(tables.ownFolder(datasetId))) return undefined;
-    const { seed, original, isOriginalPrivate, seal, isConverted } = await tables.document(datasetId);
-    return { isConverted: isConverted === true, seed, fileName: original?.name, isOriginalPrivate: isOriginalPrivate === true, seal };
+    return holdsTable(tables.ownFolder(datasetId)) ? tables.document(datasetId) : undefined;
   }
 
   /** A draft in a backup of 0.7.0 or earlier may have been published later with its original file. */
@@ -212,15 +201,13 @@ export class DatasetFetcher {
    * Fetches the dataset's header (its encrypted key), whose hash is recorded on the chain.
    * Asks one proxy after another, until a proxy returns that header.
    */
-  async #fetchHeader(keys: PseudonymKeys, { headerHash: recorded }: ChainDataRecord): Promise<{ header: Uint8Array; context: Uint8Array }> {
-    const { engine } = this.#openHome;
+  async #fetchHeader(keys: PseudonymKeys, record: ChainDataRecord): Promise<{ header: Uint8Array; context: Uint8Array }> {
+    const { engine, network } = this.#openHome;
+    const deployment = { chainId: BigInt(network.chain.chainId), dataRecords: network.contracts.dataRecords };
     return this.#fromProxies(keys, async (proxy, number) => {
-      const stored = await proxy.getHeader(recorded);
-      try {
-        if (toHex(headerHash(engine, decodeSourceContext(stored.context), decodeHeader(engine, stored.header))) === recorded) return stored;
-      } catch (error) {
-        if (!(error instanceof DecodeError)) throw error;
-      }
+      const stored = await proxy.getHeader(record.headerHash);
+      const encoded = { header: toHex(stored.header), context: toHex(stored.context) };
+      if (readHeader(engine, deployment, record, encoded).kind !== 'other') return stored;
       throw notRestorable(say`The header from storage node ${number} is not the recorded one.`);
     });
   }
