@@ -18,7 +18,7 @@ import { deleteSummaries } from '../../platform/tables/viewer/summaries.ts';
 import { dropCiphertexts } from '../../trade/buyer/bought-ciphertexts.ts';
 import { loadPurchase } from '../../trade/buyer/purchases.ts';
 import type { OfferView } from '../../trade/operations/offers.ts';
-import { labelDocument } from './labels.ts';
+import { labelDocument, nothingReceived } from './labels.ts';
 
 /** Deletes all data of an ended purchase. Safe to repeat. @throws AppError `PURCHASE_NOT_ENDED`, `PURCHASE_NOT_RECEIVED` */
 export async function deleteReceived(
@@ -26,12 +26,7 @@ export async function deleteReceived(
   { offerId, side, workState, ...offer }: Pick<OfferView, 'offerId' | 'side' | 'workState' | 'datasetId'>,
 ): Promise<void> {
   const datasetId = offer.datasetId as Hex;
-  if (side !== 'consumer' || (workState !== 'ended' && !hasReceived(openHome, offerId)))
-    throw new AppError('PURCHASE_NOT_RECEIVED', {
-      what: 'This computer has received no data for this offer.',
-      consequence: 'Nothing was deleted.',
-      remedy: 'Look up the id in the list, and try again.',
-    });
+  if (side !== 'consumer' || (workState !== 'ended' && !hasReceived(openHome, offerId))) throw nothingReceived(say`Nothing was deleted.`);
   if (workState !== 'ended')
     throw new AppError('PURCHASE_NOT_ENDED', {
       what: 'This purchase has not ended yet.',

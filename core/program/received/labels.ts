@@ -1,6 +1,8 @@
 /** A buyer's own names and tags for received data. They follow the rules for datasets, and never leave the home. Works offline. */
+
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
 import { createKeyedQueue } from '../../base/task-queue.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
@@ -24,16 +26,19 @@ export async function purchaseTags(openHome: LocalHome): Promise<string[]> {
 export function changeLabel(openHome: LocalHome, request: RequestOf<'received.label'>): Promise<ResponseOf<'received.label'>> {
   const { offerId } = request;
   return mutexOf(openHome, async () => {
-    if (!hasReceived(openHome, offerId))
-      throw new AppError('PURCHASE_NOT_RECEIVED', {
-        what: 'This computer has received no data for this offer.',
-        consequence: 'Nothing was changed.',
-        remedy: 'Look up the id in the list, and try again.',
-      });
+    if (!hasReceived(openHome, offerId)) throw nothingReceived(say`Nothing was changed.`);
     const before = await openHome.record(labelDocument(offerId));
     const title = request.title === undefined ? before?.title : readName(request.title);
     const tags = tagsAfter(title ?? offerId, before?.tags ?? [], request, await purchaseTags(openHome));
     await openHome.documents.save(labelDocument(offerId), { version: 1, offerId, title, tags });
     return { title, tags };
+  });
+}
+
+export function nothingReceived(consequence: Sentence): AppError {
+  return new AppError('PURCHASE_NOT_RECEIVED', {
+    what: 'This computer has received no data for this offer.',
+    consequence,
+    remedy: 'Look up the id in the list, and try again.',
   });
 }

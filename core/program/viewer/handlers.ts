@@ -4,8 +4,8 @@
  * precomputes the summaries (readings aggregated over longer intervals) from which zoomed-out charts are drawn (docs/spec/datasets.md).
  */
 
-import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
 import type { OpenFeeds } from '../../features/feeds/selling/feeds.ts';
 import { feedPeriod, feedPeriods, feedViewer } from '../../features/feeds/selling/viewer.ts';
 import { subscriptionsOf } from '../../features/fleets/maker/machines.ts';
@@ -38,6 +38,7 @@ import { FAN_OUT } from '../../platform/tables/viewer/tree.ts';
 import { PATIENCE_MS, rangeOf, Viewer, type ViewerMethod } from '../../platform/tables/viewer/viewer.ts';
 import { requireDataset } from '../../trade/datasets/datasets.ts';
 import { requireNotDeleted } from '../received/deletion.ts';
+import { nothingReceived } from '../received/labels.ts';
 
 interface Features {
   sources(): Promise<Sources>;
@@ -153,9 +154,5 @@ export async function folderOf(openHome: LocalHome, { kind, id }: ViewerSubject)
   if (kind === 'dataset') return openHome.folders.ownFiles((await requireDataset(openHome, id as Hex)).datasetId);
   if (hasReceived(openHome, id)) return openHome.folders.receivedFiles(id);
   await requireNotDeleted(openHome, id);
-  throw new AppError('PURCHASE_NOT_RECEIVED', {
-    what: 'This computer has received no data for this offer.',
-    consequence: 'Nothing was read.',
-    remedy: 'Look up the id in the list, and try again.',
-  });
+  throw nothingReceived(say`Nothing was read.`);
 }

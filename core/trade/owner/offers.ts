@@ -6,7 +6,7 @@
 
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
-import { type Sentence, say } from '../../base/sentence.ts';
+import { say } from '../../base/sentence.ts';
 import type { Commitment } from '../../dataset/table/commitment.ts';
 import { isNoPart } from '../../dataset/table/cut-plan.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
@@ -49,7 +49,7 @@ import { innerKeyOf } from '../rules/seals/inner-key.ts';
 import { recipientOf, requestHashOf, requireKey } from '../rules/seals/recipient.ts';
 import { saleFactsOf, withSeal } from '../rules/seals/sale-facts.ts';
 import { guardedOutbox, type OfferedReadings, requireNoExclusiveConflict } from './exclusive-offers.ts';
-import { isOfferSent, requireCoins, requireOpenRequest, requireStillPossible } from './offer-checks.ts';
+import { isOfferSent, notMetError, requireCoins, requireOpenRequest, requireStillPossible } from './offer-checks.ts';
 import type { OwnerPolicy, SalePolicy } from './policy.ts';
 import { requireKnownTests, requirePromiseHolds, testChains, withEnoughReadings } from './quality-tests.ts';
 import { needsTag, noteRecipient, requireSameRequest, requireSealable } from './recipients.ts';
@@ -159,14 +159,6 @@ export async function requireOfferable(
     await whileOnline(() => requireNoExclusiveConflict(openHome, request, offered, acceptOverlap), undefined);
   if (isSent === false) await whileOnline(() => requireCoins(openHome, request, owner), undefined);
   return slots.map(({ position }) => position as number);
-}
-
-export function notMetError(doubt?: Sentence | null): AppError {
-  return new AppError('OFFER_NOT_MET', {
-    what: doubt ?? say`The data does not meet the request.`,
-    consequence: 'Nothing was proved, offered or sent.',
-    remedy: 'Check which condition fails. Choose other columns, other data or another request.',
-  });
 }
 
 /** Loads the record of an offer. Returns undefined if there is none, or if the offer ended unsold and can be made again. */

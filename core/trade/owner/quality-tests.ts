@@ -6,7 +6,7 @@
 
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
-import { type Sentence, say } from '../../base/sentence.ts';
+import { say } from '../../base/sentence.ts';
 import type { ColumnCommitment } from '../../dataset/table/commitment.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import type { LocalHome, TradingHome } from '../../platform/member/home/ports.ts';
@@ -27,6 +27,7 @@ import type { KnownRequest } from '../market/requests/published-requests.ts';
 import type { ReadyDataset } from '../rules/datasets/dataset-record.ts';
 import { falseColumnWarning } from '../rules/failed-tests.ts';
 import type { SaleWork } from '../rules/sale-record.ts';
+import { notMetError } from './offer-checks.ts';
 
 /** A suggested part has at least this many readings, unless the buyer has chosen a minimum. */
 const PART_READINGS_MIN = 30;
@@ -88,21 +89,13 @@ export async function requirePromiseHolds(
     const tables = await openHome.tables;
     const mapping = columnMappingOf((await tables.document(datasetId)).columns, positions);
     const [falseColumn] = await tables.falseColumns(datasetId, requirement, mapping, options);
-    if (falseColumn !== undefined) throw falsePromise(falseColumnWarning(requirement, falseColumn));
+    if (falseColumn !== undefined) throw notMetError(falseColumnWarning(requirement, falseColumn));
   }
   const asked = testsAsked(requirement);
   if (asked.length === 0) return;
   const results = await (await openHome.tables).evaluateTests(datasetId, requirement, positions, null, options);
   const failed = asked[firstFailed(results) ?? -1];
-  if (failed) throw falsePromise(say`The data fails this quality test: ${describeTest(failed.test, failed.unit, requirement.slots)}.`);
-}
-
-function falsePromise(what: Sentence): AppError {
-  return new AppError('OFFER_NOT_MET', {
-    what,
-    consequence: 'Nothing was proved, offered or sent.',
-    remedy: 'Check which condition fails. Choose other columns, other data or another request.',
-  });
+  if (failed) throw notMetError(say`The data fails this quality test: ${describeTest(failed.test, failed.unit, requirement.slots)}.`);
 }
 
 /** Returns a chain of proofs for each test that the request wants proved. Equal tests of one column share a chain. */

@@ -10,7 +10,7 @@ import { z } from 'zod';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import { type Sentence, say, sentenceOf } from '../../../base/sentence.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
 import { createKeyedQueue } from '../../../base/task-queue.ts';
 import type { PreviewLevel } from '../../../dataset/table/preview-shape.ts';
 import type { OpenHome } from '../../../platform/member/home/open-home.ts';
@@ -24,6 +24,7 @@ import { documentFamily } from '../../../platform/rules/documents/documents.ts';
 import { listingIdOf } from '../../../platform/rules/seals/derived.ts';
 import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../../proofs/conditions/requirement.ts';
 import { uploadTerms } from '../../../trade/datasets/terms-of-use.ts';
+import { notSentError } from '../../../trade/market/catalogue/entries.ts';
 import { claimOf, ownPreview, savePreviewSent } from '../../../trade/market/previews/previews.ts';
 import { periodAt } from '../../periods/rules/periods.ts';
 import { type KnownListing, newestCopies, newestListings, unknownListing } from '../catalogue/read-listings.ts';
@@ -426,19 +427,11 @@ export async function sendListing(openHome: TradingHome, listingId: Hex): Promis
         });
       if (claim && box) await putListingPreview(node, listingId, claim.hash, box);
     });
-    if (failure !== undefined) throw notSentError(failure);
+    if (failure !== undefined) throw notSentError(failure, sentLater);
 
     for (const name of await documents.list(previewDocument(listingId).name))
       if (name !== currentPreview?.name) await documents.remove({ name });
     return { ...stored, sent: { version: listing.version, market } };
-  });
-}
-
-function notSentError(failure: AppError): AppError {
-  return new AppError('STORAGE_NODES_TOO_FEW', {
-    what: say`Too few storage nodes accepted the change. ${sentenceOf(failure.sentences.what)}`,
-    consequence: sentLater,
-    remedy: failure.sentences.remedy,
   });
 }
 

@@ -7,7 +7,7 @@
 
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import { say, sentenceOf } from '../../../base/sentence.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
 import { visibleText } from '../../../base/visible-text.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../../platform/member/home/ports.ts';
 import { catalogueSources, sendToProxies } from '../../../platform/member/home/storage-nodes.ts';
@@ -142,10 +142,10 @@ async function replaceEntry(openHome: TradingHome, dataset: OwnedDataset, words:
   const entry = signEntry(openHome.keysOf(pseudonymIndex).account, sources.deployment, { datasetId, serial, words });
 
   const failure = await sendToProxies(sources, (proxy) => proxy.putEntry(entry));
-  if (failure !== undefined)
-    throw new AppError('STORAGE_NODES_TOO_FEW', {
-      what: say`Too few storage nodes accepted the change. ${sentenceOf(failure.sentences.what)}`,
-      consequence: 'Some members may see the change, and others may not.',
-      remedy: failure.sentences.remedy,
-    });
+  if (failure !== undefined) throw notSentError(failure, say`Some members may see the change, and others may not.`);
+}
+
+export function notSentError(failure: AppError, consequence: Sentence): AppError {
+  const what = say`Too few storage nodes accepted the change. ${failure.sentences.what}`;
+  return new AppError('STORAGE_NODES_TOO_FEW', { what, consequence, remedy: failure.sentences.remedy });
 }
