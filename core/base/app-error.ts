@@ -47,6 +47,11 @@ export function isAppError(error: unknown, code?: ErrorCode): error is AppError 
   return error instanceof AppError && (code === undefined || error.code === code);
 }
 
+/** For `catch`, where an operating error is reported elsewhere. Rethrows any other error. */
+export function ignoreAppError(error: unknown): undefined {
+  if (!isAppError(error)) throw error;
+}
+
 /**
  * Corrects the error of an action that failed after its first lasting effect, such as a sent transaction. The code that threw the error
  * did not know about that effect. `consequence` replaces the error's own, and `nextStep` follows its remedy. Other errors stay unchanged.

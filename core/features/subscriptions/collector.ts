@@ -7,7 +7,7 @@
 
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { type AppError, isAppError } from '../../base/app-error.ts';
+import { type AppError, ignoreAppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { type LocalizedText, say, sentenceOf } from '../../base/sentence.ts';
 import type { ReadingHome } from '../../platform/member/home/ports.ts';
@@ -147,12 +147,8 @@ export class Collector implements TableWriter {
     const watched = await this.#follow(record);
     if (!watched?.target.replacesPeriods) return false;
     const { target, watcher } = watched;
-    try {
-      if (watcher.isAppendOnly === undefined) await watcher.holdings(this, target, [], this.#member.closing);
-    } catch (error) {
-      // The next fill gets the same error, and shows it.
-      if (!isAppError(error)) throw error;
-    }
+    // The next fill gets the same error, and shows it.
+    if (watcher.isAppendOnly === undefined) await watcher.holdings(this, target, [], this.#member.closing).catch(ignoreAppError);
     return !watcher.isAppendOnly;
   }
 

@@ -1,5 +1,5 @@
 /** Reads the number of rows and the period of a dataset for lists. A table never changes, so each is read only once. */
-import { isAppError } from '../../base/app-error.ts';
+import { ignoreAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import { readTableDocument } from '../../platform/tables/table-folder.ts';
@@ -11,12 +11,9 @@ function cachedFact<Fact>(read: (openHome: LocalHome, datasetId: Hex) => Promise
   const caches = new WeakMap<LocalHome, Map<Hex, Fact>>();
   return async (openHome: LocalHome, datasetId: Hex): Promise<Fact | null> => {
     const known = caches.getOrInsert(openHome, new Map());
-    try {
-      if (!known.has(datasetId)) known.set(datasetId, await read(openHome, datasetId));
-    } catch (error) {
-      if (!isAppError(error)) throw error;
-    }
-    return known.get(datasetId) ?? null;
+    const fact = known.has(datasetId) ? known.get(datasetId) : await read(openHome, datasetId).catch(ignoreAppError);
+    if (fact !== undefined) known.set(datasetId, fact);
+    return fact ?? null;
   };
 }
 

@@ -7,7 +7,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { AppError, isAppError } from '../../../base/app-error.ts';
+import { AppError, ignoreAppError, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
@@ -385,14 +385,9 @@ function withStrictest(listing: Listing, ...versions: readonly Listing[]): Listi
  * @throws AppError `LISTING_UNKNOWN`
  */
 export async function currentListing(openHome: OpenHome, listingId: Hex): Promise<Listing> {
-  const adopted = (stored: StoredListing) =>
-    rebase(openHome, stored).catch((error: unknown) => {
-      // The error can be ignored here, because sending the change asks the nodes again and reports it.
-      if (isAppError(error)) return stored;
-      throw error;
-    });
-  const current = await change(openHome, listingId, adopted);
-  return newestListing(current);
+  // The error can be ignored here, because sending the change asks the nodes again and reports it.
+  const adopted = async (stored: StoredListing) => (await rebase(openHome, stored).catch(ignoreAppError)) ?? stored;
+  return newestListing(await change(openHome, listingId, adopted));
 }
 
 /** Adopts the versions that only the nodes have, and sends those that they lack. @throws AppError `STORAGE_NODES_TOO_FEW`, `CATALOGUE_*` */

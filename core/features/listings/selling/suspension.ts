@@ -3,7 +3,7 @@
  * catalogue, but answers no order until its owner has decided how it continues.
  */
 
-import { AppError, isAppError } from '../../../base/app-error.ts';
+import { AppError, ignoreAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { corrects, correctsPeriod } from '../../../dataset/table/changes.ts';
@@ -53,10 +53,6 @@ export async function suspensionOf(openHome: LocalHome, stored: StoredListing): 
 
 async function isDelivered(openHome: LocalHome, share: Listing): Promise<boolean> {
   return (await recordedDeliveries(openHome, share.listingId, firstShareOf(share).shareId)) !== undefined;
-}
-
-function ignoreAppError(error: unknown): undefined {
-  if (!isAppError(error)) throw error;
 }
 
 /** Lists what a dataset's original file holds, or may hold, beyond its table. */
