@@ -33,8 +33,7 @@ export interface NodeStory extends Pick<StoryPlan, 'folder' | 'lock'> {
 export async function playNodes(story: NodeStory): Promise<void> {
   const { folder, operators, listener } = story;
   listener.stage(0, 'Four companies found a network');
-  const addresses: string[] = [];
-  for (const company of founders) addresses.push(await operators.up(company));
+  const addresses = await Array.fromAsync(founders, (company) => operators.up(company));
   await operators.change('Alder', ['node', 'found', ...addresses.slice(1)], founders.slice(1));
   listener.check(`the founding took ${operators.commands} commands and one round of approval`, operators.commands <= FOUNDING_COMMANDS_MAX);
   await checkLayout(story, founders);

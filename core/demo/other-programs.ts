@@ -26,8 +26,6 @@ export async function writeLines(address: string, token: string, body: string): 
  * A demo's table is too small to be compacted, so the folder has no obsolete files to skip.
  */
 export async function readParquetFiles(folder: string): Promise<Record<string, unknown>[][]> {
-  const found = [];
-  for (const name of (await readdir(folder)).filter((file) => /^[^.].*\.parquet$/.test(file)).sort())
-    found.push(await parquetReadObjects({ file: new Uint8Array(await readFile(join(folder, name))).buffer }));
-  return found;
+  const names = (await readdir(folder)).filter((file) => /^[^.].*\.parquet$/.test(file)).sort();
+  return Array.fromAsync(names, async (name) => parquetReadObjects({ file: new Uint8Array(await readFile(join(folder, name))).buffer }));
 }

@@ -56,8 +56,7 @@ export async function writeDeliveries(
   const sorted = paid.toSorted((left, right) => left.period - right.period);
   for (let done = 0; done < sorted.length; done += BATCH) {
     onProgress?.(done, sorted.length);
-    const batch: PaidDelivery[] = [];
-    for (const payment of sorted.slice(done, done + BATCH)) batch.push(await describeDelivery(openHome, payment, options));
+    const batch = await Array.fromAsync(sorted.slice(done, done + BATCH), (payment) => describeDelivery(openHome, payment, options));
     await withTableLock(openHome, target, (tables) => tables.addDeliveries(target, batch, signal ? { signal } : {}));
   }
 }

@@ -47,10 +47,9 @@ export async function markRestoredJournals(home: string): Promise<void> {
 
 async function journalsIn(home: string): Promise<{ id: string; folder: string; names: string[] }[]> {
   const ids = (await readdir(join(home, journalsFolder)).catch(unlessMissing)) ?? [];
-  const journals = [];
-  for (const id of ids.filter((name) => /^[0-9a-f]{16}$/.test(name))) {
+  const valid = ids.filter((name) => /^[0-9a-f]{16}$/.test(name));
+  return Array.fromAsync(valid, async (id) => {
     const folder = join(home, journalsFolder, id);
-    journals.push({ id, folder, names: (await readdir(folder).catch(unlessMissing)) ?? [] });
-  }
-  return journals;
+    return { id, folder, names: (await readdir(folder).catch(unlessMissing)) ?? [] };
+  });
 }

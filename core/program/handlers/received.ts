@@ -118,15 +118,12 @@ async function listReceived(member: MemberContext, request: RequestOf<'received.
   const orders = await member.openHome.records(orderDocument);
   const listings = new Map<string, Listing>(orders.flatMap((order) => requestsOf(order).map((id) => [id, order.listing] as const)));
   const labels = new Map((await member.openHome.records(labelDocument)).map((label) => [label.offerId, label]));
-  const describeEntries = async (entries: typeof all) => {
-    const views: ReceivedView[] = [];
-    for (const entry of entries) {
+  const describeEntries = (entries: typeof all): Promise<ReceivedView[]> =>
+    Array.fromAsync(entries, async (entry) => {
       const view = 'view' in entry ? await receivedView(member, entry.view, listings.get(entry.view.requestId)) : entry;
       const label = labels.get(view.offerId);
-      views.push(label ? { ...view, title: label.title, tags: label.tags } : view);
-    }
-    return views;
-  };
+      return label ? { ...view, title: label.title, tags: label.tags } : view;
+    });
 
   if (!search) return { items: await describeEntries(pageOf(all, request).items), total: all.length + rest.count };
   const names = await searchedNames(member);

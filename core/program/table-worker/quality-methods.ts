@@ -70,9 +70,7 @@ function reportOnTable(folder: KeyedFolder, { signal, onProgress }: TransferOpti
 }
 
 async function reportColumns(table: Table, checked: readonly CheckedColumn[]): Promise<ColumnReport[]> {
-  const reports: ColumnReport[] = [];
-  for (const column of checked) reports.push(await reportColumn(table, column));
-  return reports;
+  return Array.fromAsync(checked, (column) => reportColumn(table, column));
 }
 
 /** An archived purchase has no folder, and a dataset can be deleted while it is checked. */

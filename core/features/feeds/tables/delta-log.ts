@@ -194,8 +194,7 @@ export class DeltaLog {
   async #applyCheckpoint(store: TableStore, newestFirst: readonly StoredFile[]): Promise<void> {
     for (const [version, parts] of Map.groupBy(newestFirst, ({ name }) => versionOf(name))) {
       if (parts.length < Number(CHECKPOINT.exec(parts[0]?.name ?? '')?.[1] ?? 1)) continue;
-      const contents = [];
-      for (const part of parts) contents.push(await actionsOf(store, part));
+      const contents = await Array.fromAsync(parts, (part) => actionsOf(store, part));
       if (contents.every((actions) => actions !== null)) {
         this.#apply(contents.flat());
         this.checkpointVersion = version;

@@ -182,8 +182,7 @@ export class Responder {
     // After withdrawing an offer, wait for the next round, which will know whether the buyer bought it at the last moment.
     if (stale.length > 0 || asks === undefined || !mayOffer) return;
 
-    const errors: unknown[] = [];
-    for (const offer of listingOffers().filter(isAutomatic)) errors.push(await this.#resumeJob(round, offer));
+    const errors: unknown[] = await Array.fromAsync(listingOffers().filter(isAutomatic), (offer) => this.#resumeJob(round, offer));
     const counted = asks.listing.feed === null ? open().length : countedOffers(open().length, listingOffers().length);
     const buyerRoom = roomForOffers(counted, hasPaidIn(round, buyer), ownerLimits, unsoldToday(round, buyer.buyer));
     const room = buyerRoom === 0 && partnersOnly && buyer.claimed ? shareRoom(round, listingId, buyer.claimed.share.shareId) : buyerRoom;

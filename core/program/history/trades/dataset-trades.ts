@@ -19,8 +19,7 @@ export async function datasetTrades(member: MemberContext, datasetIds: readonly 
   const { openHome } = member;
   const readOr = <Value>(read: () => Promise<Value>, otherwise: Value) => whileOnline(() => orStoredIndex(openHome, read), otherwise);
   const unended = (await sales(openHome)).filter(({ state }) => state !== 'ended');
-  const tradedIds: Hex[][] = [];
-  for (const datasetId of datasetIds) tradedIds.push(await tradedIdsOf(openHome, datasetId));
+  const tradedIds = await Array.fromAsync(datasetIds, (datasetId) => tradedIdsOf(openHome, datasetId));
   // One read serves all datasets, because each read may first try to reach the chain.
   const readOffers = () =>
     openHome.index.read((tables) => tradedIds.map((ids) => ids.flatMap((id) => tables.offers({ datasetId: id }).items)));
@@ -52,7 +51,5 @@ export async function datasetTrades(member: MemberContext, datasetIds: readonly 
     return { offerParts: await offerPartsOf(openHome, datasetId), openOffers, recipients: [...recipients] };
   };
 
-  const found: DatasetTrades[] = [];
-  for (const [at, datasetId] of datasetIds.entries()) found.push(await tradesOf(datasetId, tradedIds[at] ?? [], allRecorded[at] ?? []));
-  return found;
+  return Array.fromAsync(datasetIds, (datasetId, at) => tradesOf(datasetId, tradedIds[at] ?? [], allRecorded[at] ?? []));
 }

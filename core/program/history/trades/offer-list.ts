@@ -178,9 +178,7 @@ async function timeFor({ openHome }: MemberContext, trades: readonly OwnTrade[])
 export const olderEntry = (view: OfferView): ListEntry => ({ view, price: BigInt(view.price), isComplete: true });
 
 export async function completeViews(member: MemberContext, entries: readonly ListEntry[]): Promise<OfferView[]> {
-  const views: OfferView[] = [];
-  for (const { view, isComplete } of entries) views.push(isComplete ? view : await listedView(member, view));
-  return views;
+  return Array.fromAsync(entries, ({ view, isComplete }) => (isComplete ? view : listedView(member, view)));
 }
 
 export function totalPrice(entries: readonly Pick<ListEntry, 'price'>[]): bigint {

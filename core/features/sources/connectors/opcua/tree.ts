@@ -59,8 +59,7 @@ export async function childrenOf(tree: Tree, parents: readonly NodeId[], max: nu
     const requestedMaxReferencesPerNode = Math.min(max, REFERENCES_AT_ONCE);
     return sendRequest<BrowseResponse>(tree.session, new BrowseRequest({ nodesToBrowse, requestedMaxReferencesPerNode }));
   });
-  const all: Children[] = [];
-  for (const page of firstPages) all.push(await collectPages(tree, page, max));
+  const all = await Array.fromAsync(firstPages, (page) => collectPages(tree, page, max));
   // A small server can page through only a few lists at a time, so repeat the refused lists one by one.
   for (const [index, { refusal }] of all.entries())
     if (refusal === StatusCodes.BadNoContinuationPoints.name && parents.length > 1)
