@@ -2,15 +2,14 @@
  * Types and helpers that all variants of `vouchsafe demo` share.
  * A *story* is one scripted run of the demo, which reports its stages and checks to a listener.
  */
-import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { csvOf } from '../dataset/table/csv.ts';
 import type { OpenHome } from '../platform/member/home/open-home.ts';
+import { sha256OfFile } from '../platform/proving/artifact-files.ts';
 import { withTable } from '../platform/tables/table-folder.ts';
 import type { QualityTest } from '../proofs/quality/tests.ts';
 
@@ -53,15 +52,7 @@ export async function digestOfSent({ folder }: StoryPlan, owner: OpenHome, datas
 
 /** Returns the SHA-256 of a file in hexadecimal. */
 export async function digestOf(path: string): Promise<string> {
-  if (!existsSync(path))
-    throw new AppError('FILE_NOT_READABLE', {
-      what: `${path} is not there.`,
-      consequence: 'Nothing was compared.',
-      remedy: 'Check the path.',
-    });
-  return createHash('sha256')
-    .update(await readFile(path))
-    .digest('hex');
+  return (await sha256OfFile(path)).slice(2);
 }
 
 export function isInBlockOrder(timeline: readonly { readonly blockNumber: number }[]): boolean {

@@ -62,20 +62,15 @@ export async function setUpMember(
 ): Promise<OpenHome> {
   const home = join(plan.folder, folder);
   const networkHome = join(plan.folder, 'network');
+  const access = { networkHome, lock: plan.lock };
   const openHome = await openOrCreateHome(home, plan, await readFile(join(networkHome, 'network.json'), 'utf8'));
   try {
     const { address } = openHome.keysOf(0).account;
     // Fund the account first, because enrolment costs coins on a chain with fees.
-    if ((await openHome.coins(address)) < FUNDS / 4n) {
-      await asOperator({ networkHome, lock: plan.lock }, (operator) => operator.fund(address, FUNDS));
-    }
+    if ((await openHome.coins(address)) < FUNDS / 4n) await asOperator(access, (operator) => operator.fund(address, FUNDS));
     if (openHome.pseudonyms.length === 0) {
       const { applicationId, state } = await openHome.membership.apply({ name, contact: `${folder}@example.org`, roles });
-      if (state === 'pending') {
-        await asOperator({ networkHome, lock: plan.lock }, async (operator) => {
-          await operator.decide(applicationId, 'approve', '');
-        });
-      }
+      if (state === 'pending') await asOperator(access, (operator) => operator.decide(applicationId, 'approve', ''));
       await openHome.membership.enrol(1);
     }
     const entity = await whenVisible(() => openHome.chain.entity(address));

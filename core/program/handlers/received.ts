@@ -32,7 +32,7 @@ import type { OfferView } from '../../trade/operations/offers.ts';
 import type { ReceivedView } from '../../trade/operations/purchases.ts';
 import { refuseFirstTrade } from '../first-market/views.ts';
 import { listedTrades } from '../history/trades/offer-list.ts';
-import { isReceived, listedView } from '../history/trades/offer-views.ts';
+import { listedView } from '../history/trades/offer-views.ts';
 import { requireNotDeleted } from '../received/deletion.ts';
 import { changeLabel, labelDocument, purchaseTags } from '../received/labels.ts';
 import { columnNotes, originOf } from '../received/origin.ts';
@@ -86,7 +86,7 @@ export function receivedHandlers(member: MemberContext): Omit<Handlers<'received
       return withNote(member, request, { path, bytes, description, notes: [...notes] });
     },
     'market.origin': async ({ offerId }, { signal }) => {
-      const origin = isReceived(member, offerId) ? await originOf(openHome, offerId, { signal }) : null;
+      const origin = hasReceived(openHome, offerId) ? await originOf(openHome, offerId, { signal }) : null;
       if (origin === null) return null;
       const { requirement, request, extent, isAsStated, stated, positions, columns } = origin;
       return {
@@ -188,7 +188,7 @@ async function sentViews(member: MemberContext): Promise<ReceivedView[]> {
     const message = findMessage(openHome, offerId);
     const keyTrade = message && (await loadOrigin(openHome, message.keyOfferId));
     // The data can have been deleted since it was listed.
-    if (!message?.datasetId || keyTrade === undefined || !isReceived(member, offerId)) continue;
+    if (!message?.datasetId || keyTrade === undefined || !hasReceived(openHome, offerId)) continue;
     const { datasetId, owner } = message;
     const facts = await readFileMetadata(member, offerId);
     views.push({ offerId, requestId: keyTrade.requestId, datasetId, ...facts, owner, state: 'ended', words: null });

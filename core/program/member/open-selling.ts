@@ -17,5 +17,5 @@ export async function openSelling(member: MemberContext, onFault: OnFault): Prom
     deliveredWithoutSale: (stored, book) => deliveredWithoutSale(member.openHome, stored, book),
     recallEnded: (stored) => recallEnded(member, stored),
   };
-  return new Selling(member, { channels }, onFault);
+  return new Selling(member, channels, onFault);
 }

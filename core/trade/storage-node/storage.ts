@@ -127,12 +127,8 @@ async function requireWorking(store: BlobStore, scratch: string): Promise<void> 
 function heldFiles(home: string): { readonly sha256: Hex; readonly size: number }[] {
   const path = join(home, 'proxy.sqlite');
   if (!existsSync(path)) return [];
-  const database = new DatabaseSync(path);
-  try {
-    return database.prepare('SELECT DISTINCT sha256, size FROM ciphertext').all() as { sha256: Hex; size: number }[];
-  } finally {
-    database.close();
-  }
+  using database = new DatabaseSync(path);
+  return database.prepare('SELECT DISTINCT sha256, size FROM ciphertext').all() as { sha256: Hex; size: number }[];
 }
 
 async function downloadAndVerify(source: BlobStore, sha256: Hex, path: string): Promise<boolean> {

@@ -36,7 +36,7 @@ import {
   storePartners,
   storeShareEnd,
 } from './own-listings.ts';
-import type { ListingChannels, SellingPorts, ShareRef } from './ports.ts';
+import type { ListingChannels, ShareRef } from './ports.ts';
 import { type Findings, Responder } from './responder.ts';
 import type { Stock } from './stock.ts';
 import { suspensionError, suspensionOf } from './suspension.ts';
@@ -62,7 +62,7 @@ export class Selling implements Feature<'listing.'> {
   readonly #roundListeners: (() => void)[] = [];
   #findings: ReadonlyMap<Hex, Findings> = new Map();
 
-  constructor(member: MemberContext, { channels }: SellingPorts, onFault: OnFault) {
+  constructor(member: MemberContext, channels: ListingChannels, onFault: OnFault) {
     this.#member = member;
     this.#channels = channels;
     this.#onFault = onFault;

@@ -7,10 +7,6 @@ import type { BookState } from './book.ts';
 import type { Buyer } from './buyers.ts';
 import type { StockItem } from './stock.ts';
 
-export interface SellingPorts {
-  readonly channels: ListingChannels;
-}
-
 /** Names one share of a listing. */
 export interface ShareRef {
   readonly listingId: Hex;

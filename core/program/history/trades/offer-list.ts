@@ -14,13 +14,14 @@ import type { Caller } from '../../../platform/member/work/progress.ts';
 import { matches, pageOf, type SearchRequest } from '../../../platform/operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../platform/operations/table.ts';
 import type { IndexedOffer } from '../../../platform/rules/chain/chain-index.ts';
+import { hasReceived } from '../../../platform/tables/received-files.ts';
 import { partsOf } from '../../../trade/datasets/lineage.ts';
 import { datasetNameOf, offerPartsOf } from '../../../trade/datasets/offer-parts.ts';
 import { isMyTurn, isOver, offerFilters } from '../../../trade/operations/offer-states.ts';
 import type { OfferView } from '../../../trade/operations/offers.ts';
 import { listedFirstTrades } from '../../first-market/views.ts';
 import { largeSellers } from './large-sellers.ts';
-import { briefView, isReceived, listedView, withSeal } from './offer-views.ts';
+import { briefView, listedView, withSeal } from './offer-views.ts';
 import { archivedTrades, type OwnTrade, ownTrades } from './own-trades.ts';
 
 export interface ListEntry {
@@ -42,7 +43,7 @@ const sortedCache = new WeakMap<readonly OwnTrade[], SortedTrades>();
 const newestFirst = (left: ListEntry, right: ListEntry) => (right.view.sale?.atSeconds ?? 0) - (left.view.sale?.atSeconds ?? 0);
 
 function listEntry(member: MemberContext, trade: OwnTrade, now: bigint): ListEntry {
-  const received = trade.side === 'consumer' && isReceived(member, trade.offerId);
+  const received = trade.side === 'consumer' && hasReceived(member.openHome, trade.offerId);
   return { view: briefView(member, trade, now, received), price: trade.offer?.price ?? 0n };
 }
 

@@ -187,10 +187,6 @@ async function isKeyTrade({ openHome }: MemberContext, offerId: string, requestW
   return (await openHome.documents.load(saleDocument(offerId)))?.listed?.isKeyTrade === true;
 }
 
-export function isReceived({ openHome }: MemberContext, offerId: string): boolean {
-  return hasReceived(openHome, offerId);
-}
-
 interface Lookup {
   /** The side to show. By default it is the owner's side, if the member has both. */
   readonly side?: RoleName | undefined;
@@ -230,7 +226,7 @@ export async function findTrade(
   if (!side || !subject) return undefined;
 
   const trade = { offerId, side, requestId: subject.requestId, datasetId: subject.datasetId, offer, work: works[side] };
-  const view = await listedView(member, briefView(member, trade, now, isReceived(member, offerId)));
+  const view = await listedView(member, briefView(member, trade, now, hasReceived(openHome, offerId)));
   // A member sees the trades of its delegates (its homes on unattended computers), but only the delegate can take steps in them.
   const readOnlyOverrides = delegated.length > 0 && { possibleSteps: [], waitsFor: view.waitsFor === 'me' ? side : view.waitsFor };
   return {
