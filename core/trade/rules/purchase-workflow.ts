@@ -34,7 +34,7 @@ import { type MarketOutcome, marketOutcomes, type TradeOffer } from '../../platf
 import { describedHash } from '../../platform/rules/market/messages.ts';
 import type { SaleProxy } from '../../platform/rules/market/ports.ts';
 import { receiverOf, type TradeTools } from '../../platform/rules/market/tools.ts';
-import { hexOfLength, hexUpTo } from '../../platform/rules/membership/enrolment.ts';
+import { decimal, hexOfLength, hexUpTo } from '../../platform/rules/membership/enrolment.ts';
 import { downloadFromFastest } from '../../platform/rules/messages/fastest-download.ts';
 import { failureToReport, resultsOf } from '../../platform/rules/messages/service-ports.ts';
 import type { Guard } from '../../platform/rules/workflows/outbox.ts';
@@ -68,7 +68,7 @@ export type PublishedSale = Required<Omit<StoredSale, 'innerKey'>>;
 
 const commonFields = z.strictObject({
   version: z.literal(2),
-  offerId: z.string().regex(/^(0|[1-9][0-9]{0,77})$/),
+  offerId: decimal,
   requestId: hexOfLength(32),
   datasetId: hexOfLength(32),
   pseudonymIndex: z.int().min(0),

@@ -11,14 +11,12 @@ import { toHex, utf8 } from '../../base/bytes.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import type { TradeTools } from '../../platform/rules/market/tools.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
+import { decimal, hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { Machine } from '../../platform/rules/workflows/workflow.ts';
 import { tradeRequestId } from '../../proofs/conditions/identifiers.ts';
 import { PUBLISHED_JSON_BYTES_MAX, parsePublished, type Requirement, serializeRequest } from '../../proofs/conditions/requirement.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
 import { recipientOf, withRecipient } from './seals/recipient.ts';
-
-const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 
 const commonFields = z.strictObject({
   version: z.literal(2),

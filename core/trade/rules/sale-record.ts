@@ -10,13 +10,13 @@ import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import { deliverySchema } from '../../platform/rules/market/delivery-claim.ts';
 import { marketOutcomes } from '../../platform/rules/market/market.ts';
 import { withheldSchema } from '../../platform/rules/market/withheld.ts';
-import { hexOfLength, hexUpTo } from '../../platform/rules/membership/enrolment.ts';
+import { decimal, hexOfLength, hexUpTo } from '../../platform/rules/membership/enrolment.ts';
 import { REQUEST_SLOTS_MAX } from '../../proofs/conditions/requirement.ts';
 import { provedStatementSchema } from '../../proofs/proof.ts';
 
 const commonFields = z.strictObject({
   version: z.literal(2),
-  offerId: z.string().regex(/^(0|[1-9][0-9]{0,77})$/),
+  offerId: decimal,
   requestId: hexOfLength(32),
   datasetId: hexOfLength(32),
   pseudonymIndex: z.int().min(0),

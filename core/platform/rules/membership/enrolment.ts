@@ -16,6 +16,8 @@ export const hexUpTo = (byteLengthMax: number) =>
     (text) => isHex(text) && text.length <= 2 + 2 * byteLengthMax,
     `must be at most ${byteLengthMax} bytes in lower-case hexadecimal`,
   );
+/** An integer of up to 78 digits, which is enough for 256 bits. */
+export const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 /** A bit mask with at least one role. */
 export const rolesSchema = z.int().min(1).max(entityRolesAll);
 
@@ -41,7 +43,7 @@ export const enrolmentSchema = pseudonymSchema.extend({
   /** Unix time in seconds. */
   expiry: z.int().positive(),
   /** A field element in decimal. Reserved, and always `0`. */
-  secretCommitment: z.string().regex(/^(0|[1-9][0-9]{0,77})$/),
+  secretCommitment: decimal,
 });
 export type Enrolment = z.infer<typeof enrolmentSchema>;
 

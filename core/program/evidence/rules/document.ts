@@ -11,7 +11,7 @@ import { isBoundedJson, tryParseJson } from '../../../base/json.ts';
 import { say } from '../../../base/sentence.ts';
 import { certificateBytesMax, headerBytesMax } from '../../../ledger/block.ts';
 import { transactionBytesMax } from '../../../ledger/limits.ts';
-import { hexOfLength, hexUpTo } from '../../../platform/rules/membership/enrolment.ts';
+import { decimal, hexOfLength, hexUpTo } from '../../../platform/rules/membership/enrolment.ts';
 import { REQUEST_SLOTS_MAX, REQUEST_TESTS_MAX } from '../../../proofs/conditions/requirement.ts';
 import { proofShape } from '../../../proofs/proof.ts';
 import { TESTS_MAX } from '../../../proofs/quality/tests.ts';
@@ -78,7 +78,6 @@ export type OwnChainEvidence = z.infer<typeof ownChain>;
  */
 const externalChain = z.strictObject({ kind: z.literal('external'), steps: stepsOf(hexUpTo(transactionBytesMax)) });
 
-const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 const readingsProof = z.strictObject({ summary: decimal, before: decimal, next: decimal, proof: proofShape });
 /** One proof in a chain of proofs about `subject`, which is a column's summary or the subject of a quality test. */
 const chainedProof = readingsProof.omit({ summary: true }).extend({ subject: decimal });

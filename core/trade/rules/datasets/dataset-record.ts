@@ -8,9 +8,7 @@ import { AppError } from '../../../base/app-error.ts';
 import { say } from '../../../base/sentence.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
 import { sealPurposeSchema } from '../../../platform/rules/market/sealed-payload.ts';
-import { hexOfLength, hexUpTo } from '../../../platform/rules/membership/enrolment.ts';
-
-const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
+import { decimal, hexOfLength, hexUpTo } from '../../../platform/rules/membership/enrolment.ts';
 
 export const DATASET_NAME_LENGTH_MAX = 200;
 

@@ -10,13 +10,11 @@ import { equalBytes, fromHex, type Hex, toHex, utf8 } from '../../../base/bytes.
 import type { Random } from '../../../base/ports.ts';
 import type { ChainDataRecord, ChainReader } from '../../../platform/rules/chain/chain-reader.ts';
 import type { TradeOffer, TradeReader } from '../../../platform/rules/market/market.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
+import { decimal, hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import type { Network } from '../../../platform/rules/network/network-file.ts';
 import { derived } from '../../../platform/rules/seals/derived.ts';
 import { identityOfDataset } from '../header-check.ts';
 import { offerInnerKey } from './inner-key.ts';
-
-const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 
 export const saleFactsSchema = z.strictObject({
   offerId: decimal,
