@@ -5,14 +5,12 @@
  * Invariants: a proposal's description (`words`) never changes. An approval is on disk before the authority acts on it.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { FastifyInstance } from 'fastify';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { type Hex, utf8 } from '../../base/bytes.ts';
 import { DAY_MS } from '../../base/durations.ts';
 import { listed, type Sentence, say, sentenceOf } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
-import { bodyBytes, readJsonBody } from '../../platform/http/server/http-service.ts';
 import {
   APPROVAL_SECONDS,
   type Approval,
@@ -38,7 +36,7 @@ const storedSchema = approvalSchema.extend({ support: supportSchema });
 const document = singleDocument('authority-approvals', z.strictObject({ version: z.literal(1), approvals: z.array(storedSchema) }));
 export type StoredApproval = z.infer<typeof storedSchema>;
 
-type ApprovalsBase = Pick<AuthorityBase, 'documents' | 'clock' | 'log' | 'requireOperator'>;
+type ApprovalsBase = Pick<AuthorityBase, 'documents' | 'clock' | 'log' | 'operatorRoutes'>;
 
 export function isOpen({ state }: Approval): boolean {
   return state === 'waiting' || state === 'approved';
@@ -164,16 +162,13 @@ export class Approvals {
     this.#listeners.push(listener);
   }
 
-  addRoutes(app: FastifyInstance): void {
-    app.get('/v3/approvals', async (request) => {
-      await this.#base.requireOperator(request);
+  addRoutes(): void {
+    this.#base.operatorRoutes.get('/v3/approvals', async () => {
       const all = (await this.history()).map(({ support: _, ...approval }) => approval);
       const { approvals = [], past = [] } = Object.groupBy(all, (approval) => (this.#isCurrent(approval) ? 'approvals' : 'past'));
       return { version: 3, approvals, past };
     });
-    app.post('/v3/approvals', async (request) => {
-      await this.#base.requireOperator(request);
-      const { id, outcome, reason } = readJsonBody(bodyBytes(request), approvalDecisionSchema);
+    this.#base.operatorRoutes.post('/v3/approvals', approvalDecisionSchema, async ({ id, outcome, reason }) => {
       return { version: 3, ...(await this.decide(id, outcome, reason)), support: undefined };
     });
   }

@@ -3,24 +3,21 @@
  * This module lets their authority services exchange comments on such proposals: a refusal, a reason, or the member whose account the
  * proposal names. A comment decides nothing. It is only displayed, under the name of the company that signed the HTTP request.
  */
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyInstance } from 'fastify';
 import { z } from 'zod';
-import { requireSignedBody } from '../../platform/hosting/request-authentication.ts';
-import { bodyBytes, readJsonBody } from '../../platform/http/server/http-service.ts';
 import { COMMENTS_MAX, commentListSchema } from '../../platform/rules/authorities/approvals.ts';
 import type { Approvals } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';
 import { askPeers } from './peers.ts';
 import type { Signatures } from './signatures.ts';
+import { addLargeRoute } from './signed-routes.ts';
 
 const COMMENT_BYTES_MAX = 4096;
 
 export function addCommentRoute(app: FastifyInstance, approvals: Approvals, signatures: Signatures): void {
-  const senders = new WeakMap<FastifyRequest, string>();
-  const onRequest = async (request: FastifyRequest) => void senders.set(request, (await signatures.senderOf(request)).name);
-  app.post('/v3/comments', { onRequest, bodyLimit: COMMENTS_MAX * COMMENT_BYTES_MAX }, async (request) => {
-    requireSignedBody(request);
-    await approvals.addComments(senders.get(request) as string, readJsonBody(bodyBytes(request), commentListSchema).comments);
+  const route = { schema: commentListSchema, bodyLimit: COMMENTS_MAX * COMMENT_BYTES_MAX, senderOf: signatures.senderOf.bind(signatures) };
+  addLargeRoute(app, '/v3/comments', route, async ({ comments }, { name }) => {
+    await approvals.addComments(name, comments);
     return { version: 3 };
   });
 }

@@ -22,6 +22,7 @@ import type { ServiceScheduler } from '../../platform/scheduler/service-schedule
 import type { Keeper } from './keeper/share-keeper.ts';
 import type { AuthorityKeys } from './keys.ts';
 import type { Applications } from './pkg/state.ts';
+import type { OperatorRoutes } from './signed-routes.ts';
 
 /** The dependencies that are available before the authority joins a network. */
 export interface AuthorityBase {
@@ -42,6 +43,8 @@ export interface AuthorityBase {
    * If `bodyFollows` is true, this function does not check the body. The route must then call `requireSignedBody` itself.
    */
   readonly requireOperator: (request: FastifyRequest, bodyFollows?: boolean) => Promise<void>;
+  /** Adds routes that only the operator may call. */
+  readonly operatorRoutes: OperatorRoutes;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: ServiceLog;

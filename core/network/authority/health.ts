@@ -7,7 +7,6 @@ import { statfs } from 'node:fs/promises';
 import type { FastifyInstance } from 'fastify';
 import { z } from 'zod';
 import { isAppError } from '../../base/app-error.ts';
-import { bodyBytes, readJsonBody } from '../../platform/http/server/http-service.ts';
 import { addReadinessRoute, probeDisk, type Reporter, ROOM_BYTES_MIN } from '../../platform/monitoring/readiness.ts';
 import { Webhook } from '../../platform/monitoring/webhook.ts';
 import { webhookChange } from '../../platform/operations/webhook.ts';
@@ -22,7 +21,7 @@ const documentShape = z.strictObject({ version: z.literal(1), announced: z.array
 const findingsDocument = singleDocument('announced-findings', documentShape);
 
 export function addHealth(app: FastifyInstance, context: AuthorityContext, reporter: Reporter): void {
-  const { home, documents, clock, scheduler, followed, requireOperator } = context;
+  const { home, documents, clock, scheduler, followed, operatorRoutes } = context;
   // Readiness depends on the disk, because the authority stores the nonce of every signed request.
   addReadinessRoute(app, reporter, {
     disk: () => statfs(home).then(({ bavail, bsize }) => bavail * bsize >= ROOM_BYTES_MIN),
@@ -46,13 +45,8 @@ export function addHealth(app: FastifyInstance, context: AuthorityContext, repor
   };
   const checking = scheduler.repeat('health-not-checked', CHECK_MS, check);
 
-  app.get('/v3/webhook', async (request) => {
-    await requireOperator(request);
-    return webhook.view();
-  });
-  app.post('/v3/webhook', async (request) => {
-    await requireOperator(request);
-    const change = readJsonBody(bodyBytes(request), webhookChange);
+  operatorRoutes.get('/v3/webhook', () => webhook.view());
+  operatorRoutes.post('/v3/webhook', webhookChange, async (change) => {
     const view = await webhook.change(change);
     if (change.action !== 'set') return view;
     // Forget which findings were announced, so that the new webhook receives all current ones.

@@ -35,7 +35,7 @@ export function startNewcomer(config: ServerConfig, card: AuthorityCard, onJoine
       onJoined();
     };
     const approvals = new Approvals(base);
-    approvals.addRoutes(app);
+    approvals.addRoutes();
     const founder = new Founder(base, approvals);
     founder.addRoutes(app);
     const { checkFounding } = founder;

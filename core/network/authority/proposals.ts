@@ -11,8 +11,6 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import { requireSignedBody } from '../../platform/hosting/request-authentication.ts';
-import { bodyBytes, readJsonBody } from '../../platform/http/server/http-service.ts';
 import { type CallProgress, proposalSchema } from '../../platform/rules/authorities/approvals.ts';
 import type { AuthoritiesCall } from '../../platform/rules/authorities/calls.ts';
 import type { AuthorityCard } from '../../platform/rules/network/network-file.ts';
@@ -20,6 +18,7 @@ import { type Approvals, isOpen, type StoredApproval } from './approvals.ts';
 import { addCommentRoute, sendComments } from './comments.ts';
 import type { AuthorityContext } from './context.ts';
 import { CALL_BODY_BYTES_MAX, callRefused, type Signatures } from './signatures.ts';
+import { addLargeRoute } from './signed-routes.ts';
 
 const RETRY_MS = 15_000;
 /** The authority answers the operator's request within this time. If the answer has no result yet, the operator's program asks again. */
@@ -45,10 +44,8 @@ export class Proposals {
 
   addRoutes(app: FastifyInstance): void {
     addCommentRoute(app, this.#approvals, this.#signatures);
-    const onRequest = (request: FastifyRequest) => this.#context.requireOperator(request, true);
-    app.post('/v3/proposals', { onRequest, bodyLimit: CALL_BODY_BYTES_MAX }, async (request) => {
-      requireSignedBody(request);
-      const { call, support } = readJsonBody(bodyBytes(request), proposalSchema);
+    const senderOf = (request: FastifyRequest) => this.#context.requireOperator(request, true);
+    addLargeRoute(app, '/v3/proposals', { schema: proposalSchema, bodyLimit: CALL_BODY_BYTES_MAX, senderOf }, async ({ call, support }) => {
       const proposer = this.#ownCard();
       const id = this.#signatures.idOf(call);
       const attempt = this.#unreported.get(id) ?? this.#propose(id, call, support, proposer);

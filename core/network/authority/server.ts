@@ -27,6 +27,7 @@ import { ServiceScheduler, type ServiceWorld } from '../../platform/scheduler/se
 import type { AuthorityBase } from './context.ts';
 import { openAuthorityKeys } from './keys.ts';
 import { issuanceSchema } from './pkg/state.ts';
+import { operatorRoutesOf } from './signed-routes.ts';
 
 export interface ServerConfig
   extends Pick<AuthorityBase, 'home' | 'rpcUrl' | 'documents' | 'keeper' | 'engine' | 'clock' | 'random' | 'log'> {
@@ -106,7 +107,8 @@ export async function startAuthorityServer(
   try {
     const options = { name: say`PKG`, listen, limits: { ...defaultHttpLimits, ...config.httpLimits }, clock, log, statuses };
     const app = createHttpServer(options);
-    const tasks = await addRoutes(app, await openBase(config, database, scheduler));
+    const base = await openBase(config, database, scheduler);
+    const tasks = await addRoutes(app, { ...base, operatorRoutes: operatorRoutesOf(app, base.requireOperator) });
     service = await startHttpService(app, options, async () => {
       await scheduler.close();
       for (const task of tasks) await task.stop?.();
@@ -121,7 +123,7 @@ export async function startAuthorityServer(
   }
 }
 
-async function openBase(config: ServerConfig, database: DatabaseSync, scheduler: ServiceScheduler): Promise<AuthorityBase> {
+async function openBase(config: ServerConfig, database: DatabaseSync, scheduler: ServiceScheduler) {
   const { home, rpcUrl, documents, keeper, engine, clock, random, log, operatorKey } = config;
   const authentication = new RequestAuthentication({ serviceName: say`PKG`, clock, replays: createReplayStore(database), signerRate });
   const requireOperator = async (request: FastifyRequest, bodyFollows = false): Promise<void> => {

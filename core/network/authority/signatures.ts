@@ -13,10 +13,8 @@ import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { argumentsOf } from '../../platform/chain/contracts/call-effects.ts';
 import { authorityConnection } from '../../platform/clients/authority.ts';
-import { requireSignedBody } from '../../platform/hosting/request-authentication.ts';
 import type { ServiceConnection } from '../../platform/http/connection/service-connection.ts';
 import { keySigner } from '../../platform/http/request-signature.ts';
-import { bodyBytes, readJsonBody } from '../../platform/http/server/http-service.ts';
 import {
   type Approval,
   type CallProgress,
@@ -38,6 +36,7 @@ import { type AuthorityCard, NETWORK_FILE_BYTES_MAX } from '../../platform/rules
 import { poll } from '../../platform/system/polling.ts';
 import { type Approvals, otherApproverNames } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';
+import { addLargeRoute } from './signed-routes.ts';
 
 /** The size limit of a request that contains a call and its `support`: data needed to check the call, such as a network file. */
 export const CALL_BODY_BYTES_MAX = 2 * NETWORK_FILE_BYTES_MAX;
@@ -103,12 +102,9 @@ export class Signatures {
   }
 
   addRoutes(app: FastifyInstance): void {
-    const senders = new WeakMap<FastifyRequest, AuthorityCard>();
-    const onRequest = async (request: FastifyRequest) => void senders.set(request, await this.senderOf(request));
-    app.post('/v3/signatures', { onRequest, bodyLimit: CALL_BODY_BYTES_MAX }, async (request) => {
-      requireSignedBody(request);
-      const { call, support, signatures } = readJsonBody(bodyBytes(request), signatureRequestSchema);
-      const state = await this.consider(call, support, senders.get(request) as AuthorityCard, signatures);
+    const route = { schema: signatureRequestSchema, bodyLimit: CALL_BODY_BYTES_MAX, senderOf: this.senderOf.bind(this) };
+    addLargeRoute(app, '/v3/signatures', route, async ({ call, support, signatures }, sender) => {
+      const state = await this.consider(call, support, sender, signatures);
       if (state === 'refused') throw callRefused(say`the operator refused the proposal`);
       const isApproved = state === 'approved';
       return { version: 3, signature: isApproved ? await this.#sign(call, support) : null, isApproved };

@@ -7,8 +7,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Hex } from '../../../base/bytes.ts';
-import { requireSignedBody } from '../../../platform/hosting/request-authentication.ts';
-import { bodyBytes, readJsonBody } from '../../../platform/http/server/http-service.ts';
 import { FOLLOW_MS } from '../../../platform/network-file/followed-network.ts';
 import { changeRequestSchema, type Proposal, rounds } from '../../rules/changes/document.ts';
 import { type ChangeProgress, changeProposalSchema } from '../../rules/changes/progress.ts';
@@ -16,6 +14,7 @@ import type { Approvals } from '../approvals.ts';
 import type { AuthorityBase, AuthorityContext } from '../context.ts';
 import type { BackgroundTask } from '../server.ts';
 import { CALL_BODY_BYTES_MAX, type Signatures } from '../signatures.ts';
+import { addLargeRoute } from '../signed-routes.ts';
 import { ChangeHandler, type PlanDecision } from './handler.ts';
 import { ChangeProposer } from './proposer.ts';
 import { finalInvitations, memberSeat, type Newcomer, newcomerSeat, notProposer, type Seat } from './seats.ts';
@@ -85,7 +84,6 @@ function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approv
   });
   base.scheduler.repeat('change-not-made', POLL_MS, () => proposer.retry());
 
-  const senders = new WeakMap<FastifyRequest, Hex>();
   const knownKey = (keyId: Hex) => {
     // A newcomer is an authority that has no network yet. It does not know the keys of other authorities, so it accepts a request from any
     // signer. The newcomer's operator and the proposer's operator authenticate the proposal instead. They compare its short code, for
@@ -93,12 +91,9 @@ function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approv
     if (seat.present()?.some(({ requestKey }) => requestKey === keyId) === false) throw notProposer();
     return keyId;
   };
-  const authenticate = async (request: FastifyRequest) =>
-    void senders.set(request, await base.authentication.signer(request, knownKey, true));
-  app.post('/v3/changes', { onRequest: authenticate, bodyLimit }, async (request) => {
-    requireSignedBody(request);
-    const body = readJsonBody(bodyBytes(request), changeRequestSchema);
-    if (body.attempt.proposer.requestKey !== senders.get(request)) throw notProposer();
+  const proposerKey = (request: FastifyRequest) => base.authentication.signer(request, knownKey, true);
+  addLargeRoute(app, '/v3/changes', { schema: changeRequestSchema, bodyLimit, senderOf: proposerKey }, async (body, sender) => {
+    if (body.attempt.proposer.requestKey !== sender) throw notProposer();
     const piece = await handler.handle(body);
     settling.wake(EAGER_POLL_MS);
     if (rounds[body.pieces.length] === 'part') eagerPolls = FOLLOW_MS / EAGER_POLL_MS;
@@ -106,9 +101,8 @@ function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approv
   });
 
   let latest: { run: Hex; progress: Promise<ChangeProgress> } | undefined;
-  app.post('/v3/change-proposals', { onRequest: (request) => base.requireOperator(request, true), bodyLimit }, async (request) => {
-    requireSignedBody(request);
-    const { run, proposal } = readJsonBody(bodyBytes(request), changeProposalSchema);
+  const senderOf = (request: FastifyRequest) => base.requireOperator(request, true);
+  addLargeRoute(app, '/v3/change-proposals', { schema: changeProposalSchema, bodyLimit, senderOf }, async ({ run, proposal }) => {
     if (latest?.run !== run) latest = { run, progress: proposer.propose(proposal) };
     return { version: 3, progress: await Promise.race([latest.progress, delay(RESPONSE_TIMEOUT_MS, { kind: 'running' }, { ref: false })]) };
   });

@@ -48,8 +48,7 @@ export class FoundingDriver implements BackgroundTask {
   }
 
   addRoutes(app: FastifyInstance): void {
-    app.get('/v3/founding-plan', async (request) => {
-      await this.#base.requireOperator(request);
+    this.#base.operatorRoutes.get('/v3/founding-plan', async () => {
       return { version: 3, progress: (await this.#mutex(() => this.#openRun()))?.progress ?? null };
     });
     app.post('/v3/founding-plan', { bodyLimit: FOUNDING_BODY_BYTES_MAX }, async (request) => {

@@ -69,13 +69,9 @@ export function addJudge(
     return { version: 3, complaints: await complaints.passOn(offerIds.map(BigInt), messageKey) };
   });
   const judgements = new SlowResponses<JudgeOutcome>();
-  app.post('/v2/judgements', async (request): Promise<JudgementResponse> => {
-    await context.requireOperator(request);
-    const { offerId, decide } = readJsonBody(bodyBytes(request), judgementRequestSchema);
-    return {
-      version: tradeMessagesVersion,
-      judgement: judgements.ask(`${offerId} ${decide}`, () => judge.review(BigInt(offerId), decide)),
-    };
+  context.operatorRoutes.post('/v2/judgements', judgementRequestSchema, ({ offerId, decide }): JudgementResponse => {
+    const judgement = judgements.ask(`${offerId} ${decide}`, () => judge.review(BigInt(offerId), decide));
+    return { version: tradeMessagesVersion, judgement };
   });
   return judge;
 }

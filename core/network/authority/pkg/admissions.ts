@@ -49,24 +49,14 @@ export class PkgAdmissions {
   }
 
   addRoutes(app: FastifyInstance): void {
-    const { applications, requireOperator, keys } = this.#context;
-    app.post('/v3/admissions', async (request) => {
-      await requireOperator(request);
-      const order = readJsonBody(bodyBytes(request), newAdmissionSchema);
+    const { applications, operatorRoutes, keys } = this.#context;
+    operatorRoutes.post('/v3/admissions', newAdmissionSchema, async (order) => {
       if (order.startingCoins !== '0' && !(await this.#paysCoins())) throw needsHandOver();
       return { version: 3, authority: keys.account.address, issued: await applications.exclusively(() => this.#issue(order)) };
     });
-    app.get('/v3/admissions', async (request) => {
-      await requireOperator(request);
-      return { version: 3, admissions: this.#list() };
-    });
-    app.get('/v3/admission-coins', async (request) => {
-      await requireOperator(request);
-      return { version: 3, paysCoins: await this.#paysCoins() };
-    });
-    app.post('/v3/admission-withdrawals', async (request) => {
-      await requireOperator(request);
-      const { admissionId } = readJsonBody(bodyBytes(request), admissionWithdrawalSchema);
+    operatorRoutes.get('/v3/admissions', () => ({ version: 3, admissions: this.#list() }));
+    operatorRoutes.get('/v3/admission-coins', async () => ({ version: 3, paysCoins: await this.#paysCoins() }));
+    operatorRoutes.post('/v3/admission-withdrawals', admissionWithdrawalSchema, async ({ admissionId }) => {
       return { version: 3, ...(await applications.exclusively(() => this.#withdraw(admissionId))) };
     });
     app.post('/v3/admission-checks', async (request) => {

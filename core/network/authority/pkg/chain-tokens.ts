@@ -10,7 +10,6 @@ import { DAY_MS } from '../../../base/durations.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { ChainIndex } from '../../../platform/chain/index/chain-index.ts';
 import { accessEnded, hasLostAccess } from '../../../platform/hosting/closed-network.ts';
-import { bodyBytes, readJsonBody } from '../../../platform/http/server/http-service.ts';
 import {
   type Auditor,
   auditorIdOf,
@@ -51,7 +50,7 @@ export function addChainTokens(app: FastifyInstance, context: AuthorityContext, 
     if (served?.file !== followed.text) served = servedNetwork(keys.requestKey, followed.text);
     return served;
   });
-  addOperatorRoutes(app, context, parts.readers);
+  addOperatorRoutes(context, parts.readers);
 }
 
 /** Authorises a request that is signed by a pseudonym (a member's account on the chain), and throws if its access has ended. */
@@ -126,16 +125,12 @@ async function isRevokedByMajority(
   return wasEnrolled;
 }
 
-function addOperatorRoutes(app: FastifyInstance, context: AuthorityContext, readers: ReaderStore): void {
-  const { requireOperator, clock, log } = context;
-  app.get('/v3/chain-readers', async (request): Promise<ChainReaders & { version: 3 }> => {
-    await requireOperator(request);
+function addOperatorRoutes({ operatorRoutes, clock, log }: AuthorityContext, readers: ReaderStore): void {
+  operatorRoutes.get('/v3/chain-readers', (): ChainReaders & { version: 3 } => {
     return { version: 3, auditors: currentAuditors(readers.auditors, clock.nowMs()).map(describeAuditor) };
   });
 
-  app.post('/v3/auditors', async (request) => {
-    await requireOperator(request);
-    const { key, name, days } = readJsonBody(bodyBytes(request), newAuditorSchema);
+  operatorRoutes.post('/v3/auditors', newAuditorSchema, async ({ key, name, days }) => {
     const auditor = { auditorId: auditorIdOf(key), key, name, expiresAtMs: clock.nowMs() + days * DAY_MS };
     await readers.changeAuditors((auditors) => {
       const others = currentAuditors(auditors, clock.nowMs()).filter((other) => other.key !== key);
@@ -150,9 +145,7 @@ function addOperatorRoutes(app: FastifyInstance, context: AuthorityContext, read
     return { version: 3, auditor: describeAuditor(auditor) };
   });
 
-  app.post('/v3/auditor-removals', async (request) => {
-    await requireOperator(request);
-    const { auditorId } = readJsonBody(bodyBytes(request), auditorRemovalSchema);
+  operatorRoutes.post('/v3/auditor-removals', auditorRemovalSchema, async ({ auditorId }) => {
     const auditor = readers.auditors.find((each) => each.auditorId === auditorId);
     if (auditor === undefined)
       throw new AppError('AUDITOR_UNKNOWN', {

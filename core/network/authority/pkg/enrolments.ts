@@ -28,6 +28,7 @@ import {
   type Applicant,
   type ApplicationStatus,
   applicationRequestSchema,
+  type DecisionRequest,
   decisionRequestSchema,
   enrolmentsRequestSchema,
   ownRevocationRequestSchema,
@@ -82,9 +83,9 @@ export class PkgEnrolments {
   }
 
   addRoutes(app: FastifyInstance): void {
-    type ApplicationRoute = { Params: { id: string } };
+    const { operatorRoutes } = this.#options;
     app.post('/v1/applications', async (request) => this.#apply(request));
-    app.get<ApplicationRoute>('/v1/applications/:id', async (request) =>
+    app.get<{ Params: { id: string } }>('/v1/applications/:id', async (request) =>
       statusOf(this.#ownApplication(request.params.id, await applicantOf(this.#options, request))),
     );
     app.get('/v3/applicant', async (request): Promise<Applicant> => {
@@ -92,25 +93,18 @@ export class PkgEnrolments {
       const { name, contact, roles } = this.#applicationNamed(id ?? '');
       return { name, contact, roles };
     });
-    app.get('/v1/applications', async (request) => {
-      await this.#options.requireOperator(request);
-      return this.#list();
-    });
-    app.post<ApplicationRoute>('/v1/applications/:id/decision', async (request) => this.#decide(request, request.params.id));
+    operatorRoutes.get('/v1/applications', () => this.#list());
+    operatorRoutes.post('/v1/applications/:id/decision', decisionRequestSchema, (decision, { id }) => this.#decide(id, decision));
     app.post('/v1/enrolments', { bodyLimit: enrolmentBatchMax * 1024 }, async (request) => this.#enrol(request));
     app.post('/v3/own-revocations', async (request) => this.#revokeOwn(request));
-    app.get('/v2/pseudonyms', async (request): Promise<PseudonymList> => {
-      await this.#options.requireOperator(request);
+    operatorRoutes.get('/v2/pseudonyms', (): PseudonymList => {
       const listed = ({ applicationId, enrolments }: Application) => [
         applicationId,
         enrolments.map(({ enrolment }) => enrolment.pseudonym),
       ];
       return { pseudonyms: Object.fromEntries(this.#options.applications.all().map(listed)) };
     });
-    app.get('/v1/revocations', async (request) => {
-      await this.#options.requireOperator(request);
-      return this.#signRevocations();
-    });
+    operatorRoutes.get('/v1/revocations', () => this.#signRevocations());
   }
 
   #list() {
@@ -192,10 +186,8 @@ export class PkgEnrolments {
     });
   }
 
-  async #decide(request: FastifyRequest, id: string): Promise<ApplicationStatus> {
+  async #decide(id: string, { outcome, roles, reason }: DecisionRequest): Promise<ApplicationStatus> {
     const { applications, log } = this.#options;
-    await this.#options.requireOperator(request);
-    const { outcome, roles, reason } = readJsonBody(bodyBytes(request), decisionRequestSchema);
     if (outcome === 'approve' && roles === 0)
       throw new AppError('REQUEST_MALFORMED', {
         what: 'To approve a member, you must choose a role for that member, such as owner or buyer.',

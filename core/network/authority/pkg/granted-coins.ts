@@ -3,7 +3,6 @@
  * The amount is only for information: no payment depends on these routes.
  */
 import type { FastifyInstance } from 'fastify';
-import { bodyBytes, readJsonBody } from '../../../platform/http/server/http-service.ts';
 import { startingCoinsSchema } from '../../../platform/rules/authorities/approvals.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
 import { applicationUnknown } from '../../../platform/rules/messages/pkg-messages.ts';
@@ -14,12 +13,10 @@ import type { Application } from './state.ts';
 const announcedDocument = documentFamily('announced-coins-', startingCoinsSchema);
 
 export function addGrantedCoinsRoutes(app: FastifyInstance, context: AuthorityContext): void {
-  const { applications, documents, requireOperator } = context;
+  const { applications, documents, operatorRoutes } = context;
   // If one operator runs the network alone, the operator's own program pays the coins.
   // The authority service then learns the amount only from this announcement.
-  app.post('/v3/granted-coins', async (request) => {
-    await requireOperator(request);
-    const announced = readJsonBody(bodyBytes(request), startingCoinsSchema);
+  operatorRoutes.post('/v3/granted-coins', startingCoinsSchema, async (announced) => {
     if (applications.byId(announced.applicationId) === undefined) throw applicationUnknown(announced.applicationId);
     await documents.save(announcedDocument(announced.applicationId), announced);
     return announced;

@@ -57,23 +57,18 @@ export class PkgNames {
   }
 
   addRoutes(app: FastifyInstance): void {
-    const { applications, requireOperator } = this.#context;
+    const { applications, operatorRoutes } = this.#context;
     app.post('/v3/names', async (request) => {
       const applicantKey = await applicantOf(this.#context, request);
       const body = readJsonBody(bodyBytes(request), nameRequestSchema);
       if (applications.byApplicant(applicantKey)?.applicationId !== body.applicationId) throw applicationUnknown(body.applicationId);
       return { version: 3, ...(await applications.exclusively(() => this.#request(body))) };
     });
-    app.get('/v3/names', async (request) => {
-      await requireOperator(request);
-      return {
-        version: 3,
-        names: this.#all().map(({ applicationId, name, state, pseudonyms }) => ({ applicationId, name, state, pseudonyms })),
-      };
-    });
-    app.post('/v3/name-decisions', async (request) => {
-      await requireOperator(request);
-      const decision = readJsonBody(bodyBytes(request), nameDecisionSchema);
+    operatorRoutes.get('/v3/names', () => ({
+      version: 3,
+      names: this.#all().map(({ applicationId, name, state, pseudonyms }) => ({ applicationId, name, state, pseudonyms })),
+    }));
+    operatorRoutes.post('/v3/name-decisions', nameDecisionSchema, async (decision) => {
       return { version: 3, state: await applications.exclusively(() => this.#decide(decision)) };
     });
   }

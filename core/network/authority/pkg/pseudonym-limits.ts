@@ -6,7 +6,6 @@ import type { FastifyInstance } from 'fastify';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
-import { bodyBytes, readJsonBody } from '../../../platform/http/server/http-service.ts';
 import {
   INVITED_PSEUDONYMS_MAX,
   PSEUDONYMS_MAX,
@@ -24,8 +23,7 @@ import type { Application } from './state.ts';
 const PEER_WAIT_MS = 3000;
 
 export function addPseudonymLimitRoutes(app: FastifyInstance, context: AuthorityContext, signatures: Signatures): void {
-  type ApplicationRoute = { Params: { id: Hex } };
-  const { applications, requireOperator, log } = context;
+  const { applications, operatorRoutes, log } = context;
   const requireApplication = (id: Hex) => {
     const application = applications.byId(id);
     if (application === undefined) throw applicationUnknown(id);
@@ -37,14 +35,10 @@ export function addPseudonymLimitRoutes(app: FastifyInstance, context: Authority
     const limited = applications.all().filter(({ pseudonymsMax }) => pseudonymsMax !== undefined);
     return { version: 3, limits: Object.fromEntries(limited.map(({ applicationId, pseudonymsMax }) => [applicationId, pseudonymsMax])) };
   });
-  app.get<ApplicationRoute>('/v3/pseudonym-limits/:id', async (request) => {
-    await requireOperator(request);
-    return { version: 3, pseudonymsMax: requireApplication(request.params.id).pseudonymsMax ?? PSEUDONYMS_MAX };
+  operatorRoutes.get('/v3/pseudonym-limits/:id', ({ id }) => {
+    return { version: 3, pseudonymsMax: requireApplication(id).pseudonymsMax ?? PSEUDONYMS_MAX };
   });
-  app.post<ApplicationRoute>('/v3/pseudonym-limits/:id', async (request) => {
-    await requireOperator(request);
-    const applicationId = request.params.id;
-    const { pseudonymsMax } = readJsonBody(bodyBytes(request), pseudonymLimitSchema);
+  operatorRoutes.post('/v3/pseudonym-limits/:id', pseudonymLimitSchema, async ({ pseudonymsMax }, { id: applicationId }) => {
     await applications.exclusively(() => applications.save({ ...requireApplication(applicationId), pseudonymsMax }));
     log({ event: 'pseudonym-limit-set', data: { applicationId, pseudonymsMax } });
     return { version: 3, pseudonymsMax };

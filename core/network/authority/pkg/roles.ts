@@ -21,7 +21,7 @@ import { applicantOf } from './enrolments.ts';
 import type { Application } from './state.ts';
 
 export function addRoleRoutes(app: FastifyInstance, context: AuthorityContext): void {
-  const { applications, requireOperator } = context;
+  const { applications, operatorRoutes } = context;
   app.post('/v3/roles', async (request) => {
     const applicantKey = await applicantOf(context, request);
     const body = readJsonBody(bodyBytes(request), roleRequestSchema);
@@ -30,17 +30,14 @@ export function addRoleRoutes(app: FastifyInstance, context: AuthorityContext): 
       ...(await applications.exclusively(() => handleRoleRequest(context, applications.byApplicant(applicantKey), body))),
     };
   });
-  app.get('/v3/roles', async (request) => {
-    await requireOperator(request);
+  operatorRoutes.get('/v3/roles', () => {
     const members = applications.all().filter(({ state }) => state === 'approved');
     return {
       version: 3,
       requests: members.flatMap(({ applicationId, roleRequest }) => (roleRequest ? { applicationId, ...roleRequest } : [])),
     };
   });
-  app.post('/v3/role-decisions', async (request) => {
-    await requireOperator(request);
-    const decision = readJsonBody(bodyBytes(request), roleDecisionSchema);
+  operatorRoutes.post('/v3/role-decisions', roleDecisionSchema, async (decision) => {
     return { version: 3, ...(await applications.exclusively(() => decide(context, decision))) };
   });
 }

@@ -4,9 +4,7 @@
  * so the operator need not be present.
  * Invariant: the authority automatically approves at most one payment for each member.
  */
-import type { FastifyInstance } from 'fastify';
 import type { Hex } from '../../../base/bytes.ts';
-import { bodyBytes, readJsonBody } from '../../../platform/http/server/http-service.ts';
 import { startingCoinsSchema } from '../../../platform/rules/authorities/approvals.ts';
 import { applicationUnknown } from '../../../platform/rules/messages/pkg-messages.ts';
 import type { AuthorityContext } from '../context.ts';
@@ -30,10 +28,8 @@ export class StartingPayments {
     this.#proposals = proposals;
   }
 
-  addRoutes(app: FastifyInstance): void {
-    app.post('/v3/starting-coins', async (request) => {
-      await this.#context.requireOperator(request);
-      const { applicationId, wei } = readJsonBody(bodyBytes(request), startingCoinsSchema);
+  addRoutes(): void {
+    this.#context.operatorRoutes.post('/v3/starting-coins', startingCoinsSchema, async ({ applicationId, wei }) => {
       const grant = await this.#update(applicationId, (known) => (known.stage === 'granted' ? { ...known, wei } : known));
       return { version: 3, applicationId, wei: grant.wei };
     });

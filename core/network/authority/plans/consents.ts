@@ -10,9 +10,7 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { isAppError } from '../../../base/app-error.ts';
 import { say, sentenceOf } from '../../../base/sentence.ts';
 import { authorityConnection } from '../../../platform/clients/authority.ts';
-import { requireSignedBody } from '../../../platform/hosting/request-authentication.ts';
 import { keySigner } from '../../../platform/http/request-signature.ts';
-import { bodyBytes, readJsonBody } from '../../../platform/http/server/http-service.ts';
 import { APPROVAL_SECONDS } from '../../../platform/rules/authorities/approvals.ts';
 import type { AuthorityCard } from '../../../platform/rules/network/network-file.ts';
 import { authorityNodeCard } from '../../company/node-cards.ts';
@@ -32,10 +30,11 @@ import { approversOf, missingApprovals } from '../../rules/nodes/plan-steps.ts';
 import { ATTEMPT_SECONDS } from '../changes/pieces.ts';
 import type { AuthorityBase } from '../context.ts';
 import { CALL_BODY_BYTES_MAX } from '../signatures.ts';
+import { addLargeRoute } from '../signed-routes.ts';
 import { isAgreed, type PlanStore, type StoredPlan } from './store.ts';
 
 interface Receiver {
-  authenticate(request: FastifyRequest): Promise<unknown>;
+  senderOf(request: FastifyRequest): Promise<unknown>;
   /**
    * Reads the network's current state.
    * Absent for an authority that has no network yet, because it contacts no chain before its operator has approved the plan.
@@ -44,10 +43,8 @@ interface Receiver {
 }
 
 export function addConsentRoute(app: FastifyInstance, base: AuthorityBase, store: PlanStore, receiver: Receiver): void {
-  const onRequest = async (request: FastifyRequest) => void (await receiver.authenticate(request));
-  app.post('/v3/plan-consents', { onRequest, bodyLimit: CALL_BODY_BYTES_MAX }, async (request) => {
-    requireSignedBody(request);
-    const { id, consents, plan } = readJsonBody(bodyBytes(request), consentRequestSchema);
+  const route = { schema: consentRequestSchema, bodyLimit: CALL_BODY_BYTES_MAX, senderOf: receiver.senderOf };
+  addLargeRoute(app, '/v3/plan-consents', route, async ({ id, consents, plan }) => {
     let stored = store.find(id);
     if (stored === undefined && plan !== undefined)
       stored = await store.add(await checkPlan(base, await receiver.verifiedState?.(), plan, consents));

@@ -5,14 +5,13 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { requireSignedBody } from '../../../platform/hosting/request-authentication.ts';
-import { bodyBytes, readJsonBody } from '../../../platform/http/server/http-service.ts';
 import { assignDuties } from '../../company/duties.ts';
 import { ceremonyRequestSchema } from '../../rules/nodes/ceremony.ts';
 import { planRequestSchema } from '../../rules/nodes/plan.ts';
 import type { AuthorityBase, AuthorityContext } from '../context.ts';
 import type { BackgroundTask } from '../server.ts';
 import { CALL_BODY_BYTES_MAX } from '../signatures.ts';
+import { addLargeRoute } from '../signed-routes.ts';
 import { addConsentRoute, ConsentExchange } from './consents.ts';
 import { type DriverParts, PlanDriver } from './driver.ts';
 import { propose } from './proposing.ts';
@@ -25,10 +24,10 @@ const SEND_MS = 3000;
 
 /** Adds the routes for an authority that has no network yet. It only receives plans. */
 export function addNewcomerPlans(app: FastifyInstance, base: AuthorityBase, store: PlanStore): void {
-  addListRoute(app, base, store);
+  addListRoute(base, store);
   // Accept any signer, because this authority knows no other authority's key yet.
   // The operators authenticate the plan by comparing its short code.
-  addConsentRoute(app, base, store, { authenticate: (request) => base.authentication.signer(request, (keyId) => keyId, true) });
+  addConsentRoute(app, base, store, { senderOf: (request) => base.authentication.signer(request, (keyId) => keyId, true) });
   followPlans(base, store, [createUpkeepTask(base, store)]);
 }
 
@@ -36,25 +35,23 @@ export function addMemberPlans(app: FastifyInstance, context: AuthorityContext, 
   const { store, signatures } = parts;
   const exchange = new ConsentExchange(context, store);
   const driver = new PlanDriver(context, parts);
-  addListRoute(app, context, store);
+  addListRoute(context, store);
   addConsentRoute(app, context, store, {
-    authenticate: (request) => signatures.senderOf(request),
+    senderOf: (request) => signatures.senderOf(request),
     verifiedState: () => verifiedState(context),
   });
   const send = () => {
     exchange.start();
     return Promise.race([exchange.idle(), delay(SEND_MS, undefined, { ref: false })]);
   };
-  const onRequest = (request: FastifyRequest) => context.requireOperator(request, true);
-  app.post('/v3/plans', { onRequest, bodyLimit: CALL_BODY_BYTES_MAX }, async (request) => {
-    requireSignedBody(request);
-    const stored = await propose(context, store, readJsonBody(bodyBytes(request), planRequestSchema));
+  const senderOf = (request: FastifyRequest) => context.requireOperator(request, true);
+  addLargeRoute(app, '/v3/plans', { schema: planRequestSchema, bodyLimit: CALL_BODY_BYTES_MAX, senderOf }, async (change) => {
+    const stored = await propose(context, store, change);
     await send();
     return { version: 3, progress: stored && progressOf(stored) };
   });
-  app.post('/v3/ceremony/plan', async (request) => {
-    await context.requireOperator(request);
-    const response = await parts.ceremonies.propose(readJsonBody(bodyBytes(request), ceremonyRequestSchema));
+  context.operatorRoutes.post('/v3/ceremony/plan', ceremonyRequestSchema, async (request) => {
+    const response = await parts.ceremonies.propose(request);
     await send();
     return response;
   });
@@ -62,11 +59,8 @@ export function addMemberPlans(app: FastifyInstance, context: AuthorityContext, 
   return { stop: () => exchange.idle() };
 }
 
-function addListRoute(app: FastifyInstance, base: AuthorityBase, store: PlanStore): void {
-  app.get('/v3/plans', async (request) => {
-    await base.requireOperator(request);
-    return { version: 3, plans: store.all().map(progressOf) };
-  });
+function addListRoute({ operatorRoutes }: AuthorityBase, store: PlanStore): void {
+  operatorRoutes.get('/v3/plans', () => ({ version: 3, plans: store.all().map(progressOf) }));
 }
 
 /**

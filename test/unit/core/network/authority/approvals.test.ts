@@ -10,7 +10,7 @@ const id = (number: number) => toBeHex(number, 32) as Hex;
 
 function scene() {
   const nowMs = vi.fn(() => 0);
-  const base = { documents: new MemoryDocuments(), clock: { nowMs }, log: () => undefined, requireOperator: async () => undefined };
+  const base = { documents: new MemoryDocuments(), clock: { nowMs }, log: () => undefined, operatorRoutes: { get() {}, post() {} } };
   const approvals = new Approvals(base);
   const ask = (number: number, change: Partial<StoredApproval> = {}) =>
     approvals.ask({ id: id(number), words: 'Pay.', proposer: 'A', signed: ['A'], needed: 3, untilMs: 2 ** 50, ...change });
