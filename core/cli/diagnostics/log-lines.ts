@@ -31,15 +31,11 @@ export async function serviceLog(home: string): Promise<string> {
 /** Reads the whole lines at the end of a file of any size. @throws AppError `FILE_NOT_READABLE` */
 export async function fileTail(path: string): Promise<string> {
   try {
-    const file = await open(path);
-    try {
-      const position = Math.max(0, (await file.stat()).size - TAIL_BYTES);
-      const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(TAIL_BYTES), position });
-      const text = decodeText(buffer.subarray(0, bytesRead));
-      return position === 0 ? text : text.replace(/^[^\n]*/, '');
-    } finally {
-      await file.close();
-    }
+    await using file = await open(path);
+    const position = Math.max(0, (await file.stat()).size - TAIL_BYTES);
+    const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(TAIL_BYTES), position });
+    const text = decodeText(buffer.subarray(0, bytesRead));
+    return position === 0 ? text : text.replace(/^[^\n]*/, '');
   } catch (cause) {
     throw notReadable(path, verbatim('the log'), cause);
   }

@@ -92,15 +92,11 @@ export function withDocuments<Result>(
       const { datasetIdsIn, readAnyHome } = await import('../../platform/member/home/person-home.ts');
       const { cleanUpFolders } = await import('../../platform/tables/home-folders.ts');
       const { ensureCurrentFormat } = await import('../../program/home/current-format.ts');
-      const store = await HomeStore.open(options.home, lock);
-      try {
-        await ensureCurrentFormat(store, { onMigrating: showMigration, onUnreadable: printError });
-        const { documents } = await readAnyHome(store);
-        await cleanUpFolders(options.home, await datasetIdsIn(documents));
-        return await work(documents, store.folderKey);
-      } finally {
-        await store.close();
-      }
+      await using store = await HomeStore.open(options.home, lock);
+      await ensureCurrentFormat(store, { onMigrating: showMigration, onUnreadable: printError });
+      const { documents } = await readAnyHome(store);
+      await cleanUpFolders(options.home, await datasetIdsIn(documents));
+      return await work(documents, store.folderKey);
     },
   );
 }

@@ -65,10 +65,6 @@ async function describeStorage(home: string, documents: Documents): Promise<Reco
 async function inProxyHome(options: HomeOptions, work: (documents: Documents) => Promise<void>): Promise<void> {
   const { service } = await readServiceDescription(options.home);
   if (service !== 'proxy') throw argumentInvalid(`the folder ${options.home} is the home of a ${service}, not of a proxy`);
-  const store = await HomeStore.open(options.home, await lockOf(options));
-  try {
-    await work(homeDocuments(store));
-  } finally {
-    await store.close();
-  }
+  await using store = await HomeStore.open(options.home, await lockOf(options));
+  await work(homeDocuments(store));
 }

@@ -49,16 +49,12 @@ interface Joining {
  */
 export async function attachIfStandalone({ home, lock, networkFile, phrase }: Joining): Promise<boolean> {
   if (!(await HomeStore.exists(home))) return false;
-  const store = await HomeStore.open(home, lock);
-  try {
-    await ensureCurrentFormat(store, { onMigrating: showMigration, onUnreadable: printError });
-    const documents = homeDocuments(store);
-    const identity = await documents.load(identityDocument);
-    if (identity?.networkSigner !== null) return false;
-    if (phrase !== undefined && parsePhrase(phrase) !== identity.phrase) throw homeExists(home);
-    await (await import('../../platform/member/home/home-opening.ts')).attachNetwork({ home, documents }, networkFile);
-    return true;
-  } finally {
-    await store.close();
-  }
+  await using store = await HomeStore.open(home, lock);
+  await ensureCurrentFormat(store, { onMigrating: showMigration, onUnreadable: printError });
+  const documents = homeDocuments(store);
+  const identity = await documents.load(identityDocument);
+  if (identity?.networkSigner !== null) return false;
+  if (phrase !== undefined && parsePhrase(phrase) !== identity.phrase) throw homeExists(home);
+  await (await import('../../platform/member/home/home-opening.ts')).attachNetwork({ home, documents }, networkFile);
+  return true;
 }

@@ -10,12 +10,10 @@ const UNKNOWN_CHAIN = 1;
 /** Asks an external chain for its id. @throws AppError `CHAIN_UNREACHABLE` */
 export async function fetchChainId(url: string): Promise<number> {
   if (!URL.canParse(url)) throw argumentInvalid(`"${url}" is not an address such as http://127.0.0.1:8545`);
-  const provider = new ChainProvider([url], UNKNOWN_CHAIN);
+  using provider = new ChainProvider([url], UNKNOWN_CHAIN);
   try {
     return Number(await provider.send('eth_chainId', []));
   } catch (error) {
     throw chainFailure(error);
-  } finally {
-    provider.destroy();
   }
 }

@@ -163,22 +163,18 @@ export async function showMisbehaviour(options: Readonly<Partial<Record<'home' |
       ? await companyNetwork(options.home as string)
       : readNetworkFile(await textFile(options.network, say`the network file`));
   const { access } = await auditorAccess(options.access);
-  const provider = providerOf(network, { access });
-  try {
-    const records = await recordedMisbehaviour(provider);
-    const entries = records.map((record) => {
-      const { epoch, height, view, recordedAt } = record;
-      return { ...record, epoch: Number(epoch), height: Number(height), view: Number(view), recordedAt: Number(recordedAt) };
-    });
-    addEntries('network misbehaviour', entries);
-    if (records.length === 0) print('Nothing was recorded.');
-    for (const { accused, kind, epoch, height, view, recordedAt, blockNumber } of records)
-      print(
-        `${accused}  ${kind.padEnd(13)}  epoch ${epoch}, height ${height}, view ${view}  recorded in block ${blockNumber}, ${formatSeconds(recordedAt)}`,
-      );
-  } finally {
-    provider.destroy();
-  }
+  using provider = providerOf(network, { access });
+  const records = await recordedMisbehaviour(provider);
+  const entries = records.map((record) => {
+    const { epoch, height, view, recordedAt } = record;
+    return { ...record, epoch: Number(epoch), height: Number(height), view: Number(view), recordedAt: Number(recordedAt) };
+  });
+  addEntries('network misbehaviour', entries);
+  if (records.length === 0) print('Nothing was recorded.');
+  for (const { accused, kind, epoch, height, view, recordedAt, blockNumber } of records)
+    print(
+      `${accused}  ${kind.padEnd(13)}  epoch ${epoch}, height ${height}, view ${view}  recorded in block ${blockNumber}, ${formatSeconds(recordedAt)}`,
+    );
 }
 
 /** Verifies a network file and shows its contents. */

@@ -31,33 +31,29 @@ export async function verify(options: {
   const { access, networkFile } = await auditorAccess(options.access);
   const text = options.network === undefined ? networkFile : await textFile(options.network, say`the network file`);
   const network = text === undefined ? undefined : readNetworkFile(text).network;
-  const provider = new ChainProvider([options.node], document.chainId, { authority: network?.authority, nodes: network?.nodes, access });
-  try {
-    const verified = await verifyBlock(document, new BlockClient((payload) => provider._send(payload)), height, network?.checkpoint);
-    if (verified === null) throw argumentInvalid(`there is no final block ${height} yet`);
-    const { hash, block, signers, committee } = verified;
-    const { header, transactions } = block;
-    addResult('verify', {
-      ...header,
-      block: height,
-      hash,
-      final: true,
-      time: header.timestampSeconds,
-      transactions: transactions.length,
-      signers,
-    });
+  using provider = new ChainProvider([options.node], document.chainId, { authority: network?.authority, nodes: network?.nodes, access });
+  const verified = await verifyBlock(document, new BlockClient((payload) => provider._send(payload)), height, network?.checkpoint);
+  if (verified === null) throw argumentInvalid(`there is no final block ${height} yet`);
+  const { hash, block, signers, committee } = verified;
+  const { header, transactions } = block;
+  addResult('verify', {
+    ...header,
+    block: height,
+    hash,
+    final: true,
+    time: header.timestampSeconds,
+    transactions: transactions.length,
+    signers,
+  });
 
-    printFields({
-      block: `${height}  ${hash}`,
-      final: `yes: ${signers.length} of ${committee.groups} groups signed it, which is a quorum`,
-      parent: header.parentHash,
-      time: formatSeconds(header.timestampSeconds),
-      'epoch, view': `${header.epoch}, ${header.view}`,
-      transactions: transactions.length,
-      'state root': header.stateRoot,
-    });
-    for (const { group, keys } of signers) print(`group ${group + 1}: ${keys.join(', ')}`);
-  } finally {
-    provider.destroy();
-  }
+  printFields({
+    block: `${height}  ${hash}`,
+    final: `yes: ${signers.length} of ${committee.groups} groups signed it, which is a quorum`,
+    parent: header.parentHash,
+    time: formatSeconds(header.timestampSeconds),
+    'epoch, view': `${header.epoch}, ${header.view}`,
+    transactions: transactions.length,
+    'state root': header.stateRoot,
+  });
+  for (const { group, keys } of signers) print(`group ${group + 1}: ${keys.join(', ')}`);
 }

@@ -42,13 +42,9 @@ export async function requireHome(home: string): Promise<void> {
 
 /** Checks the passphrase, and returns what the home is. @throws AppError `SEALED_WRONG_PASSPHRASE`, `HOME_NOT_A_PARTICIPANT` */
 export async function identifyHome(home: string, passphrase: string): Promise<ServiceSettings['kind']> {
-  const store = await HomeStore.openToRead(lockedHome(home), { passphrase });
-  try {
-    if (isNode(home)) return 'node';
-    const identity = await readIdentityOutline(store);
-    if (identity === null) throw notAParticipant();
-    return identity.delegate === undefined ? 'member' : 'delegate';
-  } finally {
-    await store.close();
-  }
+  await using store = await HomeStore.openToRead(lockedHome(home), { passphrase });
+  if (isNode(home)) return 'node';
+  const identity = await readIdentityOutline(store);
+  if (identity === null) throw notAParticipant();
+  return identity.delegate === undefined ? 'member' : 'delegate';
 }

@@ -134,16 +134,12 @@ export async function writeBackup(
  * `BACKUP_CONTENT_INVALID`, `FILE_NOT_READABLE`
  */
 export async function readBackup(path: string, passphrase: string, sink: BackupSink, options: BackupOptions = {}): Promise<BackupManifest> {
-  const input = await openBackup(path);
-  try {
-    const { size } = await input.stat();
-    const { prefix, key } = await readPrefix(input, passphrase);
-    const start = prefix.length + fileHeaderBytes;
-    const opener = new FileOpener(nodeAead, key, prefix, readFileHeader(await readAt(input, prefix.length, fileHeaderBytes)));
-    return await unpack(openChunks(input, start, size, opener, options.signal), sink, options);
-  } finally {
-    await input.close();
-  }
+  await using input = await openBackup(path);
+  const { size } = await input.stat();
+  const { prefix, key } = await readPrefix(input, passphrase);
+  const start = prefix.length + fileHeaderBytes;
+  const opener = new FileOpener(nodeAead, key, prefix, readFileHeader(await readAt(input, prefix.length, fileHeaderBytes)));
+  return await unpack(openChunks(input, start, size, opener, options.signal), sink, options);
 }
 
 function headerOf(name: string, size: number): Header {

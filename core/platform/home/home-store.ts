@@ -313,6 +313,10 @@ export class HomeStore {
     this.#lock.release();
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   #requireOpen(name: string): void {
     assert(!this.#closed, 'the home must be open');
     assert(

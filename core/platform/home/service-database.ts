@@ -90,12 +90,8 @@ export async function copyServiceDatabase(path: string, target: string): Promise
   // In this mode SQLite creates no extra files, so it can read the database even if the disk is full.
   if (!existsSync(`${path}-wal`)) url.searchParams.set('immutable', '1');
   try {
-    const database = new DatabaseSync(url, { readOnly: true });
-    try {
-      await copyInOneStep(database, target);
-    } finally {
-      database.close();
-    }
+    using database = new DatabaseSync(url, { readOnly: true });
+    await copyInOneStep(database, target);
   } catch (cause) {
     throw new AppError(
       'HOME_UNREADABLE',

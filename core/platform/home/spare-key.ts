@@ -26,19 +26,15 @@ const phraseHolder = z.object({ phrase: z.string().nullable() });
 
 /** Writes the copies of `key` that are missing or damaged. Another process may use the home meanwhile. */
 export async function saveSpareKeys(home: string, key: Uint8Array): Promise<void> {
-  const store = await HomeStore.openToRead(home, { key });
-  try {
-    const phrase = (await store.read('identity', phraseHolder))?.phrase;
-    for (const secret of [...(phrase ? [{ phrase }] : []), { homeKey: store.accessForChild().key }]) {
-      const kept = await readCopy(home, secret);
-      const isGood = kept !== null && equalBytes(kept, key);
-      kept?.fill(0);
-      if (isGood) continue;
-      const sealed = await sealDocument(systemSealing, documentName, lockOf(secret), { version: 1, key: toHex(key) });
-      await writeFileAtomically(join(home, spareKeyFile(kindOf(secret))), sealed);
-    }
-  } finally {
-    await store.close();
+  await using store = await HomeStore.openToRead(home, { key });
+  const phrase = (await store.read('identity', phraseHolder))?.phrase;
+  for (const secret of [...(phrase ? [{ phrase }] : []), { homeKey: store.accessForChild().key }]) {
+    const kept = await readCopy(home, secret);
+    const isGood = kept !== null && equalBytes(kept, key);
+    kept?.fill(0);
+    if (isGood) continue;
+    const sealed = await sealDocument(systemSealing, documentName, lockOf(secret), { version: 1, key: toHex(key) });
+    await writeFileAtomically(join(home, spareKeyFile(kindOf(secret))), sealed);
   }
 }
 

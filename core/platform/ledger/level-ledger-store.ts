@@ -96,12 +96,8 @@ export async function openLevel(folder: string): Promise<LevelStore> {
       try {
         const range = { gte: from, lt: to, limit, snapshot };
         if (bytesMax === undefined) return await database.iterator(range).all();
-        const iterator = database.iterator({ ...range, highWaterMarkBytes: bytesMax });
-        try {
-          return await iterator.nextv(limit);
-        } finally {
-          await iterator.close();
-        }
+        await using iterator = database.iterator({ ...range, highWaterMarkBytes: bytesMax });
+        return await iterator.nextv(limit);
       } catch (error) {
         throw readingError(error);
       }

@@ -101,7 +101,7 @@ export async function requireServingNodes(network: Network, next: string[], agre
       continue;
     }
     const needed = rpcUrls === next ? agreement : undefined;
-    const provider = providerOf({ ...network, ownNode: undefined, agreement: needed, chain: { ...network.chain, rpcUrls } });
+    using provider = providerOf({ ...network, ownNode: undefined, agreement: needed, chain: { ...network.chain, rpcUrls } });
     try {
       await checkNetworkOnChain(provider, network);
     } catch (error) {
@@ -110,8 +110,6 @@ export async function requireServingNodes(network: Network, next: string[], agre
       if (error.code === 'NETWORK_CHAIN_MISMATCH' && (await hasGenesisOf(provider, network)))
         refuseChange(say`The chain node at ${rpcUrls.join(', ')} is still catching up with the chain.`);
       refuseChange(say`This network's chain is not available at ${rpcUrls.join(', ')}. ${error.sentences.what}`);
-    } finally {
-      provider.destroy();
     }
   }
 }

@@ -302,18 +302,15 @@ async function vouchedFile(known: HeldNetwork, lookupOptions: NetworkLookupOptio
  */
 export async function readApprovedHash(network: Network, { signal, ...options }: NetworkLookupOptions): Promise<Hex | null | undefined> {
   if (network.authorities === undefined) return null;
-  const provider = providerOf(network, options);
+  using provider = providerOf(network, options);
   const aborted = Promise.withResolvers<undefined>();
-  const listener = signal && addAbortListener(signal, () => aborted.resolve(undefined));
+  using _listener = signal && addAbortListener(signal, () => aborted.resolve(undefined));
   try {
     const reader = createAuthoritiesReader(provider, network.authorities.contract, network.chain.confirmations);
     return (await Promise.race([reader.state({ skipsTime: true }), aborted.promise]))?.networkFile;
   } catch (error) {
     if (isAppError(error, 'CHAIN_UNREACHABLE')) return undefined;
     throw error;
-  } finally {
-    listener?.[Symbol.dispose]();
-    provider.destroy();
   }
 }
 
@@ -360,19 +357,15 @@ export async function networkAt(
  * @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`, `CHAIN_UNREACHABLE`
  */
 export async function requireKnownContracts(network: Network, known: Network, options: ConnectOptions): Promise<void> {
-  const provider = providerOf(network, options);
-  try {
-    await checkNetworkOnChain(provider, network);
-    for (const [name, address] of addedContracts(network, known)) {
-      if (await isKnownCode(provider, name, address)) continue;
-      throw new AppError('NETWORK_CODE_UNKNOWN', {
-        what: 'The operator has signed a network file that lists a smart contract that this version of Vouchsafe does not know.',
-        consequence: 'The new file was not used, because an unknown contract could put your money at risk.',
-        remedy: 'Update Vouchsafe. If you have the newest version, ask the operator through a channel that you trust.',
-      });
-    }
-  } finally {
-    provider.destroy();
+  using provider = providerOf(network, options);
+  await checkNetworkOnChain(provider, network);
+  for (const [name, address] of addedContracts(network, known)) {
+    if (await isKnownCode(provider, name, address)) continue;
+    throw new AppError('NETWORK_CODE_UNKNOWN', {
+      what: 'The operator has signed a network file that lists a smart contract that this version of Vouchsafe does not know.',
+      consequence: 'The new file was not used, because an unknown contract could put your money at risk.',
+      remedy: 'Update Vouchsafe. If you have the newest version, ask the operator through a channel that you trust.',
+    });
   }
 }
 

@@ -127,38 +127,34 @@ async function* decryptedBlocks(options: DecryptOptions): AsyncGenerator<Uint8Ar
   const sealedBytes = chunkBytes + aeadTagBytes;
   const chunks = chunkCount(plaintextBytes, chunkBytes);
   const ciphertextBytes = ciphertextLength(plaintextBytes, chunkBytes);
-  const input = await openForReading(options.inputPath);
-  try {
-    const headerBytes = new Uint8Array(fileHeaderBytes);
-    const header = decodeFileHeader(headerBytes.subarray(0, await readFully(input, headerBytes, 0)));
-    if (header.chunkBytes !== chunkBytes) throw fileRefused('changed', 0);
-    const { size } = await input.stat();
-    if (size < ciphertextBytes) throw fileRefused('truncated', Math.floor((size - fileHeaderBytes) / sealedBytes));
-    if (size > ciphertextBytes) throw fileRefused('trailing', chunks - 1);
-    const opener = new FileOpener(nodeAead, options.encapsulatedKey, context, header);
-    const readBytes = sealedBytes * Math.max(1, Math.floor(blockBytes / sealedBytes));
-    let done = 0;
-    for await (const block of readBlocks(input, readBytes, fileHeaderBytes, ciphertextBytes - fileHeaderBytes)) {
-      throwIfCancelled(options.signal);
-      const plain = new Uint8Array(block.length);
-      let filled = 0;
-      for (let offset = 0; offset < block.length; offset += sealedBytes) {
-        const sealed = block.subarray(offset, offset + sealedBytes);
-        const chunk = opener.nextChunk;
-        const room = plain.subarray(filled, filled + Math.max(0, sealed.length - aeadTagBytes));
-        const defect = opener.open(room, sealed, offset + sealed.length === block.length && chunk === chunks - 1);
-        if (defect !== null) throw fileRefused(defect, chunk);
-        filled += room.length;
-      }
-      done += filled;
-      options.onProgress?.(done);
-      yield plain.subarray(0, filled);
-    }
-    if (done !== plaintextBytes || opener.nextChunk !== chunks) throw fileRefused('truncated', opener.nextChunk);
+  await using input = await openForReading(options.inputPath);
+  const headerBytes = new Uint8Array(fileHeaderBytes);
+  const header = decodeFileHeader(headerBytes.subarray(0, await readFully(input, headerBytes, 0)));
+  if (header.chunkBytes !== chunkBytes) throw fileRefused('changed', 0);
+  const { size } = await input.stat();
+  if (size < ciphertextBytes) throw fileRefused('truncated', Math.floor((size - fileHeaderBytes) / sealedBytes));
+  if (size > ciphertextBytes) throw fileRefused('trailing', chunks - 1);
+  const opener = new FileOpener(nodeAead, options.encapsulatedKey, context, header);
+  const readBytes = sealedBytes * Math.max(1, Math.floor(blockBytes / sealedBytes));
+  let done = 0;
+  for await (const block of readBlocks(input, readBytes, fileHeaderBytes, ciphertextBytes - fileHeaderBytes)) {
     throwIfCancelled(options.signal);
-  } finally {
-    await input.close();
+    const plain = new Uint8Array(block.length);
+    let filled = 0;
+    for (let offset = 0; offset < block.length; offset += sealedBytes) {
+      const sealed = block.subarray(offset, offset + sealedBytes);
+      const chunk = opener.nextChunk;
+      const room = plain.subarray(filled, filled + Math.max(0, sealed.length - aeadTagBytes));
+      const defect = opener.open(room, sealed, offset + sealed.length === block.length && chunk === chunks - 1);
+      if (defect !== null) throw fileRefused(defect, chunk);
+      filled += room.length;
+    }
+    done += filled;
+    options.onProgress?.(done);
+    yield plain.subarray(0, filled);
   }
+  if (done !== plaintextBytes || opener.nextChunk !== chunks) throw fileRefused('truncated', opener.nextChunk);
+  throwIfCancelled(options.signal);
 }
 
 /**

@@ -273,6 +273,10 @@ export class KeyedFile {
     if (!(this.#source instanceof Uint8Array)) await this.#source.close();
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   #writeTail(isLast: boolean): void {
     const chunks = this.#chunks as Chunks;
     const index = lastChunk(this.#size);

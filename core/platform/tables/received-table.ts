@@ -78,25 +78,21 @@ export async function checkPayload(
     await mkdir(folder.path, { recursive: true, mode: 0o700 });
     const manifest = await withPayload((payload) => unpack(payload, folder, expected, signal));
     const { document, original } = manifest;
-    const table = await openCells(folder, document, signal);
-    try {
-      if (expected.bound !== undefined && !(await isWithinBound(table, document.original?.size ?? 0, expected.bound)))
-        return { ok: false, step: 3, reason: TOO_LARGE };
-      const commitmentInputs = { seed: fromHex(manifest.seed), original, datasetId: BigInt(expected.datasetId) };
-      const commitment = await commitTable(table, commitmentInputs, hash, pausing(options));
-      if (commitment.root !== expected.datasetRoot) return { ok: false, step: 4, reason: 'the dataset root differs from the chain' };
-      // The positions of further columns are not proved, so `findFalseColumns` checks their texts.
-      const { asked } = expected;
-      if (asked !== null && (await hasCollidingText(table, asked.requirement, asked.positions.slice(0, SLOTS_MAX))))
-        return { ok: false, step: 4, reason: 'a text differs from the requested text but has the same hash' };
-      if (asked !== null && !meetsProvedConditions(table.columns, commitment, asked))
-        return { ok: false, step: 4, reason: CONDITIONS_NOT_MET };
-      await writeTableDocument(folder, document);
-      kept = true;
-      return { ok: true, document, commitment, isSealed: manifest.isSealed };
-    } finally {
-      await table.close();
-    }
+    await using table = await openCells(folder, document, signal);
+    if (expected.bound !== undefined && !(await isWithinBound(table, document.original?.size ?? 0, expected.bound)))
+      return { ok: false, step: 3, reason: TOO_LARGE };
+    const commitmentInputs = { seed: fromHex(manifest.seed), original, datasetId: BigInt(expected.datasetId) };
+    const commitment = await commitTable(table, commitmentInputs, hash, pausing(options));
+    if (commitment.root !== expected.datasetRoot) return { ok: false, step: 4, reason: 'the dataset root differs from the chain' };
+    // The positions of further columns are not proved, so `findFalseColumns` checks their texts.
+    const { asked } = expected;
+    if (asked !== null && (await hasCollidingText(table, asked.requirement, asked.positions.slice(0, SLOTS_MAX))))
+      return { ok: false, step: 4, reason: 'a text differs from the requested text but has the same hash' };
+    if (asked !== null && !meetsProvedConditions(table.columns, commitment, asked))
+      return { ok: false, step: 4, reason: CONDITIONS_NOT_MET };
+    await writeTableDocument(folder, document);
+    kept = true;
+    return { ok: true, document, commitment, isSealed: manifest.isSealed };
   } catch (error) {
     if (isUndecryptable(error)) return { ok: false, step: 2, reason: english(error.sentences.what) };
     if (error instanceof FalseOrigin) return { ok: false, step: 4, reason: NOT_SEALED };

@@ -143,6 +143,10 @@ export class TableFile implements Table, TableBlocks {
     await this.#file.close();
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   async #frame(block: number, position: number, bytesMax: number): Promise<Uint8Array> {
     this.#signal?.throwIfAborted();
     const frame = block * this.columns.length + position;

@@ -192,12 +192,8 @@ export async function withTable<Result>(
   signal?: AbortSignal,
 ): Promise<Result> {
   const document = await readTableDocument(folder);
-  const table = await openCells(folder, document, signal);
-  try {
-    return await work(table, document);
-  } finally {
-    await table.close();
-  }
+  await using table = await openCells(folder, document, signal);
+  return await work(table, document);
 }
 
 /**

@@ -175,6 +175,10 @@ export class ChainProvider extends JsonRpcProvider {
     for (const node of this.#opened.values()) node.cancel();
   }
 
+  [Symbol.dispose](): void {
+    this.destroy();
+  }
+
   /** Returns the number of the newest block that the chain has finalized, or 0 if the node does not know the tag `finalized`. */
   async finalizedNumber(): Promise<number> {
     const [response] = await this._send({ jsonrpc: '2.0', id: 0, method: 'eth_getBlockByNumber', params: ['finalized', false] }).catch(

@@ -33,13 +33,9 @@ interface RunningUpload extends FileUpload {
 
 /** @throws AppError `FILE_NOT_READABLE`, the proxy's errors, and the errors of {@link ServiceConnection} */
 export async function uploadFile(connection: ServiceConnection, upload: FileUpload): Promise<void> {
-  const handle = await openForReading(upload.file);
-  try {
-    const transfer = new Transfer('upload', upload.bytes);
-    await transfer.persist(() => run(connection, { ...upload, transfer }, handle));
-  } finally {
-    await handle.close();
-  }
+  await using handle = await openForReading(upload.file);
+  const transfer = new Transfer('upload', upload.bytes);
+  await transfer.persist(() => run(connection, { ...upload, transfer }, handle));
 }
 
 function run(connection: ServiceConnection, upload: RunningUpload, handle: FileHandle): Promise<void> {

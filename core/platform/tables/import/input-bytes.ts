@@ -31,12 +31,8 @@ export async function* storedPieces(input: InputLocation, size?: number): AsyncG
 
 /** Reads a small file into `content` once, because opening it again and again would cost more than all other work on it. */
 export async function withContent<Input extends InputLocation>(input: Input): Promise<Input> {
-  const file = await KeyedFile.open(input);
-  try {
-    return file.size > CONTENT_BYTES_MAX ? input : { ...input, content: await file.read(0, file.size) };
-  } finally {
-    await file.close();
-  }
+  await using file = await KeyedFile.open(input);
+  return file.size > CONTENT_BYTES_MAX ? input : { ...input, content: await file.read(0, file.size) };
 }
 
 /** Returns the first bytes as Latin-1. */
@@ -47,8 +43,7 @@ export async function headOf(input: InputLocation): Promise<string> {
 
 /** Gives random access to a file on the disk. Each read opens the file, so the result can be kept and needs no closing. */
 export async function reopenedBytes(location: KeyedPath): Promise<RandomBytes> {
-  const opened = await KeyedFile.open(location);
-  await opened.close();
+  await using opened = await KeyedFile.open(location);
   const read: RandomBytes['read'] = async (position, length) => {
     const file = await KeyedFile.open(location);
     return file.read(position, length).finally(() => file.close());

@@ -256,15 +256,11 @@ async function streamEnds(pieces: AsyncIterable<Uint8Array>, { onRead }: SourceF
 
 async function readEnds(source: SourceFile): Promise<Ends> {
   if ((source.unpack ?? source.content) !== undefined) return streamEnds(piecesOf(source), source);
-  const file = await KeyedFile.open(source);
-  try {
-    const { size } = file;
-    // Read the end of the file from an even offset, to keep the two bytes of each UTF-16 character together.
-    const last = Math.max(0, size - END_BYTES);
-    return { size, beginning: await file.read(0, BEGINNING_BYTES), end: await file.read(last - (last % 2), END_BYTES + 1) };
-  } finally {
-    await file.close();
-  }
+  await using file = await KeyedFile.open(source);
+  const { size } = file;
+  // Read the end of the file from an even offset, to keep the two bytes of each UTF-16 character together.
+  const last = Math.max(0, size - END_BYTES);
+  return { size, beginning: await file.read(0, BEGINNING_BYTES), end: await file.read(last - (last % 2), END_BYTES + 1) };
 }
 
 /**

@@ -76,17 +76,13 @@ async function timeRanges(table: ReadableTable, time: number) {
 
 /** Yields the blocks of one period's table that overlap `range`. */
 export async function* periodBlocks(folder: KeyedFolder, series: readonly Series[], range: Range): AsyncGenerator<Block> {
-  const table = await openCells(folder, await readTableDocument(folder)).catch(unlessMissing);
+  await using table = await openCells(folder, await readTableDocument(folder)).catch(unlessMissing);
   if (table === undefined) throw damaged(folder.path);
   const positionOf = (one: Series) => (holdsSeries(table.columns[Number(one.id)], one) ? Number(one.id) : null);
-  try {
-    for (let number = 0; number < blockCount(table.rows); number++) {
-      const block = await tableBlock(table, number, 0, series, positionOf);
-      if ((block.times()[0] as number) >= range.to) return;
-      if ((block.times().at(-1) as number) >= range.from) yield block;
-    }
-  } finally {
-    await table.close();
+  for (let number = 0; number < blockCount(table.rows); number++) {
+    const block = await tableBlock(table, number, 0, series, positionOf);
+    if ((block.times()[0] as number) >= range.to) return;
+    if ((block.times().at(-1) as number) >= range.from) yield block;
   }
 }
 
