@@ -87,7 +87,10 @@ export class Majority {
   }
 
   async #openCallFor(effect: CallEffect): Promise<AuthoritiesCall> {
-    const call = await this.#callFor(effect);
+    const now = await this.#nowSeconds();
+    const calls = (await this.#own.approvals()).flatMap(({ call }) => call ?? []);
+    // The latest proposed call with this effect may already have been executed.
+    const call = calls.findLast((each) => isSameEffect(each, effect) && each.until > now) ?? { ...effect, until: deadlineAfter(now) };
     // The contract never executes an identical call twice. To repeat an effect, such as a payment, the call needs a different deadline.
     if (await this.reader.isMade(call)) call.until = deadlineAfter(await this.#nowSeconds());
     while (await this.reader.isMade(call)) call.until--;
@@ -97,16 +100,6 @@ export class Majority {
   async #propose(call: AuthoritiesCall, support?: string, signal?: AbortSignal): Promise<void> {
     const { isMade, missing } = await this.#own.propose(call, support, signal);
     if (!isMade) throw approvalsMissing(missing, callDigest({ chainId: this.#chainId, contract: this.contract }, call));
-  }
-
-  /**
-   * Returns the latest proposed call that has this effect and has not expired. That call may already have been executed.
-   * If there is no such call, returns a new call.
-   */
-  async #callFor(effect: CallEffect): Promise<AuthoritiesCall> {
-    const now = await this.#nowSeconds();
-    const calls = (await this.#own.approvals()).flatMap(({ call }) => call ?? []);
-    return calls.findLast((call) => isSameEffect(call, effect) && call.until > now) ?? { ...effect, until: deadlineAfter(now) };
   }
 
   /** Approves a call unless it has expired. Returns whether the call is final. */

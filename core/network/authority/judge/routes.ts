@@ -78,33 +78,27 @@ export function addJudge(
 
 /** Keeps each job until its result is fetched, so that a client can poll by repeating its request. */
 class SlowResponses<Result> {
-  readonly #asked = new Map<string, { result?: Result; error?: unknown }>();
+  readonly #asked = new Map<string, { outcome?: PromiseSettledResult<Result> }>();
 
   /**
    * Starts `work` unless a job with this name is known. Returns the result, or null while the job is still running.
    * @throws the error that `work` threw
    */
   ask(name: string, work: () => Promise<Result>): Result | null {
-    const known = this.#asked.get(name) ?? this.#begin(name, work);
-    if (known.result === undefined && known.error === undefined) return null;
+    const { outcome } = this.#asked.get(name) ?? this.#begin(name, work);
+    if (outcome === undefined) return null;
     this.#asked.delete(name);
-    if (known.result !== undefined) return known.result;
-    throw known.error;
+    if (outcome.status === 'rejected') throw outcome.reason;
+    return outcome.value;
   }
 
-  #begin(name: string, work: () => Promise<Result>): { result?: Result; error?: unknown } {
-    const begun: { result?: Result; error?: unknown } = {};
+  #begin(name: string, work: () => Promise<Result>) {
+    const begun: { outcome?: PromiseSettledResult<Result> } = {};
     this.#asked.set(name, begun);
-    work()
-      .then(
-        (result) => {
-          begun.result = result;
-        },
-        (error: unknown) => {
-          begun.error = error;
-        },
-      )
-      .finally(() => setTimeout(() => this.#asked.get(name) === begun && this.#asked.delete(name), CACHE_MS).unref());
+    void Promise.allSettled([work()]).then(([outcome]) => {
+      begun.outcome = outcome;
+      setTimeout(() => this.#asked.get(name) === begun && this.#asked.delete(name), CACHE_MS).unref();
+    });
     return begun;
   }
 }

@@ -108,21 +108,11 @@ export class PkgEnrolments {
   }
 
   #list() {
-    return {
-      version: pkgMessagesVersion,
-      applications: this.#options.applications
-        .all()
-        .map(({ applicationId, state, roles, reason, name, contact, submittedAtMs, enrolments }) => ({
-          applicationId,
-          state,
-          roles,
-          reason,
-          name,
-          contact,
-          submittedAtMs,
-          pseudonyms: enrolments.length,
-        })),
-    };
+    const applications = this.#options.applications.all().map((application) => {
+      const { applicationId, state, roles, reason, name, contact, submittedAtMs, enrolments } = application;
+      return { applicationId, state, roles, reason, name, contact, submittedAtMs, pseudonyms: enrolments.length };
+    });
+    return { version: pkgMessagesVersion, applications };
   }
 
   async #apply(request: FastifyRequest): Promise<ApplicationStatus> {

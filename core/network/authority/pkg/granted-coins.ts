@@ -5,7 +5,6 @@
 import type { FastifyInstance } from 'fastify';
 import { startingCoinsSchema } from '../../../platform/rules/authorities/approvals.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
-import { applicationUnknown } from '../../../platform/rules/messages/pkg-messages.ts';
 import type { AuthorityContext } from '../context.ts';
 import { applicantOf } from './enrolments.ts';
 import type { Application } from './state.ts';
@@ -17,7 +16,7 @@ export function addGrantedCoinsRoutes(app: FastifyInstance, context: AuthorityCo
   // If one operator runs the network alone, the operator's own program pays the coins.
   // The authority service then learns the amount only from this announcement.
   operatorRoutes.post('/v3/granted-coins', startingCoinsSchema, async (announced) => {
-    if (applications.byId(announced.applicationId) === undefined) throw applicationUnknown(announced.applicationId);
+    applications.require(announced.applicationId);
     await documents.save(announcedDocument(announced.applicationId), announced);
     return announced;
   });

@@ -130,9 +130,7 @@ export class PkgNames {
   }
 
   #requireApproved(applicationId: Hex): void {
-    const application = this.#context.applications.byId(applicationId);
-    if (application === undefined) throw applicationUnknown(applicationId);
-    if (application.state === 'approved') return;
+    if (this.#context.applications.require(applicationId).state === 'approved') return;
     throw new AppError('PKG_NOT_APPROVED', {
       what: 'Only an approved member can have a confirmed name.',
       consequence: 'Nothing was changed.',

@@ -12,7 +12,6 @@ import {
   pseudonymLimitSchema,
   pseudonymLimitsSchema,
 } from '../../../platform/rules/membership/pseudonym-limit.ts';
-import { applicationUnknown } from '../../../platform/rules/messages/pkg-messages.ts';
 import { responseTimeout } from '../../../platform/system/timeout.ts';
 import type { AuthorityContext } from '../context.ts';
 import { askPeers, peersOf } from '../peers.ts';
@@ -24,11 +23,6 @@ const PEER_WAIT_MS = 3000;
 
 export function addPseudonymLimitRoutes(app: FastifyInstance, context: AuthorityContext, signatures: Signatures): void {
   const { applications, operatorRoutes, log } = context;
-  const requireApplication = (id: Hex) => {
-    const application = applications.byId(id);
-    if (application === undefined) throw applicationUnknown(id);
-    return application;
-  };
 
   app.get('/v3/pseudonym-limits', async (request) => {
     await signatures.senderOf(request);
@@ -36,10 +30,10 @@ export function addPseudonymLimitRoutes(app: FastifyInstance, context: Authority
     return { version: 3, limits: Object.fromEntries(limited.map(({ applicationId, pseudonymsMax }) => [applicationId, pseudonymsMax])) };
   });
   operatorRoutes.get('/v3/pseudonym-limits/:id', ({ id }) => {
-    return { version: 3, pseudonymsMax: requireApplication(id).pseudonymsMax ?? PSEUDONYMS_MAX };
+    return { version: 3, pseudonymsMax: applications.require(id).pseudonymsMax ?? PSEUDONYMS_MAX };
   });
   operatorRoutes.post('/v3/pseudonym-limits/:id', pseudonymLimitSchema, async ({ pseudonymsMax }, { id: applicationId }) => {
-    await applications.exclusively(() => applications.save({ ...requireApplication(applicationId), pseudonymsMax }));
+    await applications.exclusively(() => applications.save({ ...applications.require(applicationId), pseudonymsMax }));
     log({ event: 'pseudonym-limit-set', data: { applicationId, pseudonymsMax } });
     return { version: 3, pseudonymsMax };
   });

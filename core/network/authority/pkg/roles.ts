@@ -15,7 +15,6 @@ import {
   roleDecisionSchema,
   roleRequestSchema,
 } from '../../../platform/rules/membership/role-requests.ts';
-import { applicationUnknown } from '../../../platform/rules/messages/pkg-messages.ts';
 import type { AuthorityContext } from '../context.ts';
 import { applicantOf } from './enrolments.ts';
 import type { Application } from './state.ts';
@@ -60,8 +59,7 @@ async function handleRoleRequest(
 }
 
 async function decide(context: AuthorityContext, { applicationId, role, outcome, reason }: RoleDecision): Promise<RoleStatus> {
-  const application = context.applications.byId(applicationId);
-  if (application === undefined) throw applicationUnknown(applicationId);
+  const application = context.applications.require(applicationId);
   if (application.state !== 'approved') throw notMember();
   const { roles, roleRequest } = application;
   if (outcome === 'refuse' && (roles & entityRoles[role]) !== 0) throw alreadyApproved();

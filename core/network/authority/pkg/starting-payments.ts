@@ -6,7 +6,6 @@
  */
 import type { Hex } from '../../../base/bytes.ts';
 import { startingCoinsSchema } from '../../../platform/rules/authorities/approvals.ts';
-import { applicationUnknown } from '../../../platform/rules/messages/pkg-messages.ts';
 import type { AuthorityContext } from '../context.ts';
 import type { Proposals } from '../proposals.ts';
 import { type StartingSignatures, startingCoinsCall } from '../starting-signatures.ts';
@@ -62,8 +61,7 @@ export class StartingPayments {
   #update(applicationId: Hex, next: (known: Grant) => Grant): Promise<Grant> {
     const { applications } = this.#context;
     return applications.exclusively(async () => {
-      const application = applications.byId(applicationId);
-      if (application === undefined) throw applicationUnknown(applicationId);
+      const application = applications.require(applicationId);
       const startingCoins = next(application.startingCoins ?? { wei: '0', stage: 'granted' });
       await applications.save({ ...application, startingCoins });
       return startingCoins;

@@ -12,7 +12,7 @@ import { createQueue } from '../../../base/task-queue.ts';
 import { type Documents, documentFamily, loadAll } from '../../../platform/rules/documents/documents.ts';
 import { applicationStates, hexOfLength, signedEnrolmentSchema } from '../../../platform/rules/membership/enrolment.ts';
 import { roleStatusSchema } from '../../../platform/rules/membership/role-requests.ts';
-import type { Applicant } from '../../../platform/rules/messages/pkg-messages.ts';
+import { type Applicant, applicationUnknown } from '../../../platform/rules/messages/pkg-messages.ts';
 
 const applicationSchema = z.strictObject({
   version: z.literal(1),
@@ -79,13 +79,18 @@ export class Applications {
 
   /** Counts the pending applications. */
   waiting(): number {
-    let count = 0;
-    for (const { state } of this.#byId.values()) if (state === 'pending') count++;
-    return count;
+    return [...this.#byId.values()].filter(({ state }) => state === 'pending').length;
   }
 
   byId(applicationId: Hex): Application | undefined {
     return this.#byId.get(applicationId);
+  }
+
+  /** @throws AppError `PKG_APPLICATION_UNKNOWN` */
+  require(applicationId: Hex): Application {
+    const application = this.#byId.get(applicationId);
+    if (application === undefined) throw applicationUnknown(applicationId);
+    return application;
   }
 
   byApplicant(applicantKey: Hex): Application | undefined {
