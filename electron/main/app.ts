@@ -36,6 +36,7 @@ import { AutoLock, hasLockedHint } from './lock/auto-lock.ts';
 import { passphraseSealing, systemKeychain } from './lock/keychain.ts';
 import { Lock } from './lock/lock.ts';
 import { LockedProofs } from './lock/locked-proofs.ts';
+import { askUntilValid } from './lock/phrase-checks.ts';
 import { Recovery } from './lock/recovery.ts';
 import { JoinedValidators } from './networks/joined-validators.ts';
 import { networkOf, readChosenText } from './networks/network-files.ts';
@@ -293,14 +294,7 @@ function createWindowCalls(parts: AppComponents, languageChanged: () => void): W
     async afterNewVersion() {
       if (parts.delegates.has(profiles.activeId())) await parts.copies.reconcile(profiles.activeId());
     },
-    async askWebhookUrl() {
-      let url: string | null = null;
-      await parts.askSecret({ kind: 'webhook-url' }, (typed) => {
-        url = typed;
-        return null;
-      });
-      return url;
-    },
+    askWebhookUrl: () => askUntilValid(parts.askSecret, { kind: 'webhook-url' }, () => null),
     fileOf: (token) => files.get(token),
     askWhereToSave: (defaultPath) => dialogs.askWhereToSave(defaultPath),
     askForFolder: () => dialogs.askForFolder(),

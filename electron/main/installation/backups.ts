@@ -13,7 +13,7 @@ import { clearInterruptedRestores } from '../../../core/platform/home/interrupte
 import type { Handlers } from '../../../core/platform/hosting/link.ts';
 import type { RequestOf, ResponseOf, SecretPurpose } from '../../ipc-contract.ts';
 import type { CallContext } from '../calls/call-routing.ts';
-import { passphraseProblem } from '../lock/phrase-checks.ts';
+import { askUntilValid, passphraseProblem } from '../lock/phrase-checks.ts';
 import type { MainPorts } from '../main-ports.ts';
 import type { Networks } from '../networks/networks.ts';
 import type { Copies } from '../profiles/copies.ts';
@@ -149,13 +149,7 @@ export class Backups {
     return { delegate: { home: delegateHome(home), key: delegateKey(key, profile) } };
   }
 
-  async #passphrase(fresh: boolean): Promise<string | null> {
-    let passphrase: string | null = null;
-    const given = await this.#ports.ask({ kind: 'backup-passphrase', fresh }, async (text) => {
-      const problem = await passphraseProblem(text);
-      if (problem === null) passphrase = text;
-      return problem;
-    });
-    return given ? passphrase : null;
+  #passphrase(fresh: boolean): Promise<string | null> {
+    return askUntilValid(this.#ports.ask, { kind: 'backup-passphrase', fresh }, passphraseProblem);
   }
 }

@@ -11,7 +11,7 @@ import { createQueue } from '../../../core/base/task-queue.ts';
 import type { SecretPurpose } from '../../ipc-contract.ts';
 import type { Installation, InstallationState } from '../installation/installation.ts';
 import type { Acceptance } from '../windows/secret-window.ts';
-import { passphraseProblem } from './phrase-checks.ts';
+import { askForKey, askUntilValid, passphraseProblem } from './phrase-checks.ts';
 import {
   createSealingKey,
   modeFor,
@@ -100,10 +100,8 @@ export class Lock {
     return this.#mutex(async () => {
       if (this.state !== 'first-start') return;
       const system = await this.#ports.system();
-      const mode = modeFor(system, withPassphrase);
       const key = createSealingKey();
-      const passphrase = mode === 'keychain' ? null : await this.#newPassphrase(mode === 'passphrase' ? 'no-keychain' : 'wanted');
-      this.#installation.update({ keychain: await sealKey(system, this.#ports.sealing, mode, key, passphrase) });
+      await this.#protect(key, system, withPassphrase);
       this.#unlockWith(key);
     });
   }
@@ -112,7 +110,7 @@ export class Lock {
   unlock(): Promise<void> {
     return this.#mutex(async () => {
       if (this.state !== 'locked') return;
-      this.#unlockWith((await this.#openWithPassphrase(true)).key);
+      this.#unlockWith(await this.#openWithPassphrase(true));
     });
   }
 
@@ -126,10 +124,7 @@ export class Lock {
       if (this.state !== 'locked') return;
       const key = await find();
       try {
-        const system = await this.#ports.system();
-        const mode = modeFor(system, this.#installation.state.keychain.mode !== 'keychain');
-        const passphrase = mode === 'keychain' ? null : await this.#newPassphrase(mode === 'passphrase' ? 'no-keychain' : 'wanted');
-        this.#installation.update({ keychain: await sealKey(system, this.#ports.sealing, mode, key, passphrase) });
+        await this.#protect(key, await this.#ports.system(), this.#installation.state.keychain.mode !== 'keychain');
       } catch (error) {
         key.fill(0);
         throw error;
@@ -208,12 +203,7 @@ export class Lock {
   changePassphrase(): Promise<boolean> {
     return this.#mutex(async () => {
       const system = await this.#ports.system();
-      return this.#unlessClosed(async () => {
-        const { key } = await this.#openWithPassphrase();
-        const mode = modeFor(system, true);
-        const passphrase = await this.#newPassphrase(mode === 'passphrase' ? 'no-keychain' : 'wanted');
-        this.#installation.update({ keychain: await sealKey(system, this.#ports.sealing, mode, key, passphrase) });
-      });
+      return this.#protectAnew(system, true);
     });
   }
 
@@ -227,42 +217,32 @@ export class Lock {
           consequence: 'The passphrase stays as it is.',
           remedy: 'Set up a keyring (GNOME Keyring or KWallet) and start Vouchsafe again.',
         });
-      return this.#unlessClosed(async () => {
-        const { key } = await this.#openWithPassphrase();
-        this.#installation.update({ keychain: await sealKey(system, this.#ports.sealing, 'keychain', key, null) });
-      });
+      return this.#protectAnew(system, false);
     });
   }
 
   /** Decrypts the stored key. If a passphrase is set, the user must enter it. @throws AppError `PASSPHRASE_FORGOTTEN` */
-  async #openWithPassphrase(offersRecovery = false): Promise<{ readonly key: Uint8Array }> {
+  async #openWithPassphrase(offersRecovery = false): Promise<Uint8Array> {
     const record = this.#installation.state.keychain;
     if (record.mode === 'none') throw new TypeError('there is no key yet');
     const system = await this.#ports.system();
-    if (record.mode === 'keychain') return { key: await openKey(system, this.#ports.sealing, record, null) };
+    if (record.mode === 'keychain') return openKey(system, this.#ports.sealing, record, null);
     await requireSystemOpens(system, record);
-    let key: Uint8Array | undefined;
-    let failure: unknown;
-    const given = await this.#ports.ask({ kind: 'unlock', offersRecovery }, async (text) => {
+    return askForKey(this.#ports.ask, { kind: 'unlock', offersRecovery }, async (text) => {
+      // The prompt's button for a forgotten passphrase submits an empty text, which is never a valid passphrase.
+      if (offersRecovery && text === '') throw forgotten();
+      await this.#ports.wait(tryDelayMs(this.#wrong));
       try {
-        // The prompt's button for a forgotten passphrase submits an empty text, which is never a valid passphrase.
-        if (offersRecovery && text === '') throw forgotten();
-        await this.#ports.wait(tryDelayMs(this.#wrong));
-        key = await openKey(system, this.#ports.sealing, record, text);
+        const key = await openKey(system, this.#ports.sealing, record, text);
         this.#wrong = 0;
+        return key;
       } catch (error) {
-        if (isAppError(error, 'SEALED_WRONG_PASSPHRASE')) {
-          this.#wrong++;
-          const problem = say`This is not the passphrase. Check capital letters and the keyboard layout, and try again.`;
-          return this.#wrong > attemptsWithoutDelay ? say`${problem} Each further wrong attempt increases the waiting time.` : problem;
-        }
-        failure = error;
+        if (!isAppError(error, 'SEALED_WRONG_PASSPHRASE')) throw error;
+        this.#wrong++;
+        const problem = say`This is not the passphrase. Check capital letters and the keyboard layout, and try again.`;
+        return this.#wrong > attemptsWithoutDelay ? say`${problem} Each further wrong attempt increases the waiting time.` : problem;
       }
-      return null;
     });
-    if (failure !== undefined) throw failure;
-    if (!given || key === undefined) throw cancelled();
-    return { key };
   }
 
   /** Whether the system's keychain can still decrypt what it encrypted. The passphrase is not checked. */
@@ -279,20 +259,19 @@ export class Lock {
     }
   }
 
-  async #newPassphrase(reason: 'no-keychain' | 'wanted'): Promise<string> {
-    let passphrase: string | undefined;
-    const given = await this.#ports.ask({ kind: 'new-passphrase', reason }, async (text) => {
-      const problem = await passphraseProblem(text);
-      if (problem === null) passphrase = text;
-      return problem;
-    });
-    if (!given || passphrase === undefined) throw cancelled();
-    return passphrase;
+  /** Stores `key` encrypted, and first asks for a new passphrase if one is needed. @throws an AbortError if the user cancels */
+  async #protect(key: Uint8Array, system: SystemKeychain, withPassphrase: boolean): Promise<void> {
+    const mode = modeFor(system, withPassphrase);
+    const purpose = { kind: 'new-passphrase', reason: mode === 'passphrase' ? 'no-keychain' : 'wanted' } as const;
+    const passphrase = mode === 'keychain' ? null : await askUntilValid(this.#ports.ask, purpose, passphraseProblem);
+    if (mode !== 'keychain' && passphrase === null) throw cancelled();
+    this.#installation.update({ keychain: await sealKey(system, this.#ports.sealing, mode, key, passphrase) });
   }
 
-  async #unlessClosed(work: () => Promise<void>): Promise<boolean> {
+  /** Returns false if the user cancels. */
+  async #protectAnew(system: SystemKeychain, withPassphrase: boolean): Promise<boolean> {
     try {
-      await work();
+      await this.#protect(await this.#openWithPassphrase(), system, withPassphrase);
       return true;
     } catch (error) {
       if (error instanceof DOMException && error.name === 'AbortError') return false;

@@ -1,10 +1,13 @@
 /**
- * Checks the recovery phrases and passphrases that the user types. Each check returns an error message, or null if the input is valid.
+ * Checks the recovery phrases and passphrases that the user types, and asks again if needed.
+ * Each check returns an error message, or null if the input is valid.
  * No message quotes the input. The cryptographic modules are loaded on first use.
  */
-import { isAppError } from '../../../core/base/app-error.ts';
+import { cancelled, isAppError } from '../../../core/base/app-error.ts';
 import { type LocalizedText, listed, say } from '../../../core/base/sentence.ts';
 import { splitPhraseWords } from '../../../core/base/typed-text.ts';
+import type { SecretPurpose } from '../../ipc-contract.ts';
+import type { Acceptance, SecretWindow } from '../windows/secret-window.ts';
 
 /** Checks a new passphrase. */
 export async function passphraseProblem(text: string): Promise<LocalizedText | null> {
@@ -38,6 +41,43 @@ export function rehearsalProblem(phrase: string, text: string): LocalizedText | 
   if (given.length !== words.length) return say`The recovery phrase has ${words.length} words, but you entered ${given.length}.`;
   const wrong = words.findIndex((word, position) => given[position] !== word);
   return wrong === -1 ? null : say`Word ${wrong + 1} is wrong. If you wrote it down wrongly, correct your copy.`;
+}
+
+/** Asks in the secret window until `check` finds no problem. Returns the accepted text, or null if the user cancels. */
+export async function askUntilValid(ask: SecretWindow['ask'], purpose: SecretPurpose, check: Acceptance): Promise<string | null> {
+  let accepted: string | null = null;
+  const isGiven = await ask(purpose, async (text) => {
+    const problem = await check(text);
+    if (problem === null) accepted = text;
+    return problem;
+  });
+  return isGiven ? accepted : null;
+}
+
+/**
+ * Prompts for a secret, and passes each input to `open`. `open` returns the key, or a message that lets the user correct the input.
+ * If `open` throws, the prompt closes.
+ */
+export async function askForKey(
+  ask: SecretWindow['ask'],
+  purpose: SecretPurpose,
+  open: (text: string) => Promise<Uint8Array | LocalizedText>,
+) {
+  let key: Uint8Array | undefined;
+  let failure: unknown;
+  const given = await ask(purpose, async (text) => {
+    try {
+      const found = await open(text);
+      if (!(found instanceof Uint8Array)) return found;
+      key = found;
+    } catch (error) {
+      failure = error;
+    }
+    return null;
+  });
+  if (given && key !== undefined) return key;
+  key?.fill(0);
+  throw failure ?? cancelled();
 }
 
 function problemOf(check: () => unknown): LocalizedText | null {

@@ -6,15 +6,15 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { AppError, cancelled, isAppError } from '../../../core/base/app-error.ts';
-import { type LocalizedText, say } from '../../../core/base/sentence.ts';
+import { AppError, isAppError } from '../../../core/base/app-error.ts';
+import { say } from '../../../core/base/sentence.ts';
 import { type SpareKind, spareKeyFile } from '../../../core/platform/home/spare-key-file.ts';
 import { networkFolders } from '../../../core/platform/network-file/folders.ts';
 import type { SecretPurpose } from '../../ipc-contract.ts';
 import type { UserFolders } from '../folders.ts';
 import type { Installation } from '../installation/installation.ts';
 import type { Acceptance } from '../windows/secret-window.ts';
-import { phraseProblem } from './phrase-checks.ts';
+import { askForKey, phraseProblem } from './phrase-checks.ts';
 
 export type SpareRequest = { readonly homes: string[] } & ({ phrase: string } | { file: string; passphrase: string });
 
@@ -47,7 +47,7 @@ export class Recovery {
    * @throws an AbortError if the user cancels
    */
   byPhrase(): Promise<Uint8Array> {
-    return this.#askFor({ kind: 'enter-phrase' }, async (phrase) => {
+    return askForKey(this.#ports.ask, { kind: 'enter-phrase' }, async (phrase) => {
       const found = (await phraseProblem(phrase)) ?? (await this.#ports.openSpare({ homes: this.#homes(), phrase }));
       return found ?? say`These words belong to no profile on this computer. Try the words of another profile, or a backup.`;
     });
@@ -58,7 +58,7 @@ export class Recovery {
    * @throws AppError `BACKUP_NOT_FROM_HERE`, or an AbortError
    */
   byBackup(file: string): Promise<Uint8Array> {
-    return this.#askFor({ kind: 'backup-passphrase', fresh: false }, async (passphrase) => {
+    return askForKey(this.#ports.ask, { kind: 'backup-passphrase', fresh: false }, async (passphrase) => {
       try {
         const key = await this.#ports.openSpare({ homes: this.#homes(), file, passphrase });
         if (key === null) throw notFromHere();
@@ -68,28 +68,6 @@ export class Recovery {
         return say`This is not the passphrase. Check capital letters and the keyboard layout, and try again.`;
       }
     });
-  }
-
-  /**
-   * Prompts for a secret, and passes each input to `open`. `open` returns the key, or a message that lets the user correct the input.
-   * If `open` throws, the prompt closes.
-   */
-  async #askFor(purpose: SecretPurpose, open: (text: string) => Promise<Uint8Array | LocalizedText>): Promise<Uint8Array> {
-    let key: Uint8Array | undefined;
-    let failure: unknown;
-    const given = await this.#ports.ask(purpose, async (text) => {
-      try {
-        const found = await open(text);
-        if (!(found instanceof Uint8Array)) return found;
-        key = found;
-      } catch (error) {
-        failure = error;
-      }
-      return null;
-    });
-    if (given && key !== undefined) return key;
-    key?.fill(0);
-    throw failure ?? cancelled();
   }
 
   /**

@@ -14,7 +14,7 @@ import { writeFileAtomically } from '../../../core/platform/system/atomic-file.t
 import type { RequestOf, ResponseOf } from '../../ipc-contract.ts';
 import type { Invitations } from '../links/invitations.ts';
 import type { Lock } from '../lock/lock.ts';
-import { passphraseProblem } from '../lock/phrase-checks.ts';
+import { askUntilValid, passphraseProblem } from '../lock/phrase-checks.ts';
 import { viewOfNetworkFile } from '../networks/network-files.ts';
 import type { Services } from '../services/supervisor.ts';
 import type { Dialogs } from '../windows/dialogs.ts';
@@ -60,15 +60,10 @@ export async function addGateway(ports: GatewayPorts, request: RequestOf<'profil
  * Asks for the gateway's passphrase, and returns null if the user cancels.
  * The app's own passphrase is refused, because an unattended computer keeps its passphrase in a file.
  */
-async function newPassphrase({ askSecret, lock }: GatewayPorts): Promise<string | null> {
-  let passphrase: string | null = null;
-  const isGiven = await askSecret({ kind: 'gateway-passphrase' }, async (text) => {
+function newPassphrase({ askSecret, lock }: GatewayPorts): Promise<string | null> {
+  return askUntilValid(askSecret, { kind: 'gateway-passphrase' }, async (text) => {
     const problem = await passphraseProblem(text);
-    if (problem !== null) return problem;
-    if (await lock.isPassphrase(text))
-      return say`This passphrase unlocks Vouchsafe on this computer. Choose a different one for the gateway, because somebody who steals the gateway may find its passphrase.`;
-    passphrase = text;
-    return null;
+    if (problem !== null || !(await lock.isPassphrase(text))) return problem;
+    return say`This passphrase unlocks Vouchsafe on this computer. Choose a different one for the gateway, because somebody who steals the gateway may find its passphrase.`;
   });
-  return isGiven ? passphrase : null;
 }

@@ -22,7 +22,7 @@ import { isStandalone } from '../../views.ts';
 import type { CallContext } from '../calls/call-routing.ts';
 import type { ProfileRecord } from '../installation/installation.ts';
 import { whileForgetting, whileMaking } from '../installation/unfinished-folders.ts';
-import { confirmationProblem, phraseProblem, rehearsalProblem } from '../lock/phrase-checks.ts';
+import { askUntilValid, confirmationProblem, phraseProblem, rehearsalProblem } from '../lock/phrase-checks.ts';
 import type { MainPorts } from '../main-ports.ts';
 import { networkOf, readNetworkText } from '../networks/network-files.ts';
 import { type Networks, scaled } from '../networks/networks.ts';
@@ -308,7 +308,8 @@ export class Profiles {
     };
     reportProgress('join', 0);
     const { network } = await networkOf(profile.networkFile);
-    const phrase = profile.phrase === 'entered' ? await this.#enteredPhrase() : undefined;
+    const phrase = profile.phrase === 'entered' ? await askUntilValid(this.#ports.ask, { kind: 'enter-phrase' }, phraseProblem) : undefined;
+    if (phrase === null) throw cancelled();
     const id = newLocalId();
     const makeHome = async () => {
       const vault = await this.startVault(id, { networkFile: profile.networkFile, ...(phrase === undefined ? {} : { phrase }) });
@@ -481,17 +482,6 @@ export class Profiles {
       confirmationProblem(phrase, confirm, text),
     );
     if (!confirmed) throw cancelled();
-  }
-
-  async #enteredPhrase(): Promise<string> {
-    let phrase: string | undefined;
-    await this.#ports.ask({ kind: 'enter-phrase' }, async (text) => {
-      const problem = await phraseProblem(text);
-      if (problem === null) phrase = text;
-      return problem;
-    });
-    if (phrase === undefined) throw cancelled();
-    return phrase;
   }
 }
 
