@@ -6,7 +6,6 @@
 import { join } from 'node:path';
 import { app, clipboard, nativeTheme } from 'electron';
 import { AppError } from '../../../core/base/app-error.ts';
-import { utf8 } from '../../../core/base/bytes.ts';
 import { say } from '../../../core/base/sentence.ts';
 import { archiveEndings, dataEndings } from '../../../core/dataset/import/formats/file-names.ts';
 import { readTemplate } from '../../../core/features/feeds/rules/template.ts';
@@ -16,7 +15,6 @@ import { INVITATION_EXTENSION } from '../../../core/features/listings/rules/invi
 import type { SubscriptionView } from '../../../core/features/subscriptions/operations/subscriptions.ts';
 import { endSchedule, scheduleView } from '../../../core/network/company/backup-schedule.ts';
 import { NETWORK_INVITATION_EXTENSION } from '../../../core/platform/rules/membership/admission.ts';
-import { writeFileAtomically } from '../../../core/platform/system/atomic-file.ts';
 import { diagnosticsText, logsText } from '../../../core/platform/system/diagnostics.ts';
 import { statementCsv } from '../../../core/program/operations/statement-file.ts';
 import { statementPage } from '../../../core/program/operations/statement-page.ts';
@@ -164,11 +162,7 @@ function appHandlers(parts: HandlerParts): MainHandlers {
     'app.tasks': () => (lock.state === 'locked' ? [] : tasks.views()),
     'app.cancelTask': ({ id }) => tasks.cancel(id),
     'app.copy': ({ text }) => clipboard.writeText(text),
-    'app.diagnostics': async () => {
-      const path = await dialogs.askWhereToSave('vouchsafe-diagnostics.json');
-      if (path !== null) await writeFileAtomically(path, utf8(diagnosticsText(diagnosticsInput(parts))));
-      return { path };
-    },
+    'app.diagnostics': () => dialogs.save('vouchsafe-diagnostics.json', () => diagnosticsText(diagnosticsInput(parts))),
     'app.checkForUpdate': () => parts.updates.check(),
     'app.restartAndUpdate': () => parts.updates.restart(),
   };
@@ -209,9 +203,7 @@ function linkHandlers(parts: HandlerParts): MainHandlers {
     'link.handOver': () => invitations.handOver(profiles.activeId()),
     'link.saveForGateway': async (request) => {
       const text = await invitations.signedForGateway(profiles.activeId(), request);
-      const path = await dialogs.askWhereToSave(`gateway.${NETWORK_INVITATION_EXTENSION}`);
-      if (path !== null) await writeFileAtomically(path, utf8(text));
-      return { path };
+      return dialogs.save(`gateway.${NETWORK_INVITATION_EXTENSION}`, () => text);
     },
     'customer.inviteAll': (request, context) => inviteAll(parts, profiles.activeId(), request, context),
   };
@@ -292,23 +284,18 @@ function fileHandlers(parts: HandlerParts): MainHandlers {
       return Promise.all(paths.map((path) => files.add(path)));
     },
     'file.dropped': ({ path }) => files.add(path),
-    'file.saveStatement': async ({ format, statement }) => {
-      const path = await dialogs.askWhereToSave(`${statement.title.replaceAll(/[^\p{L}\p{N} _-]/gu, '')}.${format}`);
-      if (path === null) return { path };
-      const text = format === 'csv' ? statementCsv(statement) : statementPage(statement);
-      await writeFileAtomically(path, format === 'pdf' ? await pdfOf(text) : utf8(text));
-      return { path };
-    },
+    'file.saveStatement': ({ format, statement }) =>
+      dialogs.save(`${statement.title.replaceAll(/[^\p{L}\p{N} _-]/gu, '')}.${format}`, () => {
+        const text = format === 'csv' ? statementCsv(statement) : statementPage(statement);
+        return format === 'pdf' ? pdfOf(text) : text;
+      }),
     'file.show': async ({ path }) => {
       await dialogs.showInFolder(path, async () =>
         parts.installation.state.activeProfile === null ? [] : deliveryDestinations(profiles.activeId()),
       );
     },
-    'file.savePicture': async ({ name, png }) => {
-      const path = await dialogs.askWhereToSave(`${name.replaceAll(/[^\p{L}\p{N} _-]/gu, '_')}.png`);
-      if (path !== null) await writeFileAtomically(path, Buffer.from(png, 'base64'));
-      return { path };
-    },
+    'file.savePicture': ({ name, png }) =>
+      dialogs.save(`${name.replaceAll(/[^\p{L}\p{N} _-]/gu, '_')}.png`, () => Buffer.from(png, 'base64')),
     'file.sample': () => files.add(sampleFile),
     'file.watched': async ({ name }) => {
       const watched = await services.call<WatchedFolderView>(await profiles.vault(), 'watch.get', {});
@@ -343,19 +330,14 @@ function networkHandlers(parts: HandlerParts): MainHandlers {
     'ownNetwork.remove': ({ networkId }) => profiles.removeWithNetwork(networkId),
     'ownNetwork.startGroup': ({ networkId, group }) => networks.startGroup(networkId, group),
     'ownNetwork.stopGroup': ({ networkId, group }) => networks.stopGroup(networkId, group),
-    'ownNetwork.saveLogs': async ({ networkId }) => {
+    'ownNetwork.saveLogs': ({ networkId }) => {
       const own = new Set(networks.servicesOf(networkId));
-      const path = await dialogs.askWhereToSave('vouchsafe-network.log');
-      const lines = logs.lines().filter(({ service }) => own.has(service));
-      if (path !== null) await writeFileAtomically(path, utf8(logsText(lines.map(formatLogLine))));
-      return { path };
+      const lines = () => logs.lines().filter(({ service }) => own.has(service));
+      return dialogs.save('vouchsafe-network.log', () => logsText(lines().map(formatLogLine)));
     },
     'ownNetwork.saveBackup': ({ networkId }, context) => backups.saveNetwork(networkId, context),
-    'ownNetwork.saveFile': async ({ networkId }) => {
-      const path = await dialogs.askWhereToSave(`${networks.nameOf(networkId).replaceAll(/[^\p{L}\p{N} _-]/gu, '')}.json`);
-      if (path !== null) await networks.saveFile(networkId, path);
-      return { path };
-    },
+    'ownNetwork.saveFile': ({ networkId }) =>
+      dialogs.save(`${networks.nameOf(networkId).replaceAll(/[^\p{L}\p{N} _-]/gu, '')}.json`, () => networks.networkFile(networkId), 0o644),
   };
 }
 
@@ -383,9 +365,7 @@ function validatorHandlers(parts: HandlerParts): MainHandlers {
     'validator.remove': ({ validatorId }) => validators.remove(validatorId),
     'validator.saveFile': async ({ validatorId }) => {
       const text = await validators.file(validatorId);
-      const path = await dialogs.askWhereToSave('validator.json');
-      if (path !== null) await writeFileAtomically(path, utf8(text), 0o644);
-      return { path };
+      return dialogs.save('validator.json', () => text, 0o644);
     },
   };
 }

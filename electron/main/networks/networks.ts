@@ -9,7 +9,6 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { AppError, isAppError } from '../../../core/base/app-error.ts';
-import { utf8 } from '../../../core/base/bytes.ts';
 import { loopbackHosts } from '../../../core/base/hosts.ts';
 import { english, say } from '../../../core/base/sentence.ts';
 import { hasSchedule } from '../../../core/network/company/backup-schedule.ts';
@@ -18,7 +17,6 @@ import { viewOfError } from '../../../core/platform/hosting/link.ts';
 import { networkFolders } from '../../../core/platform/network-file/folders.ts';
 import { progressView } from '../../../core/platform/operations/shapes.ts';
 import { firstProxies } from '../../../core/platform/rules/network/network-proxies.ts';
-import { writeFileAtomically } from '../../../core/platform/system/atomic-file.ts';
 import { textFile } from '../../../core/platform/system/text-file.ts';
 import type { RequestOf } from '../../ipc-contract.ts';
 import { type OwnNetworkView, ownNetworkView } from '../../views.ts';
@@ -485,11 +483,6 @@ export class Networks {
       if (own === identity) return id;
     }
     return null;
-  }
-
-  /** Copies the network file to `path`. */
-  async saveFile(id: string, path: string): Promise<void> {
-    await writeFileAtomically(path, utf8(await this.networkFile(id)), 0o644);
   }
 
   /** @throws AppError `NETWORK_UNKNOWN` */

@@ -4,6 +4,8 @@ import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { app, type BaseWindow, dialog, type FileFilter, type OpenDialogOptions, shell } from 'electron';
 import { AppError } from '../../../core/base/app-error.ts';
+import { utf8 } from '../../../core/base/bytes.ts';
+import { writeFileAtomically } from '../../../core/platform/system/atomic-file.ts';
 import { LastFolders } from './last-folders.ts';
 import type { MainWindow } from './windows.ts';
 
@@ -25,6 +27,15 @@ export class Dialogs {
     this.#savedTo.add(filePath);
     await this.#lastFolders.keep('save', dirname(filePath));
     return filePath;
+  }
+
+  /** Asks where to save a file, and writes `content` there. The path is null if the user cancels. */
+  async save(suggestion: string, content: () => string | Uint8Array | Promise<string | Uint8Array>, mode?: number) {
+    const path = await this.askWhereToSave(suggestion);
+    if (path === null) return { path };
+    const data = await content();
+    await writeFileAtomically(path, typeof data === 'string' ? utf8(data) : data, mode);
+    return { path };
   }
 
   /** Lets {@link showInFolder} reveal a file that was written into a chosen folder. */
