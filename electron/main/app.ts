@@ -84,18 +84,9 @@ export function startApp(frame: WindowFrame): RunningApp {
   }).watch(powerMonitor);
   const updateMenu = setMenu({
     translate,
-    command: (command) => {
-      window.show();
-      window.notify('app.command', { command });
-    },
-    help: (page) => {
-      window.show();
-      window.notify('app.help', { page });
-    },
-    verifyEvidence: () => {
-      window.show();
-      window.notify('app.verifyEvidence', {});
-    },
+    command: (command) => window.showWith('app.command', { command }),
+    help: (page) => window.showWith('app.help', { page }),
+    verifyEvidence: () => window.showWith('app.verifyEvidence', {}),
     lock: lockNow,
     quit,
   });
@@ -165,10 +156,7 @@ function createComponents(frame: WindowFrame) {
   const networkText = (token: string) => files.text(token, readChosenText);
   const secretWindow = new SecretWindow(() => window.window, language);
   const ask: SecretWindow['ask'] = (purpose, accept) => secretWindow.ask(purpose, accept);
-  const show = (about: AboutView, profile: string | null) => {
-    window.show();
-    window.notify('app.show', { about, profile });
-  };
+  const show = (about: AboutView, profile: string | null) => window.showWith('app.show', { about, profile });
   const openNotice = (profile: string | null, about: AboutView) => {
     if (profile !== null && installation.state.activeProfile !== profile) installation.update({ activeProfile: profile });
     show(about, profile);

@@ -12,21 +12,15 @@ import { plainFileName } from '../../../core/base/visible-text.ts';
 import { isNamedAsData } from '../../../core/dataset/import/formats/file-names.ts';
 import { invitationFileName } from '../../../core/features/fleets/rules/joining-file.ts';
 import { receivedName } from '../../../core/features/listings/rules/received-name.ts';
-import { responseOf } from '../../../core/platform/hosting/link.ts';
+import { type CallContext, responseOf } from '../../../core/platform/hosting/link.ts';
 import { RateLimiter } from '../../../core/platform/http/server/rate-limiter.ts';
 import { type AboutView, type CallResponse, subjectLengthMax } from '../../../core/platform/operations/shapes.ts';
 import { systemClock } from '../../../core/platform/system/system-clock.ts';
 import { sideOfStep, type TradeStep } from '../../../core/trade/operations/trade-steps.ts';
 import { type ChannelName, contract, type RequestOf, type ResponseOf } from '../../ipc-contract.ts';
 import type { FileView } from '../../views.ts';
-import type { TaskRun, Tasks } from '../services/tasks.ts';
+import type { Tasks } from '../services/tasks.ts';
 import { exportName } from './export-name.ts';
-
-/** Lets a handler in the main process notice that its call was cancelled, and report progress. */
-export interface CallContext {
-  readonly signal: AbortSignal;
-  readonly onProgress: (progress: unknown) => void;
-}
 
 /** A handler whose response is empty returns nothing. */
 type Returned<Response> = [Response] extends [Record<string, never>] ? Awaitable<void> : Awaitable<Response>;
@@ -142,9 +136,7 @@ export class CallRouting {
     };
     if (cancellable === undefined) return work({ signal: new AbortController().signal, onProgress: () => undefined });
     const about = findTaskItem(name, request);
-    return this.#tasks.run({ kind: name, subject: this.#subjectOf(request) || (about?.id ?? ''), about, cancellable }, (run: TaskRun) =>
-      work(run),
-    );
+    return this.#tasks.run({ kind: name, subject: this.#subjectOf(request) || (about?.id ?? ''), about, cancellable }, work);
   }
 
   async #handle(name: ChannelName, request: Record<string, unknown>, context: CallContext): Promise<unknown> {
@@ -157,20 +149,16 @@ export class CallRouting {
     const combinedResponse = this.#ports.askBothHomes?.(name, request, context);
     if (combinedResponse !== undefined) return combinedResponse;
     if (runsIn === 'delegate' || inDelegate?.(request)) return this.#ports.askDelegate(name, request, context);
-    if (runsIn === 'operator') {
-      const service = await this.#ports.operatorOf(request.networkId as string);
-      if (saveAs !== undefined) {
-        const path = await this.#ports.askWhereToSave(await this.#suggestionFor(name, saveAs, service, request, context));
-        return path === null ? null : this.#ports.ask(service, name, { ...request, path }, context);
-      }
-      const chosen = typeof request.file === 'string' && { path: this.#ports.fileOf(request.file).path };
-      return this.#ports.ask(service, name, { ...request, ...chosen }, context);
-    }
-    const service = await this.#ports.serviceFor(runsIn);
+    const isOperator = runsIn === 'operator';
+    const service = await (isOperator ? this.#ports.operatorOf(request.networkId as string) : this.#ports.serviceFor(runsIn));
     if (saveAs !== undefined) {
       const path = await this.#ports.askWhereToSave(await this.#suggestionFor(name, saveAs, service, request, context));
-      if (path === null) return inDelegate === undefined ? { path } : null;
+      if (path === null) return isOperator || inDelegate !== undefined ? null : { path };
       return this.#ports.ask(service, name, { ...request, path }, context);
+    }
+    if (isOperator) {
+      const chosen = typeof request.file === 'string' && { path: this.#ports.fileOf(request.file).path };
+      return this.#ports.ask(service, name, { ...request, ...chosen }, context);
     }
     if (name === 'watch.begin') {
       const path = await this.#ports.askForFolder();
@@ -178,16 +166,9 @@ export class CallRouting {
     }
     const { file, more, ...rest } = request as { readonly file?: unknown; readonly more?: readonly string[] };
     const chosen = typeof file === 'string' ? this.#ports.fileOf(file) : undefined;
-    const response = await this.#ports.ask(
-      service,
-      name,
-      {
-        ...rest,
-        ...(chosen === undefined ? {} : { path: chosen.path }),
-        ...(more === undefined ? {} : { morePaths: more.map((each) => this.#ports.fileOf(each).path) }),
-      },
-      context,
-    );
+    const morePaths = more?.map((each) => this.#ports.fileOf(each).path);
+    const paths = { ...(chosen && { path: chosen.path }), ...(morePaths && { morePaths }) };
+    const response = await this.#ports.ask(service, name, { ...rest, ...paths }, context);
     // The data process knows only the path, so add the file's token for the window here.
     return name === 'file.inspect' && chosen !== undefined ? { ...(response as object), file: chosen } : response;
   }

@@ -9,11 +9,12 @@
 import { AppError } from '../../../core/base/app-error.ts';
 import type { ConnectionView } from '../../../core/features/sources/operations/machines.ts';
 import type { SourceView } from '../../../core/features/sources/operations/sources.ts';
+import type { CallContext } from '../../../core/platform/hosting/link.ts';
 import { windowBucket } from '../../../core/platform/operations/destination.ts';
 import { type ChannelName, contract, type RequestOf } from '../../ipc-contract.ts';
 import type { Delegates } from '../profiles/delegates.ts';
 import { completeBucket } from './bucket-calls.ts';
-import type { CallContext, RoutingPorts } from './call-routing.ts';
+import type { RoutingPorts } from './call-routing.ts';
 import { exportName } from './export-name.ts';
 import { connectMachine, type MachineCallPorts } from './machine-calls.ts';
 

@@ -3,13 +3,14 @@
  * The files are untrusted, so the separate data process reads them. Verifying needs no profile and no key.
  */
 import { join } from 'node:path';
+import type { CallContext } from '../../../core/platform/hosting/link.ts';
 import type { ComparisonView, EvidenceView } from '../../../core/program/operations/evidence.ts';
 import type { RequestOf } from '../../ipc-contract.ts';
 import type { MainPorts } from '../main-ports.ts';
 import { readNetworkText } from '../networks/network-files.ts';
 import type { Profiles } from '../profiles/profiles.ts';
 import type { Dialogs } from '../windows/dialogs.ts';
-import type { CallContext, MainHandlers } from './call-routing.ts';
+import type { MainHandlers } from './call-routing.ts';
 import type { ChosenFiles } from './file-tokens.ts';
 
 interface EvidenceParts extends MainPorts {

@@ -8,11 +8,10 @@ import { z } from 'zod';
 import type { ErrorCode } from '../../../core/base/error-codes/index.ts';
 import type { QueuedListing, QueuedShare, SaleOutcome } from '../../../core/features/shares/operations/queue.ts';
 import { isListed, requireAgreedPlan, requireSameListing } from '../../../core/features/shares/queue/agreement.ts';
-import { viewOfError } from '../../../core/platform/hosting/link.ts';
+import { type CallContext, viewOfError } from '../../../core/platform/hosting/link.ts';
 import type { ResponseOf } from '../../../core/platform/operations/table.ts';
 import { transientErrors } from '../../../core/platform/rules/messages/service-ports.ts';
 import type { Tasks } from '../services/tasks.ts';
-import type { CallContext } from './call-routing.ts';
 import { addListing, type HomePorts, homesOf, inHomeOfShare, ownListings, type SellingHomes } from './sale-calls.ts';
 
 type QueueEntry = NonNullable<ResponseOf<'queue.take'>>;

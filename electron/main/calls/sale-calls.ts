@@ -7,7 +7,7 @@
  */
 
 import type { ShareChoice, ShareView } from '../../../core/features/shares/operations/shares.ts';
-import { viewOfError } from '../../../core/platform/hosting/link.ts';
+import { type CallContext, viewOfError } from '../../../core/platform/hosting/link.ts';
 import { pageOf } from '../../../core/platform/operations/page.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../../core/platform/operations/table.ts';
 import { type HoldersView, newestFirst } from '../../../core/program/operations/holders.ts';
@@ -18,7 +18,6 @@ import type { SavedInvitations } from '../links/saved-invitations.ts';
 import type { Copies } from '../profiles/copies.ts';
 import type { Delegates } from '../profiles/delegates.ts';
 import { exchangeNames } from '../profiles/partner-names.ts';
-import type { CallContext } from './call-routing.ts';
 import type { DelegateCallPorts } from './delegate-calls.ts';
 
 export interface HomePorts extends Pick<DelegateCallPorts, 'ask' | 'vaultOf'> {

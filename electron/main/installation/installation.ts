@@ -181,7 +181,7 @@ export class Installation {
  * Returns the new name, or null if the file is valid or absent.
  */
 export function setAsideIfUnreadable(file: string, nowMs: number): string | null {
-  if (!existsSync(file) || isInstallation(readFileSync(file, 'utf8'))) return null;
+  if (!existsSync(file) || fileSchema.safeParse(tryParseJson(readFileSync(file, 'utf8'))).success) return null;
   return setAside(file, 'unreadable', nowMs);
 }
 
@@ -195,8 +195,4 @@ export function setAside(file: string, why: 'unreadable' | 'locked', nowMs: numb
 /** Returns the state in the text of an installation file, or undefined if the text has no valid state. */
 export function stateIn(text: string): InstallationState | undefined {
   return fileSchema.safeParse(tryParseJson(text)).data?.state;
-}
-
-function isInstallation(text: string): boolean {
-  return fileSchema.safeParse(tryParseJson(text)).success;
 }

@@ -5,10 +5,10 @@
  */
 import { join } from 'node:path';
 import { type Sentence, verbatim } from '../../../core/base/sentence.ts';
+import type { CallContext } from '../../../core/platform/hosting/link.ts';
 import type { Call } from '../../../core/platform/member/work/member-context.ts';
 import type { RequestOf, ResponseOf } from '../../ipc-contract.ts';
 import { inLanguage } from '../../language.ts';
-import type { CallContext } from '../calls/call-routing.ts';
 import type { UserFolders } from '../folders.ts';
 import type { Installation } from '../installation/installation.ts';
 import { readNetworkText } from '../networks/network-files.ts';

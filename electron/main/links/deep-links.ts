@@ -38,10 +38,9 @@ export function readLink(
     return { invitation: { signer, name: name ?? null } };
   }
   if (searchParams.size > 0) throw invalid();
-  const kind =
-    host === 'requirement' && id32.safeParse(id).success ? host : host === 'offer' && offerIdText.safeParse(id).success ? host : undefined;
-  if (kind === undefined) throw invalid();
-  return { about: { kind, id: id as string, side } };
+  if (host !== 'requirement' && host !== 'offer') throw invalid();
+  if (!(host === 'offer' ? offerIdText : id32).safeParse(id).success) throw invalid();
+  return { about: { kind: host, id: id as string, side } };
 }
 
 function invalid(): AppError {

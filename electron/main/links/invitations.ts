@@ -15,7 +15,7 @@ import { readJoiningFile } from '../../../core/features/fleets/rules/joining-fil
 import { claimedReaders } from '../../../core/features/listings/partners/readers.ts';
 import { type InvitedShare, invitationText, readInvitation } from '../../../core/features/listings/rules/invitation.ts';
 import { linkOf } from '../../../core/features/listings/rules/link.ts';
-import { viewOfError } from '../../../core/platform/hosting/link.ts';
+import { type CallContext, viewOfError } from '../../../core/platform/hosting/link.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../../core/platform/operations/table.ts';
 import {
   type ClaimedSeal,
@@ -25,7 +25,6 @@ import {
   type PendingInvitationView,
 } from '../../ipc-contract.ts';
 import { isStandalone } from '../../views.ts';
-import type { CallContext } from '../calls/call-routing.ts';
 import type { MainPorts } from '../main-ports.ts';
 import { networkIdentity, networkOf, readNetworkText } from '../networks/network-files.ts';
 import type { Delegates } from '../profiles/delegates.ts';

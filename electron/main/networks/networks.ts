@@ -13,14 +13,13 @@ import { loopbackHosts } from '../../../core/base/hosts.ts';
 import { english, say } from '../../../core/base/sentence.ts';
 import { hasSchedule } from '../../../core/network/company/backup-schedule.ts';
 import type { OperatorRequest } from '../../../core/network/operations/operator.ts';
-import { viewOfError } from '../../../core/platform/hosting/link.ts';
+import { type CallContext, viewOfError } from '../../../core/platform/hosting/link.ts';
 import { networkFolders } from '../../../core/platform/network-file/folders.ts';
 import { progressView } from '../../../core/platform/operations/shapes.ts';
 import { firstProxies } from '../../../core/platform/rules/network/network-proxies.ts';
 import { textFile } from '../../../core/platform/system/text-file.ts';
 import type { RequestOf } from '../../ipc-contract.ts';
 import { type OwnNetworkView, ownNetworkView } from '../../views.ts';
-import type { CallContext } from '../calls/call-routing.ts';
 import type { NetworkRecord } from '../installation/installation.ts';
 import { whileForgetting, whileMaking } from '../installation/unfinished-folders.ts';
 import type { MainPorts } from '../main-ports.ts';
@@ -118,16 +117,11 @@ export class Networks {
   #build(id: string, plan: RequestOf<'ownNetwork.create'>, context: CallContext): Promise<void> {
     const { services } = this.#ports;
     const build = async () => {
-      let network: unknown;
-      try {
-        await services.start(this.#operator(id, plan.proxies));
-        network = await services.call(operatorId(id), 'ownNetwork.init', plan, context);
-      } finally {
-        // Stop the operator process, because it now has the keys of all services in memory. At its next start, it loads only its own keys.
-        await services.stop(operatorId(id));
+      const init: OperatorStep = (operator) => services.call(operator, 'ownNetwork.init', plan, context);
+      const network = await this.#inNewOperator(id, init, plan.proxies).finally(() => {
         this.#builds.delete(id);
         this.#ports.changed();
-      }
+      });
       this.#register({ id, ...creationResponse.parse(network), stage: 'ready' });
     };
     const building = this.#builds.get(id) ?? build();
@@ -193,11 +187,11 @@ export class Networks {
   }
 
   /** Runs `step` in the operator's process. Stops that process afterwards, because `step` may leave the keys of services in its memory. */
-  async #inNewOperator(id: string, step: OperatorStep): Promise<void> {
+  async #inNewOperator(id: string, step: OperatorStep, proxies = 0): Promise<unknown> {
     const { services } = this.#ports;
     try {
-      await services.start(this.#operator(id, 0));
-      await step(operatorId(id));
+      await services.start(this.#operator(id, proxies));
+      return await step(operatorId(id));
     } finally {
       await services.stop(operatorId(id));
     }
@@ -209,11 +203,7 @@ export class Networks {
     await services.call(await this.operatorOf(id), 'setNode', { url });
     if (services.stateOf(`pkg-${id}`) === 'stopped') return;
     await services.stop(`pkg-${id}`);
-    await services.start(this.#authority(id));
-  }
-
-  #authority(id: string): ServicePlan {
-    return this.#servers({ id, groups: [], proxies: 0 }).find(({ kind }) => kind === 'pkg') as ServicePlan;
+    await services.start(this.#servers({ id, groups: [], proxies: 0 }).find(({ kind }) => kind === 'pkg') as ServicePlan);
   }
 
   #isNode(id: string): boolean {
@@ -236,21 +226,13 @@ export class Networks {
     // An older release began this network, when it needed no consent to be open.
     if (plan !== undefined) await this.#build(id, { ...plan, open: true }, { signal, onProgress });
     const failures: unknown[] = [];
+    const noteFailure = (error: unknown) => void failures.push(error);
     const startAll = (plans: readonly ServicePlan[], onStarted: () => void) =>
-      Promise.all(
-        plans.map((plan) =>
-          services.startAnew(plan).then(onStarted, (error: unknown) => {
-            failures.push(error);
-          }),
-        ),
-      );
+      Promise.all(plans.map((plan) => services.startAnew(plan).then(onStarted, noteFailure)));
     onProgress({ step: 'start-validator', fraction: 0 });
     await startAll(this.#wantedServers(id).filter(startsFirst), () => undefined);
     // Upgrade the network before the PKG and the proxies start, because they read the network file at startup.
-    const wasUpgraded = await this.#upgrade(id).catch((error: unknown) => {
-      failures.push(error);
-      return false;
-    });
+    const wasUpgraded = await this.#upgrade(id).catch(noteFailure);
     // The user may have stopped the network meanwhile, so read the record again.
     const others = this.#wantedServers(id).filter((server) => !startsFirst(server));
     let started = 0;

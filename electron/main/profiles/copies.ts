@@ -5,9 +5,8 @@
  * sell. This module hands over and deletes those copies, and keeps the records of both processes consistent.
  */
 import { createKeyedQueue } from '../../../core/base/task-queue.ts';
-import { viewOfError } from '../../../core/platform/hosting/link.ts';
+import { type CallContext, viewOfError } from '../../../core/platform/hosting/link.ts';
 import type { Copied } from '../../../core/trade/datasets/copy-records.ts';
-import type { CallContext } from '../calls/call-routing.ts';
 import type { Installation } from '../installation/installation.ts';
 import type { Services } from '../services/supervisor.ts';
 import type { Delegates } from './delegates.ts';

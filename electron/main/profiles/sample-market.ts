@@ -4,9 +4,9 @@
  * This happens only at the user's request, because nothing may go on sale by itself.
  */
 import { createQueue } from '../../../core/base/task-queue.ts';
+import type { CallContext } from '../../../core/platform/hosting/link.ts';
 import type { ResponseOf } from '../../../core/platform/operations/table.ts';
 import { sampleData } from '../../views.ts';
-import type { CallContext } from '../calls/call-routing.ts';
 import type { MainPorts } from '../main-ports.ts';
 import type { MainWindow } from '../windows/windows.ts';
 import type { Delegates } from './delegates.ts';

@@ -48,6 +48,12 @@ export class MainWindow {
     this.#window = this.#create();
   }
 
+  /** Shows the window, and then sends an event to its page. */
+  showWith<Name extends EventName>(name: Name, value: EventOf<Name>): void {
+    this.show();
+    this.notify(name, value);
+  }
+
   /** Sends an event to the page. */
   notify<Name extends EventName>(name: Name, value: EventOf<Name>): void {
     const checked = events[name].parse(value);
