@@ -35,25 +35,18 @@ const scheduleRequest = homeRequest.extend({ ...backupRhythm.shape, folder: path
 
 type Progress = { readonly step: string; readonly done: number; readonly total: number };
 
-/** Returns a callback that reports progress to the window's list of tasks. */
-function progressReporter({ onProgress }: CallContext) {
-  return ({ step, done, total }: Progress) => onProgress({ step, fraction: total === 0 ? null : Math.min(1, done / total) });
-}
-
-/** Prefixes the step's name with `work`, for example with `backup`. The window uses the prefixed name as a translation key. */
-function withStepPrefix(work: string, progress: Progress): Progress {
-  return { ...progress, step: `${work}-${progress.step}` };
+/** Reports progress to the window's list of tasks. Each step's name gets the prefix `work`, and is then used as a translation key. */
+function reporting(work: 'backup' | 'rebuild', { signal, onProgress }: CallContext) {
+  const report = ({ step, done, total }: Progress) =>
+    onProgress({ step: `${work}-${step}`, fraction: total === 0 ? null : Math.min(1, done / total) });
+  return { signal, onProgress: report };
 }
 
 runService(async (_, { main }) => ({
   handlers: {
     save: async (value: unknown, context: CallContext) => {
       const { home, key, file, passphrase, delegate, readings } = saveRequest.parse(value);
-      const reportProgress = progressReporter(context);
-      const progressOptions = {
-        signal: context.signal,
-        onProgress: (progress: Progress) => reportProgress(withStepPrefix('backup', progress)),
-      };
+      const progressOptions = reporting('backup', context);
       const opened = await openForBackup(home, { key }, (folder) => main.call<boolean>('copyLedger', { folder }));
       // A profile's backup may overwrite an existing file, because the user confirmed the overwrite in the save dialog. A network's backup
       // never overwrites a file, because the file could be another network's only backup.
@@ -82,20 +75,13 @@ runService(async (_, { main }) => ({
     schedule: async (value: unknown) => {
       const { home, key, artifactFolder: _, ...settings } = scheduleRequest.parse(value);
       await setSchedule(await openForBackup(home, { key }), settings);
-      return {};
     },
     restore: async (value: unknown, context: CallContext) => {
       const { home, network, key, file, passphrase, delegate } = restoreRequest.parse(value);
-      const reportProgress = progressReporter(context);
       const kind = kindOfBackup(await readBackupManifest(file, passphrase));
       if (kind !== 'person' && kind !== 'network') throw singleServiceError(kind);
-      const { createdAtMs } = await restoreBackup(
-        file,
-        passphrase,
-        kind === 'network' ? network : home,
-        { key },
-        { signal: context.signal, onProgress: (progress) => reportProgress(withStepPrefix('backup', progress)) },
-      );
+      const folder = kind === 'network' ? network : home;
+      const { createdAtMs } = await restoreBackup(file, passphrase, folder, { key }, reporting('backup', context));
       if (kind === 'person') {
         await restoreDelegate(home, passphrase, delegate, context.signal);
         return { groups: null, createdAtMs };
@@ -105,16 +91,12 @@ runService(async (_, { main }) => ({
     },
     rebuild: async (value: unknown, context: CallContext) => {
       const { home, key, artifactFolder } = homeRequest.parse(value);
-      const reportProgress = progressReporter(context);
-      const { openHome, report } = await restoreHome(
-        { home, lock: { key }, artifactFolder },
-        { inBackground: true, signal: context.signal, onProgress: (progress) => reportProgress(withStepPrefix('rebuild', progress)) },
-      );
+      const options = { inBackground: true, ...reporting('rebuild', context) };
+      const { openHome, report } = await restoreHome({ home, lock: { key }, artifactFolder }, options);
       await openHome.close();
       return { missing: report.missing.map(({ what, why }) => `${what}. ${why}`.slice(0, 1000)) };
     },
   },
-  stop: async () => undefined,
 }));
 
 /** Restores the profile's delegate, if it has one. If that fails, the profile is removed again. */

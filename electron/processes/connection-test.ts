@@ -9,5 +9,4 @@ import { runService } from './service-process.ts';
 
 runService(async () => ({
   handlers: { test: (networkFile: unknown) => testAsMember(readNetworkFile(z.string().parse(networkFile)).network) },
-  stop: async () => undefined,
 }));

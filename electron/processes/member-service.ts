@@ -70,9 +70,6 @@ export function operationHandlers(
       program.call(name, complete(name, request) as never, { signal, onProgress: (progress) => onProgress(describeProgress(progress)) });
   return {
     ...Object.fromEntries(names.map((name) => [name, handlerOf(name)])),
-    cancelWork: async (value: unknown) => {
-      await program.cancelTask(z.strictObject({ id: z.string().max(40) }).parse(value).id);
-      return {};
-    },
+    cancelWork: (value: unknown) => program.cancelTask(z.strictObject({ id: z.string().max(40) }).parse(value).id),
   };
 }

@@ -49,5 +49,4 @@ runService(async () => ({
       return fromHex(documentSchema.parse(await openDocument(systemSealing, documentName, { passphrase }, sealed)).key);
     },
   },
-  stop: async () => undefined,
 }));

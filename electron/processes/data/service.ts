@@ -50,19 +50,16 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
   const readSample = sampleReader(SAMPLES_MAX);
   const files = new FileWorker({ hash, closeTables: (home) => viewers.close(home) });
   const readings = new PendingReadingProofs(hash, () => peer('prover'), log);
-  const progressForStep = (step: string, { onProgress }: CallContext) =>
-    new ProgressPace((done, total) =>
-      onProgress({ step, fraction: total === 0 ? null : Math.min(1, done / total) } satisfies ProgressView),
-    );
+  const reporting = (step: string, { signal, onProgress }: CallContext) => {
+    const report = (done: number, total: number) =>
+      onProgress({ step, fraction: total === 0 ? null : Math.min(1, done / total) } satisfies ProgressView);
+    return { signal, onProgress: new ProgressPace(report).report };
+  };
 
   const handlers = {
     'file.inspect': async (value: unknown, context: CallContext) => {
       const { path, morePaths: more = [], answers } = windowShapes['file.inspect'].parse(value);
-      return inspectionOf(
-        path,
-        await inspectTable([path, ...more], { signal: context.signal, onProgress: progressForStep('read', context).report }, answers),
-        context.signal,
-      );
+      return inspectionOf(path, await inspectTable([path, ...more], reporting('read', context), answers), context.signal);
     },
     'file.lines': async (value: unknown) => {
       const { path, answers } = windowShapes['file.lines'].parse(value);
@@ -83,17 +80,11 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
     },
     'evidence.verify': async (value: unknown, context: CallContext) => {
       const { verifyEvidence } = await import('../../../core/program/evidence/verify.ts');
-      return verifyEvidence(windowShapes['evidence.verify'].parse(value), {
-        signal: context.signal,
-        onProgress: progressForStep('check', context).report,
-      });
+      return verifyEvidence(windowShapes['evidence.verify'].parse(value), reporting('check', context));
     },
     'evidence.compare': async (value: unknown, context: CallContext) => {
       const { compareEvidence } = await import('../../../core/program/evidence/compare.ts');
-      return compareEvidence(windowShapes['evidence.compare'].parse(value), {
-        signal: context.signal,
-        onProgress: progressForStep('check', context).report,
-      });
+      return compareEvidence(windowShapes['evidence.compare'].parse(value), reporting('check', context));
     },
   } satisfies Handlers;
 

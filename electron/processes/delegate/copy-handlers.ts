@@ -85,7 +85,6 @@ export function copyHandlers(program: ReopeningProgram, call: Call): Handlers {
     deleteCopies: (sourceIds: unknown) => program.use(({ member }) => deleteCopies(member, datasetIds.parse(sourceIds))),
     finishDeletions: async (copyIds: unknown, { signal }: CallContext) => {
       for (const datasetId of datasetIds.parse(copyIds)) await call('dataset.delete', { datasetId }, { signal });
-      return {};
     },
     copyDeletions: async () => withOriginalIds((await call('deletion.list', {})).items, await originalIdsByCopy(program)),
   };

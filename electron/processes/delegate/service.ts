@@ -117,13 +117,9 @@ async function createHandlers(reopening: ReopeningProgram, call: Call, sample: S
     ),
     address: () => address,
     unsafePurchases: () => reopening.use(({ member }) => countUnsafePurchases(member)),
-    keepOnly: async (workingBalance: unknown) => {
-      await reopening.use(({ member }) => keepOnly(member, BigInt(wei.parse(workingBalance))));
-      return {};
-    },
+    keepOnly: (workingBalance: unknown) => reopening.use(({ member }) => keepOnly(member, BigInt(wei.parse(workingBalance)))),
     savePresets: async (presets: readonly Preset[]) => {
       for (const preset of presets) await reopening.use(({ member }) => savePreset(member.openHome.documents, preset));
-      return {};
     },
     tableOfStretch: async (value: unknown) => {
       const request = operations['source.import'].request.parse(value);
@@ -137,11 +133,7 @@ async function createHandlers(reopening: ReopeningProgram, call: Call, sample: S
     setUpSample: async (price: unknown, { signal }: CallContext) => {
       await sample.machine?.setUp();
       await addSampleFeed(call, { price: wei.parse(price), pseudonymIndex }, signal);
-      return {};
     },
-    startSamplePresses: async () => {
-      await sample.presses?.setUp();
-      return {};
-    },
+    startSamplePresses: () => sample.presses?.setUp(),
   };
 }

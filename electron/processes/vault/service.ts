@@ -76,22 +76,15 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
   return {
     handlers: {
       ...operationHandlers(program, Object.keys(operations) as OperationName[]),
-      refresh: () => {
-        member.changed('offers', 'requirements', 'identity', 'activity');
-        return {};
-      },
-      attachNetwork: async (value: unknown) => {
-        await attachNetwork(openHome, networkText.parse(value));
-        return {};
-      },
+      refresh: () => member.changed('offers', 'requirements', 'identity', 'activity'),
+      attachNetwork: (value: unknown) => attachNetwork(openHome, networkText.parse(value)),
       enrolFirst: () => enrolFirst(member),
       addAdmission: async (value: unknown) => {
         const admission = admissionSchema.parse(value);
-        if (openHome.pseudonyms.length > 0) return {};
+        if (openHome.pseudonyms.length > 0) return;
         const person = (await openHome.membership.unsent()) ?? (await openHome.pkg.knownApplicant());
         if (person === undefined) throw notApplied();
         await program.call('identity.apply', { realName: person.name, contact: person.contact, roles: roleNames(person.roles), admission });
-        return {};
       },
       resumeApplication: async () => {
         const person = await openHome.membership.resume();
