@@ -5,6 +5,7 @@
  */
 
 import { join } from 'node:path';
+import { tryParseJson } from '../../base/json.ts';
 import { storageQuorum } from '../../base/quorums.ts';
 import { say } from '../../base/sentence.ts';
 import { retiredProxies } from '../../platform/rules/network/network-proxies.ts';
@@ -60,10 +61,7 @@ export async function change(options: ChangeOptions): Promise<void> {
 }
 
 async function proxyFileAt(path: string): Promise<ProxyFile> {
-  const text = await textFile(path, say`the file of a storage node`);
-  try {
-    return proxyFileSchema.parse(JSON.parse(text));
-  } catch {
-    throw argumentInvalid(`${path} is not a proxy.json that \`vouchsafe storage-node init\` wrote`);
-  }
+  const { data } = proxyFileSchema.safeParse(tryParseJson(await textFile(path, say`the file of a storage node`)));
+  if (data !== undefined) return data;
+  throw argumentInvalid(`${path} is not a proxy.json that \`vouchsafe storage-node init\` wrote`);
 }

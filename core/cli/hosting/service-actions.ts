@@ -13,12 +13,20 @@ import { chainAt, createValidator } from '../../network/validator/creation.ts';
 import { readServiceDescription } from '../../platform/hosting/service-description.ts';
 import type { ServiceLog } from '../../platform/http/server/http-service.ts';
 import { INVITED_PSEUDONYMS_MAX, PSEUDONYMS_MAX } from '../../platform/rules/membership/pseudonym-limit.ts';
-import { applicationUnknown, reasonSchema } from '../../platform/rules/messages/pkg-messages.ts';
+import { applicationUnknown } from '../../platform/rules/messages/pkg-messages.ts';
 import { ServiceScheduler } from '../../platform/scheduler/service-scheduler.ts';
 import { type Running, startService } from '../../program/launch/service-home.ts';
 import { isFailedTest, isFalseColumn, TESTS_WITHOUT_COLUMNS } from '../../trade/rules/failed-tests.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../homes/unlock.ts';
-import { addressArgument, argumentInvalid, hexArgument, offerIdArgument, parseCoins, wholeNumber } from '../input/arguments.ts';
+import {
+  addressArgument,
+  argumentInvalid,
+  hexArgument,
+  offerIdArgument,
+  parseCoins,
+  reasonArgument,
+  wholeNumber,
+} from '../input/arguments.ts';
 import { roleArgument, roleLabel, rolesText } from '../input/role-names.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { command } from '../output/command-hints.ts';
@@ -256,8 +264,8 @@ export async function decideName(
   options: OperatorOptions & { readonly refuse?: boolean; readonly reason: string },
 ): Promise<void> {
   const applicationId = hexArgument(text, 16, 'the id of an application');
-  const { refuse, reason } = options;
-  requireReason(reason);
+  const { refuse } = options;
+  const reason = reasonArgument(options.reason);
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
     const decided = await call('ownNetwork.decideName', { applicationId, name, outcome: refuse ? 'refuse' : 'confirm', reason });
     addResult('member name', decided);
@@ -274,8 +282,8 @@ export async function decideRole(
 ): Promise<void> {
   const applicationId = hexArgument(text, 16, 'the id of an application');
   const role = roleArgument(name);
-  const { refuse, reason } = options;
-  requireReason(reason);
+  const { refuse } = options;
+  const reason = reasonArgument(options.reason);
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
     const decided = await call('ownNetwork.decideRole', { applicationId, role, outcome: refuse ? 'refuse' : 'approve', reason });
     addResult('member role', decided);
@@ -295,10 +303,6 @@ export async function limit(text: string, options: OperatorOptions & { readonly 
   );
   addResult('member limit', view);
   print(`${applicationId} may have ${view.pseudonymsMax} pseudonyms, including its delegates.`);
-}
-
-function requireReason(reason: string): void {
-  if (!reasonSchema.safeParse(reason).success) throw argumentInvalid('--reason must be one line of at most 500 visible characters');
 }
 
 function warnOfMixedScripts(applicationId: string, name: string): void {

@@ -2,10 +2,9 @@
  * Implements `vouchsafe network letterhead`. An operator issues monthly statements of what each member owes or is owed.
  * This command shows or changes the fixed texts on them: the issuer's details, a closing text, and each member's postal address.
  */
-import { typedHex } from '../../base/typed-text.ts';
 import { addressLengthMax, closingLengthMax, letterheadChange } from '../../network/operations/statements.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
-import { argumentInvalid } from '../input/arguments.ts';
+import { argumentInvalid, hexArgument } from '../input/arguments.ts';
 import { addResult, print } from '../output/output.ts';
 import { withOperator } from './with-operator.ts';
 
@@ -17,8 +16,7 @@ interface LetterheadOptions extends HomeOptions {
 }
 
 export async function letterhead(options: LetterheadOptions): Promise<void> {
-  const member = options.member === undefined ? undefined : typedHex(options.member, 16);
-  if (member === null) throw argumentInvalid(`"${options.member}" is not the id of an application`);
+  const member = options.member === undefined ? undefined : hexArgument(options.member, 16, 'the id of an application');
   if ((member === undefined) !== (options.recipient === undefined)) throw argumentInvalid('--member and --recipient need each other');
   const change = letterheadChange.safeParse({
     issuer: options.issuer?.join('\n'),
