@@ -16,7 +16,7 @@ const busy = 5;
 const commandLengthMax = 200;
 
 /** A lock that this process holds. A second call to `release` does nothing. */
-export interface HomeLock {
+export interface HomeLock extends Disposable {
   release(): void;
 }
 
@@ -47,11 +47,10 @@ export function lockFile(path: string): HomeLock {
     held.close();
     throw error;
   }
-  return {
-    release() {
-      if (held.isOpen) held.close();
-    },
+  const release = () => {
+    if (held.isOpen) held.close();
   };
+  return { release, [Symbol.dispose]: release };
 }
 
 function inUse(folder: string, fileName: string, cause: unknown): AppError {

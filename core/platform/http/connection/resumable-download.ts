@@ -41,12 +41,8 @@ interface FileDownload {
 
 /** @throws AppError `DOWNLOAD_HASH_MISMATCH`, `DISK_FULL`, `DISK_NOT_WRITABLE`, and the errors of {@link ServiceConnection} */
 export async function downloadFile(connection: ServiceConnection, download: FileDownload): Promise<void> {
-  const lock = await lockFolder(dirname(download.destination), download.signal);
-  try {
-    await downloadWhileLocked(connection, download);
-  } finally {
-    lock.release();
-  }
+  using _lock = await lockFolder(dirname(download.destination), download.signal);
+  await downloadWhileLocked(connection, download);
 }
 
 export async function lockFolder(folder: string, signal: AbortSignal | undefined, name = 'download.lock'): Promise<HomeLock> {

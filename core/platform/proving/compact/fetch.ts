@@ -53,16 +53,12 @@ const ownFailures: readonly ErrorCode[] = ['RESOURCES_MISSING', 'RESOURCES_CHANG
 export async function fetchCompactly(fetch: Fetch): Promise<void> {
   const { witnessCalculator, provingKey } = fetch.files;
   // Without this lock, a second process would rebuild the key too, and download the compact form again after the first has removed it.
-  const lock = await lockFolder(fetch.folder, fetch.signal, 'rebuild.lock');
-  try {
-    if (!(await isCached(witnessCalculator, fetch)))
-      await withCircuitFile(fetch, 'witnessCalculator', (path) => copyIfSame(path, witnessCalculator, fetch)).catch(reportOwnFailure);
-    if (!(await isCached(provingKey, fetch))) await fetchKey(fetch).catch(reportOwnFailure);
-    const compact = compactPathOf(provingKey.path);
-    for (const path of [compact, `${compact}.download`]) await writing(path, () => rm(path, { force: true }));
-  } finally {
-    lock.release();
-  }
+  using _lock = await lockFolder(fetch.folder, fetch.signal, 'rebuild.lock');
+  if (!(await isCached(witnessCalculator, fetch)))
+    await withCircuitFile(fetch, 'witnessCalculator', (path) => copyIfSame(path, witnessCalculator, fetch)).catch(reportOwnFailure);
+  if (!(await isCached(provingKey, fetch))) await fetchKey(fetch).catch(reportOwnFailure);
+  const compact = compactPathOf(provingKey.path);
+  for (const path of [compact, `${compact}.download`]) await writing(path, () => rm(path, { force: true }));
 }
 
 async function copyIfSame(source: string, file: ArtifactFile, { signal }: Fetch): Promise<boolean> {

@@ -14,7 +14,7 @@ export interface InputLocation extends KeyedPath {
 }
 
 export type RandomBytes = Pick<KeyedFile, 'size' | 'read'>;
-export type InputBytes = RandomBytes & Pick<KeyedFile, 'close'>;
+export type InputBytes = RandomBytes & AsyncDisposable;
 
 const HEAD_BYTES = 512;
 const CONTENT_BYTES_MAX = 16 * 1024;
@@ -62,5 +62,6 @@ export async function openBytes(input: InputLocation): Promise<InputBytes> {
     pieces.push(piece);
   }
   const bytes = Buffer.concat(pieces);
-  return { size, read: async (position, length) => new Uint8Array(bytes.subarray(position, position + length)), close: async () => {} };
+  const read: RandomBytes['read'] = async (position, length) => new Uint8Array(bytes.subarray(position, position + length));
+  return { size, read, [Symbol.asyncDispose]: async () => {} };
 }

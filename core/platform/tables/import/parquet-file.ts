@@ -53,12 +53,8 @@ export async function parquetRows(source: SourceFile, importOptions: ImportOptio
 }
 
 async function withFile<Result>(source: SourceFile, work: (file: InputBytes) => Promise<Result>): Promise<Result> {
-  const file = await openBytes(source);
-  try {
-    return await work(file);
-  } finally {
-    await file.close();
-  }
+  await using file = await openBytes(source);
+  return await work(file);
 }
 
 /** Returns the readable columns, and the row groups that have rows. `causes` explains why other columns cannot be read. */

@@ -14,7 +14,7 @@ const BEYOND_LATIN1 = /[\u0100-\uffff]/;
 export async function* scannedText(pieces: AsyncIterable<string>, format: BlockFormat): AsyncGenerator<CleanBlock | string> {
   // The longest piece also has the rest of a character from the piece before.
   const slots = Array.from({ length: SLOTS }, () => blockMemory(SCANNED_LENGTH + 4));
-  const worker = new Worker(findScript('scan-thread'), { workerData: { format, slots } });
+  await using worker = new Worker(findScript('scan-thread'), { workerData: { format, slots } });
   const replies = on(worker, 'message');
   const waiting: string[] = [];
   let done = 0;
@@ -24,15 +24,11 @@ export async function* scannedText(pieces: AsyncIterable<string>, format: BlockF
     const memory = slots[done++ % SLOTS] as BlockMemory;
     return rows === 0 ? text : new CleanBlock(text, memory, rows, format.marks.length);
   };
-  try {
-    for await (const text of pieces) {
-      const slot = (done + waiting.length) % SLOTS;
-      const length = BEYOND_LATIN1.test(text) ? 0 : Buffer.from((slots[slot] as BlockMemory).bytes.buffer).write(text, 'latin1');
-      worker.postMessage({ slot, length });
-      if (waiting.push(text) === SLOTS) yield await next();
-    }
-    while (waiting.length > 0) yield await next();
-  } finally {
-    await worker.terminate();
+  for await (const text of pieces) {
+    const slot = (done + waiting.length) % SLOTS;
+    const length = BEYOND_LATIN1.test(text) ? 0 : Buffer.from((slots[slot] as BlockMemory).bytes.buffer).write(text, 'latin1');
+    worker.postMessage({ slot, length });
+    if (waiting.push(text) === SLOTS) yield await next();
   }
+  while (waiting.length > 0) yield await next();
 }

@@ -9,14 +9,10 @@ import { largeTemporaryFolder } from '../../system/temporary-folder.ts';
 /** @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
 export async function withScratchFile(work: (scratch: Scratch) => Promise<void>, signal: AbortSignal | undefined): Promise<void> {
   const path = join(largeTemporaryFolder(), `vouchsafe-sort-${randomUUID()}`);
-  const file = await KeyedFile.create(path, randomKey());
-  try {
-    // Delete the file at once. The open file stays usable, and the system frees its disk space even if the process is killed.
-    await rm(path);
-    await work(cancellable(file, signal));
-  } finally {
-    await file.close();
-  }
+  await using file = await KeyedFile.create(path, randomKey());
+  // Delete the file at once. The open file stays usable, and the system frees its disk space even if the process is killed.
+  await rm(path);
+  await work(cancellable(file, signal));
 }
 
 /** Wraps a scratch file, and checks for cancellation before each read. Otherwise the merge phase of a sort could not be cancelled. */

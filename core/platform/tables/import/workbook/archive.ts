@@ -29,13 +29,9 @@ export interface Relationship {
 }
 
 export async function withArchive<Result>(input: InputLocation, work: (archive: Archive) => Promise<Result>): Promise<Result> {
-  const file = await openBytes(input);
-  try {
-    const zip = await Zip.open(file).catch(damaged);
-    return await work(new Archive(zip, await entriesOf(zip).catch(damaged)));
-  } finally {
-    await file.close();
-  }
+  await using file = await openBytes(input);
+  const zip = await Zip.open(file).catch(damaged);
+  return await work(new Archive(zip, await entriesOf(zip).catch(damaged)));
 }
 
 export function damaged(error: unknown): never {
