@@ -8,7 +8,7 @@ import { AppError, isAppError } from '../../base/app-error.ts';
 import type { ChainIndex } from '../chain/index/chain-index.ts';
 import { indexedChainReader } from '../chain/index/indexed-chain-reader.ts';
 import type { ChainReader } from '../rules/chain/chain-reader.ts';
-import { setResponseTimeout } from '../system/timeout.ts';
+import { withTimeout } from '../system/timeout.ts';
 
 /** Shorter than the client's timeout of ten seconds, so that the client still receives the reason for the delay. */
 const WAIT_MS = 8000;
@@ -27,7 +27,7 @@ export interface Freshness {
 
 export function freshnessOf(follower: { fresh(): Promise<unknown>; freshFromNow(): Promise<unknown> }): Freshness {
   const waitFor = (block: Promise<unknown>) =>
-    withTimeout(block, chainHalted).catch((error: unknown) => {
+    withTimeout(block, WAIT_MS, chainHalted).catch((error: unknown) => {
       throw isAppError(error) && error.data.halted === true ? chainHalted() : error;
     });
   return { recentBlock: () => waitFor(follower.fresh()), newBlock: () => waitFor(follower.freshFromNow()) };
@@ -39,13 +39,7 @@ export function freshnessOf(follower: { fresh(): Promise<unknown>; freshFromNow(
  */
 export function serviceChainReader(index: ChainIndex): ChainReader {
   const reader = indexedChainReader(index);
-  return { ...reader, entity: (pseudonym) => withTimeout(reader.entity(pseudonym), stillReading) };
-}
-
-function withTimeout<Result>(work: Promise<Result>, refusal: () => AppError): Promise<Result> {
-  const late = Promise.withResolvers<never>();
-  const timer = setResponseTimeout(() => late.reject(refusal()), WAIT_MS);
-  return Promise.race([work, late.promise]).finally(() => clearTimeout(timer));
+  return { ...reader, entity: (pseudonym) => withTimeout(reader.entity(pseudonym), WAIT_MS, stillReading) };
 }
 
 function chainHalted(): AppError {

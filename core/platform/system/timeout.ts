@@ -51,6 +51,13 @@ function startTimer(onTimeout: () => void, ms: number, progress: () => number, i
   return timer;
 }
 
+/** Waits for `work`, and throws the error from `onTimeout` if that takes too long. */
+export function withTimeout<Result>(work: Promise<Result>, ms: number, onTimeout: () => Error): Promise<Result> {
+  const late = Promise.withResolvers<never>();
+  const timer = setResponseTimeout(() => late.reject(onTimeout()), ms);
+  return Promise.race([work, late.promise]).finally(() => clearTimeout(timer));
+}
+
 /** Works like `AbortSignal.timeout`. */
 export function responseTimeout(ms: number, progress?: () => number): AbortSignal {
   const controller = new AbortController();

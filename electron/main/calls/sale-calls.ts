@@ -17,7 +17,7 @@ import { type ChannelName, contract, type RequestOf as WindowRequest } from '../
 import type { SavedInvitations } from '../links/saved-invitations.ts';
 import type { Copies } from '../profiles/copies.ts';
 import type { Delegates } from '../profiles/delegates.ts';
-import { exchangeNames } from '../profiles/partner-names.ts';
+import { type Ask, exchangeNames } from '../profiles/partner-names.ts';
 import type { DelegateCallPorts } from './delegate-calls.ts';
 
 export interface HomePorts extends Pick<DelegateCallPorts, 'ask' | 'vaultOf'> {
@@ -29,7 +29,6 @@ export interface HomePorts extends Pick<DelegateCallPorts, 'ask' | 'vaultOf'> {
 interface Ports extends HomePorts, Pick<DelegateCallPorts, 'askWhereToSave'> {
   readonly saved: SavedInvitations;
 }
-type Ask = <Name extends OperationName>(name: Name, request: RequestOf<Name>) => Promise<ResponseOf<Name>>;
 
 /** The context of one call, with functions that call the vault and the delegate of its profile. */
 export interface SellingHomes extends HomePorts {

@@ -13,11 +13,9 @@ import type { Network } from '../../../core/platform/rules/network/network-file.
 import { textFile } from '../../../core/platform/system/text-file.ts';
 import type { ResponseOf } from '../../ipc-contract.ts';
 
-const loadNetworkFileModule = () => import('../../../core/platform/rules/network/network-file.ts');
-
 /** Verifies a network file and returns the network and its signer. @throws AppError `NETWORK_FILE_*` */
 export async function networkOf(text: string) {
-  return (await loadNetworkFileModule()).readNetworkFile(text);
+  return (await import('../../../core/platform/rules/network/network-file.ts')).readNetworkFile(text);
 }
 
 /**

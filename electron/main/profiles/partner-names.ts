@@ -4,7 +4,7 @@
  */
 import type { OperationName, RequestOf, ResponseOf } from '../../../core/platform/operations/table.ts';
 
-type Ask = <Name extends OperationName>(name: Name, request: RequestOf<Name>) => Promise<ResponseOf<Name>>;
+export type Ask = <Name extends OperationName>(name: Name, request: RequestOf<Name>) => Promise<ResponseOf<Name>>;
 
 /**
  * Copies the names of the delegate's partners to the vault, if the vault has none for them. Then copies the vault's names to the delegate,

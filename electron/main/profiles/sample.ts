@@ -2,10 +2,8 @@
  * Sets up "Try with sample data": a local network, an owner with real readings and a made-up stuck sensor, and a buyer. Both get coins.
  * The app shows their recovery phrases only when the user asks to see them (`phraseUnseen`).
  */
-import { createReadStream } from 'node:fs';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { networkDefaults } from '../../../core/base/defaults.ts';
 import { withStuckSensor } from '../../../core/demo/stuck-sensor.ts';
 import type { CallContext } from '../../../core/platform/hosting/link.ts';
@@ -115,15 +113,8 @@ export async function showNamesOf(
 
 /** Returns the sample's first rows, with descriptive column titles. */
 async function sampleLines(): Promise<string[]> {
-  const lines: string[] = [];
-  const input = createReadStream(sampleFile);
-  for await (const line of createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY })) {
-    lines.push(line);
-    if (lines.length > sampleRows) break;
-  }
-  input.destroy();
-  lines[0] = `Time,${sampleData.column}`;
-  return lines;
+  const lines = (await readFile(sampleFile, 'utf8')).split(/\r?\n/, 1 + sampleRows);
+  return lines.with(0, `Time,${sampleData.column}`);
 }
 
 /** Returns the path of the new file. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */

@@ -20,7 +20,7 @@ import type { Agenda } from '../../../core/platform/member/work/agenda/agenda.ts
 import { shortName, wei } from '../../../core/platform/operations/shapes.ts';
 import type { OperationName } from '../../../core/platform/operations/table.ts';
 import { admissionSchema } from '../../../core/platform/rules/membership/admission.ts';
-import { setResponseTimeout } from '../../../core/platform/system/timeout.ts';
+import { withTimeout } from '../../../core/platform/system/timeout.ts';
 import { grantCopy, noteCopies, noteSuspended } from '../../../core/program/copies/member-copies.ts';
 import { copyReport, datasetIds } from '../../../core/program/copies/messages.ts';
 import { createMemberHome, unlockMemberHome, withLatestNetwork } from '../../../core/program/home/home-opening.ts';
@@ -145,14 +145,8 @@ async function handOverProofs(openHome: OpenHome, agenda: Agenda, data: () => Pr
 }
 
 /** Returns the connection to a peer process. If the peer is restarting, waits up to PEER_WAIT_MS. @throws AppError `SERVICE_ENDED` */
-async function waitForPeer({ peer }: Surroundings, kind: 'data' | 'prover'): Promise<Link> {
-  const timeout = Promise.withResolvers<never>();
-  const timer = setResponseTimeout(() => timeout.reject(notStarted(kind)), PEER_WAIT_MS);
-  try {
-    return await Promise.race([peer(kind), timeout.promise]);
-  } finally {
-    clearTimeout(timer);
-  }
+function waitForPeer({ peer }: Surroundings, kind: 'data' | 'prover'): Promise<Link> {
+  return withTimeout(peer(kind), PEER_WAIT_MS, () => notStarted(kind));
 }
 
 function notStarted(kind: string): AppError {
