@@ -63,17 +63,6 @@ export class KeyIssuer {
     return (await this.#context.authorities?.state()) ?? null;
   }
 
-  /** Returns an encoded key part, and logs that the part was issued. The caller must check the requester's right in a recent block. */
-  async #part(identity: string, state: AuthoritiesState | null): Promise<Uint8Array> {
-    const { keeper, database, clock, log } = this.#context;
-    if (!this.#isConfirmed) await this.#confirm(state);
-    const part = await keeper.keyPart(state, identity);
-    if (part === null) throw shareMissing();
-    recordIssuance(database, identity, clock.nowMs());
-    log({ event: 'identity-key-issued', data: { identity } });
-    return part;
-  }
-
   #info(): PkgInfo {
     const { chain, contracts, pkg } = this.#context.followed.network;
     const { entityRegistry, dataRecords, sharingMarket } = contracts;
@@ -88,12 +77,17 @@ export class KeyIssuer {
   }
 
   async #issuePart(request: FastifyRequest): Promise<KeyPartResponse> {
-    const { authentication, chain, freshness, log, random } = this.#context;
+    const { authentication, chain, freshness, keeper, database, clock, log, random } = this.#context;
+    // The requester's right must be checked in a recent block.
     const entity = await authentication.entity(request, chain, { ...anyPseudonym, freshness });
     const { identity, offerId } = readJsonBody(bodyBytes(request), keyPartRequestSchema);
     const state = await this.state();
     await this.#rights.require(entity, identity, offerId);
-    const part = await this.#part(identity, state);
+    if (!this.#isConfirmed) await this.#confirm(state);
+    const part = await keeper.keyPart(state, identity);
+    if (part === null) throw shareMissing();
+    recordIssuance(database, identity, clock.nowMs());
+    log({ event: 'identity-key-issued', data: { identity } });
     const box = toHex(await sealBox(random, fromHex(entity.messageKey), keyPartLabel(identity), part));
     if (offerId !== null) log({ event: 'sold-key-issued', data: { offerId, to: entity.pseudonym } });
     return { version: 3, changes: state?.changes ?? 0, box };

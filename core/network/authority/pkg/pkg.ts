@@ -94,7 +94,7 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   for (const policy of [revocationPolicy, validatorPolicy]) signatures.addPolicy(policy(context, signatures));
   const readers = await ReaderStore.open(context.documents);
   signatures.addPolicy(networkFilePolicy(context, ceremonies.checkKeys));
-  tasks.push(startingPayments, proposals, ceremonies);
+  tasks.push(proposals, ceremonies);
   const changes = addMemberChanges(app, context, approvals, signatures, planDecision(plans, context));
   tasks.push(changes, addMemberPlans(app, context, { store: plans, signatures, changes, ceremonies }));
 

@@ -25,6 +25,7 @@ export class StartingPayments {
     this.#context = context;
     this.#signatures = signatures;
     this.#proposals = proposals;
+    context.scheduler.repeat('starting-coins-not-proposed', POLL_MS, () => this.#proposeDue(), { retryMs: () => RETRY_MS });
   }
 
   addRoutes(): void {
@@ -32,10 +33,6 @@ export class StartingPayments {
       const grant = await this.#update(applicationId, (known) => (known.stage === 'granted' ? { ...known, wei } : known));
       return { version: 3, applicationId, wei: grant.wei };
     });
-  }
-
-  start(): void {
-    this.#context.scheduler.repeat('starting-coins-not-proposed', POLL_MS, () => this.#proposeDue(), { retryMs: () => RETRY_MS });
   }
 
   async #proposeDue(): Promise<void> {
