@@ -16,7 +16,6 @@ import { command, shellWord } from '../output/command-hints.ts';
 import { addEntries, addResult, formatMs, formatSeconds, print } from '../output/output.ts';
 import { type PartyNames, partiesOf, partyNames } from '../output/party-names.ts';
 import { warnIfStale } from '../output/stale-index.ts';
-import { printTimeline } from '../trades/timeline-text.ts';
 import { offerFields, partyNameFields } from '../trades/trade-fields.ts';
 import { describeNextStep, stateLabel } from '../trades/trade-text.ts';
 
@@ -43,7 +42,9 @@ export async function showActivity(typed: string, options: HomeOptions): Promise
     const offer = await call('offer.get', { offerId, everybody: true });
     addResult('activity', offerFields(offer));
     addResult('activity', partyNameFields(offer, await partyNames(call, partiesOf(offer))));
-    printTimeline(events);
+    addResult('activity', { events });
+    for (const { event, blockNumber, transactionHash } of events)
+      print(`block ${String(blockNumber).padStart(6)}  ${event.padEnd(22)}  ${transactionHash}`);
     const { pseudonyms } = await call('identity.stored', {});
     const isOwn = (party: string) => pseudonyms.some(({ address }) => address === party);
     const side = isOwn(offer.owner) ? 'owner' : 'buyer';

@@ -10,13 +10,8 @@ import type { PartyNames } from '../output/party-names.ts';
 
 export const isoTime = (ms: number | undefined) => (ms === undefined ? null : new Date(ms).toISOString());
 
-/** The fields of an offer that is not on the chain yet. */
-function unrecordedOfferFields(offerId: string) {
-  return { offerId, state: 'none', requestId: null, datasetId: null, owner: null, buyer: null, dueAt: 0 };
-}
-
 export function offerFields({ offerId, requestId, datasetId, owner, consumer, sale }: OfferView) {
-  if (sale === undefined) return unrecordedOfferFields(offerId);
+  if (sale === undefined) return { offerId, state: 'none', requestId: null, datasetId: null, owner: null, buyer: null, dueAt: 0 };
   return { offerId, state: sale.state, requestId, datasetId, owner, buyer: consumer, dueAt: sale.atSeconds };
 }
 
