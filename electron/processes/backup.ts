@@ -97,6 +97,7 @@ runService(async (_, { main }) => ({
       return { missing: report.missing.map(({ what, why }) => `${what}. ${why}`.slice(0, 1000)) };
     },
   },
+  stop: async () => undefined,
 }));
 
 /** Restores the profile's delegate, if it has one. If that fails, the profile is removed again. */

@@ -9,4 +9,5 @@ import { runService } from './service-process.ts';
 
 runService(async () => ({
   handlers: { test: (networkFile: unknown) => testAsMember(readNetworkFile(z.string().parse(networkFile)).network) },
+  stop: async () => undefined,
 }));

@@ -29,7 +29,7 @@ export interface StartedService {
    */
   readonly peerHandlers?: Handlers;
   /** Stops all work and releases resources before the process exits. */
-  stop?(): Promise<void>;
+  stop(): Promise<void>;
 }
 
 interface ConnectedPort extends Port {
@@ -93,7 +93,7 @@ export function runService(start: (config: unknown, surroundings: Surroundings) 
   const stop = async () => {
     // If the service is still starting, wait until the start ends. Otherwise the service could not close what it has opened.
     await starting?.catch(() => undefined); // a failed start has already cleaned up and reported its error
-    await service?.stop?.();
+    await service?.stop();
     setImmediate(() => process.exit(0));
   };
 }

@@ -49,4 +49,5 @@ runService(async () => ({
       return fromHex(documentSchema.parse(await openDocument(systemSealing, documentName, { passphrase }, sealed)).key);
     },
   },
+  stop: async () => undefined,
 }));

@@ -68,7 +68,7 @@ export interface HomeAccess {
   readonly key: Uint8Array;
 }
 
-const noLock: HomeLock = { release: () => undefined };
+const noLock: HomeLock = { release: () => undefined, [Symbol.dispose]: () => undefined };
 /** The homes whose lock this process holds, by their absolute paths. */
 const heldHomes = new Map<string, HomeStore>();
 
