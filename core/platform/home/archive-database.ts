@@ -53,12 +53,8 @@ export const messageMigration = [
 export async function createDatabase(path: string): Promise<void> {
   await replacing(path, async (partial) => {
     closeSync(openSync(partial, 'wx', 0o600));
-    const database = new DatabaseSync(partial);
-    try {
-      database.exec(['PRAGMA journal_mode = OFF; PRAGMA auto_vacuum = FULL; BEGIN', schema, ...messageMigration, 'COMMIT'].join(';'));
-    } finally {
-      database.close();
-    }
+    using database = new DatabaseSync(partial);
+    database.exec(['PRAGMA journal_mode = OFF; PRAGMA auto_vacuum = FULL; BEGIN', schema, ...messageMigration, 'COMMIT'].join(';'));
   }).catch((cause: unknown) => Promise.reject(archiveFailure(path, cause)));
 }
 

@@ -186,12 +186,8 @@ async function withAtomicOutput<T>(outputPath: string, work: (file: AtomicFile) 
 
 /** Yields the blocks of a file, reading one block ahead. @throws AppError `FILE_NOT_READABLE` */
 export async function* fileSource(path: string): AsyncGenerator<Uint8Array> {
-  const input = await openForReading(path);
-  try {
-    yield* readBlocks(input, blockBytes, 0, Number.MAX_SAFE_INTEGER);
-  } finally {
-    await input.close();
-  }
+  await using input = await openForReading(path);
+  yield* readBlocks(input, blockBytes, 0, Number.MAX_SAFE_INTEGER);
 }
 
 function sourceChanged(expectedBytes: number, readBytes: number): AppError {

@@ -173,12 +173,8 @@ export class KeyedFile {
 
   /** Yields all bytes of a file in pieces. */
   static async *pieces(location: KeyedPath, size = PIECE_BYTES): AsyncGenerator<Uint8Array> {
-    const file = await KeyedFile.open(location);
-    try {
-      yield* file.pieces(0, file.size, size);
-    } finally {
-      await file.close();
-    }
+    await using file = await KeyedFile.open(location);
+    yield* file.pieces(0, file.size, size);
   }
 
   /** Like {@link KeyedFile.pieces}, but each piece overwrites the one before. For a large file, this saves much of the kernel's work. */
