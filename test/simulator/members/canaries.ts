@@ -91,8 +91,8 @@ export const canaries: readonly Canary[] = [
     name: 'a period of a sealed feed is uploaded without a seal',
     edit: {
       file: 'core/trade/rules/datasets/dataset-workflow.ts',
-      find: 'const { files, network, engine, parameters, clock, random, transfer } = ports;',
-      replace: `const { files, network, engine, parameters, clock, random, transfer } = ports;
+      find: 'clock, random, transfer } = ports;',
+      replace: `clock, transfer, random } = ports;
         const sealingOf = () => undefined;
         work = { ...work, payloadBytes: (await files.commit(work, transfer)).payloadBytes };`,
     },
