@@ -70,7 +70,7 @@ test('a newcomer only joins, and the invitation survives a restart before and af
   const clicks = await clicksDuring(partner, async () => {
     await says(partner, /^Ask the operator or the sender for the network’s code/);
     await says(partner, /^The invitation says that this share is sealed/);
-    await says(partner, /This does not concern your invitation/);
+    await says(partner, /^Your invitation says that its data is sealed/);
     await expectFoldedLimits(partner);
     await expectGoodLayout(partner, 'share-join');
     await press('Join this network');
