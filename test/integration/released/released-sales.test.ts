@@ -3,7 +3,7 @@
  * for one of Ada's offers, has locked the price of another, and can buy a third. Ada also has an uploaded dataset, a listing with quality
  * tests, and a feed. The network has the proving keys of test/kit/runner/quick-proofs.ts. The tests build on each other.
  */
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { openOuterLayer, tryToRead } from '../../../core/demo/operator-attempt.ts';
@@ -98,7 +98,15 @@ test('the open offer is bought', async () => {
 });
 
 test('the uploaded dataset is offered and sold without its original, so the buyer saves the table', async () => {
-  const { offerId } = await homes.json('ada', 'offer', 'make', homes.contents.request, homes.contents.unsold);
+  const { request, unsold } = homes.contents;
+  // The offer would be a new, sealed part, and the old request names no key for it.
+  await expect(homes.run('ada', 'offer', 'make', request, unsold)).rejects.toThrow('REQUEST_WITHOUT_KEY');
+  expect(await homes.run('carl', 'request', 'offers', request)).toContain('Close this request, and publish it again.');
+  const requests: { requestId: string; requirement: object }[] = await homes.json('carl', 'request', 'list');
+  writeFileSync(homes.at('again.json'), JSON.stringify(requests.find(({ requestId }) => requestId === request)?.requirement));
+  const again = await homes.json('carl', 'request', 'publish', '--file', homes.at('again.json'), '--price', '1', '--check-on-delivery');
+
+  const { offerId } = await homes.json('ada', 'offer', 'make', again.requestId, unsold);
   await homes.run('carl', 'purchase', 'accept', offerId);
   expect(await homes.json('carl', 'purchase', 'confirm', offerId)).toMatchObject({ state: 'ended', outcome: 'paid' });
   expect(await homes.run('carl', 'purchase', 'save', offerId, homes.at('table.csv'))).toContain('The checked table');

@@ -103,7 +103,7 @@ async function ownRequestView(member: MemberContext, work: RequestWork, now: big
 function withoutKey(): AppError {
   return new AppError('REQUEST_WITHOUT_KEY', {
     what: 'An older version of Vouchsafe has published this request, so it names no key for which data could be sealed.',
-    consequence: 'You can buy the offers that it has, but owners can offer only data that they uploaded before their update.',
+    consequence: 'You can buy the offers that it has, but most data cannot be offered for it any more.',
     remedy: 'Close this request, and publish it again.',
   });
 }
