@@ -76,7 +76,10 @@ test('the subscriptions buy their next periods, and continue the Delta table and
   await homes.keepRunning('carl');
   await expect.poll(pressuresInTable, patiently).toEqual(pressuresSent(1, 2, 4, 5));
   await expect.poll(() => withoutTimes('oven.csv'), patiently).toEqual(['heat,fan', '201,11', '200,', '202,12']);
-  expect(await writeInto('pump', 'table.csv')).toMatchObject({ state: 'running', paid: 4, spent: '2', warnings: [], obstacle: null });
+  expect(await writeInto('pump', 'table.csv')).toMatchObject({ state: 'running', paid: 4, spent: '2', warnings: [] });
+  // The subscription also tries to replace its request, which names no key. That needs the proving key, which this archive lacks.
+  const obstacle = async () => (await homes.json('carl', 'subscription', 'show', homes.contents.subscriptions.pump)).obstacle;
+  await expect.poll(obstacle, patiently).toMatchObject({ code: 'NOT_FOUND' });
   expect(withoutTimes('table.csv')?.slice(1).map(Number.parseFloat)).toEqual(pressuresSent(1, 2, 4, 5));
 });
 
