@@ -91,7 +91,7 @@ export async function eraseDataset(openHome: LocalHome, datasetId: Hex, { isUnus
  * A dataset cannot be removed if it is recorded on the chain, or if a pending transaction or an offer is about to record it.
  * The same holds while it has a part that the program has cut, because that part would stay on sale.
  */
-async function isRemovable(openHome: TradingHome, { state, datasetId }: DatasetWork): Promise<boolean> {
+export async function isRemovable(openHome: TradingHome, { state, datasetId }: DatasetWork): Promise<boolean> {
   if (openHome.isStandalone) return true;
   if (state === 'recorded' || state === 'ready' || (await openHome.outbox.has(`record-${datasetId.slice(2)}`))) return false;
   for (const { part, datasetId: partId } of await openHome.records(lineageDocument))

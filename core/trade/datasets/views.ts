@@ -19,7 +19,7 @@ import { type DatasetWork, datasetDocument } from '../rules/datasets/dataset-rec
 import { lineageDocument } from '../rules/datasets/lineage.ts';
 import { type SaleWork, saleDocument } from '../rules/sale-record.ts';
 import { tableColumnView } from './column-view.ts';
-import { datasets, requireDataset } from './datasets.ts';
+import { datasets, isRemovable, requireDataset } from './datasets.ts';
 import { describeBeyond, knownParts, lineageOfTable } from './lineage.ts';
 import { offerPartsOf } from './offer-parts.ts';
 import { periodOf } from './table-facts.ts';
@@ -79,6 +79,7 @@ export async function datasetView(member: MemberContext, work: DatasetWork): Pro
     publishing: job !== undefined && job.state !== 'paused',
     obstacle: file === undefined ? whyNoTable(openHome, work) : jobError(),
     ...(work.state !== 'ready' && isQueued(member, { kind: 'dataset', id: datasetId }) && { isQueued: true }),
+    removable: await isRemovable(openHome, work),
     archived: work.archived === true,
     owner: work.owner,
     createdAtMs: work.createdAtMs,

@@ -155,6 +155,8 @@ export const datasetView = z.strictObject({
   obstacle: errorView.nullable(),
   /** Set while the upload waits for the network. It continues automatically. */
   isQueued: z.literal(true).exactOptional(),
+  /** Whether `dataset.remove` can delete the dataset. That is possible only before it is published. */
+  removable: z.boolean(),
   archived: z.boolean(),
   owner: address,
   createdAtMs: z.int(),
