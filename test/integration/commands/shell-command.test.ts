@@ -13,7 +13,7 @@ test.each([
   ['net', 'network'],
   ['--json network validators re', 'remove replace'],
   ['network create --gr', '--groups --group-size'],
-  ['pkg c', 'compare'],
+  ['evidence c', 'compare'],
   ['member list --net', '--network-home'],
   ['listing add --unl', '--unlisted'],
   ['listing a', 'add approve'],

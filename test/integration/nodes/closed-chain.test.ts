@@ -93,8 +93,8 @@ const applicantsRoutes = [
     (path) => `POST ${path}`,
   ),
 ];
-/** These check the form of the request first. They only store what an enrolled owner has signed. */
-const storingRoutes = ['PUT /v2/catalogue', 'PUT /v2/listings'];
+/** These check the form of the request first. They only store what an enrolled owner, or the buyer of a sale, has signed. */
+const storingRoutes = ['PUT /v2/catalogue', 'PUT /v2/listings', 'POST /v3/complaints'];
 /** This route exists only for the node's own front. */
 const markersRoute = 'GET /v2/news-markers/:state';
 
