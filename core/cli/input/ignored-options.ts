@@ -95,7 +95,7 @@ function recordOptions(command: Command, typed: TypedOption[]): void {
   for (const below of command.commands) recordOptions(below, typed);
 }
 
-/** A group such as `pkg` is a command too, and keeps the options that stand in front of its subcommand. */
+/** A group such as `validator` is a command too, and keeps the options that stand in front of its subcommand. */
 function warnOfMisplaced(typed: readonly TypedOption[], running: Command): void {
   for (const { command, option } of typed) {
     const isMisplaced = command !== running && command.getOptionValueSource(option.attributeName()) === 'cli';

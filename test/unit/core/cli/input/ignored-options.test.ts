@@ -40,7 +40,7 @@ test('warns of an overridden value, and keeps the exit status and the JSON', asy
 test.each([
   ['subscription change 1 --home HOME --compact --no-compact', '--compact has no effect: --no-compact comes after it.'],
   ['feed change press --home HOME --hours Mon --no-hours', '--hours has no effect: --no-hours comes after it.'],
-  ['pkg --metrics 9464 compare 1 2 --network-home HOME', '--metrics has no effect: it stands in front of "compare".'],
+  ['validator --metrics 9464 init --home HOME --network HOME --port 1', '--metrics has no effect: it stands in front of "init".'],
   ['network settlement --home HOME --note invoice', '--note has no effect: it needs --paid.'],
   ['node up --home HOME --no-start --metrics 9464', '--metrics has no effect: it does not apply with --no-start.'],
   ['purchase export 1 oil.XLSX --home HOME --decimal-comma', '--decimal-comma has no effect: it applies only to a CSV file.'],
@@ -56,7 +56,7 @@ test.each([
 test.each([
   'request check --home HOME --column oil --column oil --max-flat 9 --max-flat 9 --max-jumps 1 2 --max-jumps 3 4',
   'node move --home HOME --reverse-proxy 127.0.0.1 --reverse-proxy 127.0.0.2',
-  'pkg --json compare 1 2 --network-home HOME',
+  'validator --json init --home HOME --network HOME --port 1',
   'network settlement --home HOME',
   'network settlement --home HOME --note invoice --paid 1',
   'purchase export 1 oil.csv --home HOME --decimal-comma',
