@@ -69,6 +69,9 @@ test('the app lists the same entries as in the second preview', async () => {
     };
     // Only a request of version 1 had coins in `escrow`, and the app's view has no such field.
     const expected = JSON.parse(JSON.stringify(shown), (key, value) => (key === 'escrow' && value === '0' ? undefined : value));
+    // An open request of an older release names no key for seals, and now says so.
+    if (name === 'requirement.mine')
+      for (const request of expected) if (request.state === 'open') request.obstacle = { code: 'REQUEST_WITHOUT_KEY' };
     await expect.poll(listed, { timeout: 300_000, message: name }).toMatchObject(expected);
   }
 });

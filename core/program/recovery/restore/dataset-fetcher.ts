@@ -13,7 +13,6 @@ import { fileLabelOf } from '../../../crypto/file-stream.ts';
 import { decapsulate } from '../../../crypto/identity-encryption.ts';
 import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
 import { decodeHeader, encodeIdentityKey } from '../../../crypto/scheme-encodings.ts';
-import { headerHash } from '../../../crypto/scheme-hashes.ts';
 import { periodOfSalt } from '../../../features/feeds/rules/period-salt.ts';
 import { newestListing, storedListings } from '../../../features/listings/listing-records.ts';
 import { isKeySalt } from '../../../features/listings/rules/seals/key-trade.ts';
