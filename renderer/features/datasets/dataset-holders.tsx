@@ -36,7 +36,7 @@ export function DatasetHolders({ dataset, holders }: { readonly dataset: Dataset
       </Section>
       {unsold.length > 0 && (
         <Section title={t('unsold')} lead={t('unsold.lead')}>
-          {table(t('unsold'), unsold)}
+          {table(t('unsold.table'), unsold)}
         </Section>
       )}
     </>

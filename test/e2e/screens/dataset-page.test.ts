@@ -104,8 +104,8 @@ test('one tab lists who has the data and what is on offer, and keeps the setting
   await screen.check('dataset-holders');
 
   expect(await screen.button('Listing').getAttribute('href')).toContain(`/datasets/${firstId}/sale`);
-  await screen.window.getByText('Offers that ended without a sale').click();
-  expect(await rowsOf(screen, 'Offers that ended without a sale')).toEqual([expect.stringContaining('Not sold')]);
+  await screen.sees('Each offer held one of the two keys to the data');
+  expect(await rowsOf(screen, 'Table of those who got only an offer')).toEqual([expect.stringContaining('Not sold')]);
   await screen.press('Offer');
   await expect.poll(() => hash(screen)).toBe(`/grants/${ids.paidOffer}`);
 });
