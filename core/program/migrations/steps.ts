@@ -23,12 +23,13 @@ export const migrations: readonly Migration[] = [
       () => import('./listed-tests.ts'),
       () => import('./lift-age-limit.ts'),
       () => import('./whole-offers.ts'),
+      // Later steps turn encrypted datasets into drafts, although their upload may have begun.
+      () => import('./unsealed-uploads.ts'),
       // The steps that work on tables must come after this one.
       () => import('./encrypt-folders.ts'),
       () => import('./first-format/migrate.ts'),
       () => import('./private-originals.ts'),
       () => import('./unchosen-charts.ts'),
-      () => import('./unsealed-uploads.ts'),
     ],
   },
 ];

@@ -2,9 +2,10 @@
 
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
-import { feedDocument } from '../../features/feeds/selling/records.ts';
+import { feedDocument, periodDocument, type StoredFeed } from '../../features/feeds/selling/records.ts';
 import { footprintsOfFeed } from '../../features/feeds/selling/spans.ts';
 import { listingDocument, newestListing } from '../../features/listings/listing-records.ts';
+import { periodRange } from '../../features/periods/rules/periods.ts';
 import { queuedSaleDocument } from '../../features/shares/queue/records.ts';
 import { idsIn, singleDocument } from '../../platform/rules/documents/documents.ts';
 import { copiedDocument } from '../../trade/datasets/copy-records.ts';
@@ -48,24 +49,35 @@ async function noteUploads(context: MigrationContext): Promise<void> {
   }
 
   const outlets = (await loadUnlessDamaged(context, otherHomeDocument))?.outlets ?? [];
-  const footprints = outlets.filter(({ isSealed }) => !isSealed).map(({ footprint }) => footprint);
+  // The other home's list has no periods, so only the clock can say how far its feeds have come.
+  const footprints = outlets.flatMap(({ isSealed, footprint }) => (isSealed ? [] : cutAt(footprint, Date.now())));
   for (const id of await idsIn(documents, listingDocument)) {
     const stored = await loadUnlessDamaged(context, listingDocument(id));
     if (stored === undefined) continue;
     const { sealedData, datasetId, listingId } = newestListing(stored);
     if (sealedData && datasetId !== null) datasetIds.delete(datasetId);
     const feed = sealedData ? undefined : await loadUnlessDamaged(context, feedDocument(listingId));
-    if (feed !== undefined) footprints.push(...footprintsOfFeed(feed, stored));
+    if (feed === undefined) continue;
+    const lastMs = await lastClosedMs(context, feed);
+    footprints.push(...footprintsOfFeed(feed, stored).flatMap((footprint) => cutAt(footprint, lastMs)));
   }
   if (datasetIds.size + footprints.length > 0)
-    await documents.save(unsealedUploadsDocument, { version: 1, datasetIds: [...datasetIds], footprints: footprints.flatMap(untilNow) });
+    await documents.save(unsealedUploadsDocument, { version: 1, datasetIds: [...datasetIds], footprints });
 }
 
-/** A running feed seals its periods from now on. */
-function untilNow(footprint: Footprint): Footprint[] {
+/** Returns the end of a feed's newest closed period. The computer's clock could be behind it. */
+async function lastClosedMs({ documents }: MigrationContext, feed: StoredFeed): Promise<number> {
+  const prefix = periodDocument(`${feed.listingId}-`).name;
+  const closed = (await documents.list(prefix)).map((name) => Number.parseInt(name.slice(prefix.length), 10));
+  const newest = closed.reduce((a, b) => Math.max(a, b), Math.max(feed.firstPeriod, feed.goneBefore) - 1);
+  return periodRange(feed.cadence, newest).toMs - 1;
+}
+
+/** A running feed seals the periods that close later. */
+function cutAt(footprint: Footprint, endMs: number): Footprint[] {
   const { reading, period } = footprint;
   if (reading !== SERIES_READING || period === null) return [footprint];
-  const lastMs = Math.min(period.lastMs, Date.now());
+  const lastMs = Math.min(period.lastMs, endMs);
   return period.firstMs > lastMs ? [] : [{ ...footprint, period: { ...period, lastMs } }];
 }
 

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { openOuterLayer, tryToRead } from '../../../core/demo/operator-attempt.ts';
 import { unlockMemberHome } from '../../../core/program/home/home-opening.ts';
+import { unsealedUploadsDocument } from '../../../core/trade/datasets/unsealed-uploads.ts';
 import { jsonCli } from '../../kit/commands/cli-member.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import {
@@ -124,6 +125,13 @@ test('the uploaded dataset and a new part of it are readable by the operator, an
   }
   const { errors } = await vouchsafe(['share', 'add', part, '--with', 'Lab', '--dry-run', '--home', homes.at('ada')], { passphrase });
   expect(errors).toContain('The operator can read some or all of these readings');
+});
+
+test("the mark of the old feed ends with its last closed hour, whatever the computer's clock says", async () => {
+  const owner = await unlockMemberHome({ home: homes.at('ada'), lock: { passphrase } });
+  onTestFinished(() => owner.close());
+  const noted = await owner.record(unsealedUploadsDocument);
+  expect(noted?.footprints.map(({ period }) => period?.lastMs)).toEqual([1000 * (homes.contents.firstSeconds + 4 * 3600) - 1]);
 });
 
 test('only the corrected upload says that its original holds more than the table', async () => {
