@@ -25,7 +25,7 @@ import type { Admission } from '../../core/platform/rules/membership/admission.t
 import { createMemberHome } from '../../core/program/home/home-opening.ts';
 import { type MemberProgram, openProgram } from '../../core/program/member/program.ts';
 import { admit } from '../../core/program/operator/admissions.ts';
-import { openOwnAuthority } from '../../core/program/operator/operator.ts';
+import { openNetworkOperator, openOwnAuthority } from '../../core/program/operator/operator.ts';
 import { innerKeyOf, openInnerKey } from '../../core/trade/rules/seals/inner-key.ts';
 import { sendLines } from '../kit/sources/line-protocol.ts';
 import type { Secret } from './encodings.ts';
@@ -100,6 +100,8 @@ async function joinWithAdmission({ folder, lock, artifactFolder }: Place, name: 
   const { state } = await openHome.membership.apply({ name, contact: name, roles }, undefined, admission);
   assert.equal(state, 'approved');
   await openHome.membership.enrol(1);
+  const operator = await openNetworkOperator(networkHome, openHome.network, lock);
+  await operator.fund(openHome.keysOf(0).account.address, 100n * PRICE).finally(() => operator.close());
   return { openHome, admission };
 }
 
