@@ -73,6 +73,14 @@ test('received data that fails its check is marked as unreliable', async () => {
   await screen.press('Check now');
   await screen.sees(text);
   await expectCalls(screen, 'protection.check', { offerId: ids.paidOffer });
+  await screen.check('protection-failed');
+});
+
+test('says that proofs have stopped, and resumes them on request', async () => {
+  const screen = await show('/datasets', { responses: { 'network.proofsStopped': true, 'network.resumeProofs': { wasStopped: true } } });
+  await screen.check('proofs-stopped');
+  await screen.press('Resume proofs');
+  await expectCalls(screen, 'network.resumeProofs', {});
 });
 
 test('a revoked member is told about the revocation', async () => {
