@@ -76,11 +76,11 @@ test('received data that fails its check is marked as unreliable', async () => {
   await screen.check('protection-failed');
 });
 
-test('says that proofs have stopped, and resumes them on request', async () => {
+test('says that proofs have stopped, and resumes them in the profile and in its delegate', async () => {
   const screen = await show('/datasets', { responses: { 'network.proofsStopped': true, 'network.resumeProofs': { wasStopped: true } } });
   await screen.check('proofs-stopped');
   await screen.press('Resume proofs');
-  await expectCalls(screen, 'network.resumeProofs', {});
+  await expectCalls(screen, 'network.resumeProofs', {}, { ofDelegate: true });
 });
 
 test('a revoked member is told about the revocation', async () => {
