@@ -247,10 +247,10 @@ describe('a sealed share', () => {
     const { datasetId: restoredId } = await owner.share(invited.shareId);
     await maker.cli('purchase', 'save', await deliver(owner, await invite(owner, restoredId, 'Again', '--original')), scene.at('again'));
     expect(readFileSync(scene.at('again'), 'utf8')).toBe(readFileSync(file, 'utf8'));
-    const { error } = await owner.tries('listing', 'add', restoredId, '--price', '1');
-    expect(error).toMatchObject({ code: 'DATASET_SEALED', remedy: expect.stringContaining('cut a part') });
-    const part = await owner.cli('dataset', 'cut', restoredId);
-    const { link } = await owner.cli('listing', 'add', part.datasetId, '--price', '1', '--check-on-delivery');
+    // Only the partner can open the share's upload, so the listing sells a copy.
+    const { link, datasetId: listedId } = await owner.cli('listing', 'add', restoredId, '--price', '1', '--check-on-delivery');
+    expect(listedId).toMatch(/^0x/);
+    expect(listedId).not.toBe(restoredId);
     expect(await maker.cli('catalogue', 'buy', link, '--price', '1', '--wait', '180')).toMatchObject({ order: 'paid' });
   });
 });
