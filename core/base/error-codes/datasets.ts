@@ -31,7 +31,7 @@ export const datasetCodes = {
   DATASET_UNKNOWN: 'This home has no such dataset.',
   DATASET_WITHOUT_FILE: 'The dataset does not include its original file, which is needed to save that file or to add readings.',
   FOLDER_UNREADABLE: 'The watched folder cannot be read, so its new files are not imported.',
-  IMPORT_NEEDS_OWNER: 'A file cannot be imported automatically, because you must decide how to read it.',
+  IMPORT_NEEDS_OWNER: 'A file is not imported, because you must decide how to read it.',
   IMPORT_REPEATS_ROWS: 'A file in the watched folder has rows that are already in another dataset.',
   IMPORT_WAS_DELETED: 'A file in the watched folder may have rows of a dataset that you deleted.',
   PART_EMPTY: 'The chosen part of the dataset contains no readings.',

@@ -18,6 +18,8 @@ const watchActions = lazyActions(() => import('./watch-actions.ts'));
 const filesHelp =
   'the files to combine into one table: CSV, other text, Excel, Parquet or JSON, also in folders, ZIP or gzip; use - for standard input';
 
+const acceptAssumedHelp = 'take the suggestion for each question, and accept each loss; never chooses a time zone';
+
 const onDataset = (parent: Command, name: string, description: string) =>
   homeCommand(parent, name, description).argument('<dataset>', 'id of the dataset');
 
@@ -51,7 +53,7 @@ function readAs(command: Command): Command {
     .option('--time <columns...>', 'names or numbers of the date and time columns, or "none"')
     .option('--start <time>', 'start time for a column of elapsed times, such as 2026-01-30T08:00:00')
     .option('--interval <length>', 'for rows without times: the time between two rows from --start on, such as 10ms or 50Hz')
-    .option('--zone <zone>', 'time zone for times without one, such as Europe/Berlin or +01:00 (default for imports: UTC)')
+    .option('--zone <zone>', 'time zone for times without one, such as Europe/Berlin or +01:00')
     .option(
       '--repeated-hour <which>',
       'when the clocks go back, one hour occurs twice; say whether unclear times in that hour are "summer" or "standard" time',
@@ -110,6 +112,7 @@ function updateCommand(dataset: Command, mode: 'add' | 'correct' | 'replace', de
   return readAs(homeCommand(dataset, mode, description))
     .argument('<dataset>', 'id of any version of the dataset; the new version follows the newest')
     .argument('<files...>', 'the new files, as for `dataset import`')
+    .option('--accept-assumed', acceptAssumedHelp)
     .option('--dry-run', 'show what would be added and changed, and import nothing')
     .option('--columns <names...>', 'import only these columns and the time column')
     .option('--rename <column=name...>', 'give a column or sensor another name')
@@ -148,6 +151,7 @@ export function datasetCommand(): Command {
     .option('--no-original', 'keep only the table in your home, without the original file, which `dataset add`, `correct` and `save` need')
     .option('--preset <name>', 'take the file settings, units and columns from a preset; other options override the preset')
     .option('--save-preset <name>', 'save the file settings, units and columns as a preset for files with the same header')
+    .option('--accept-assumed', acceptAssumedHelp)
     .option('--for <request>', "id of a buyer's request; columns that have no unit in the file get their units from that request")
     .option('--name <name>', 'name of the dataset (default: the file name)')
     .option('--pseudonym <index>', 'which of your accounts (pseudonyms) owns the dataset, by number', '0')

@@ -22,6 +22,7 @@ import { counted } from '../output/formats.ts';
 import { addResult, print, printFields, printMessage, warnUnlessJson } from '../output/output.ts';
 import { describePrecision } from '../output/precision-text.ts';
 import { type ImportFlags, parseImportOptions, readingLines, warnOfRepeatedColumns } from './import-flags.ts';
+import { withAnswers } from './import-questions.ts';
 import { withFiles } from './input-files.ts';
 import { findPreset, presetHint } from './preset-actions.ts';
 
@@ -73,6 +74,7 @@ function withFlags(saved: ImportOptions, flags: ImportFlags): ImportOptions {
 export interface ImportCommandOptions extends HomeOptions, ImportFlags {
   readonly preset?: string;
   readonly savePreset?: string;
+  readonly acceptAssumed?: true;
   readonly columns?: readonly string[];
   readonly for?: string;
   readonly original?: boolean;
@@ -84,16 +86,12 @@ export interface ImportCommandOptions extends HomeOptions, ImportFlags {
 export async function importFiles(paths: readonly string[], options: ImportCommandOptions): Promise<void> {
   const dataset = await withMember(options, (call) =>
     withImportFiles(paths, options.home, async (files, caller) =>
-      call('dataset.import', await buildImportRequest(call, files, options), caller),
+      withAnswers(await buildImportRequest(call, files, options), (request) => call('dataset.import', request, caller)),
     ),
   );
-  const { datasetId, report, similar = [] } = dataset;
+  const { datasetId, similar = [] } = dataset;
   printNew(dataset);
   if (similar[0] !== undefined) warnUnlessJson(...similarLines(similar[0], datasetId, options.home));
-  if (report.questions.length + report.losses.length > 0)
-    print(
-      `Check the lines above that begin with ? or !. If one is wrong, import the file again with other options, and remove this dataset with: ${command(`dataset discard ${datasetId}`, options.home)}`,
-    );
   print(`It is imported. Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }
 
@@ -163,6 +161,8 @@ export async function buildImportRequest(
     path,
     morePaths,
     answers: importOptions,
+    accepted: chosen?.accepted,
+    acceptsAssumed: options.acceptAssumed,
     requestId,
     pseudonymIndex,
     name: options.name || undefined,

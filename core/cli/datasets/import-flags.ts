@@ -121,12 +121,12 @@ const OPTION_LINES_MAX = 8;
 
 type Report = Pick<ResponseOf<'dataset.import'>['report'], 'decisions' | 'questions' | 'losses'>;
 
-/** Returns lines that describe how the file was parsed. For each ambiguity in the file, a line states what the parser assumed. */
+/** Returns lines that describe how the file was parsed. An assumption that needs no answer is a note. */
 export function readingLines({ decisions, questions, losses }: Report): readonly string[] {
   return [
     ...decisions.map((decision) => `- ${english(decision)}`),
     ...questions.flatMap((question) => [
-      `? ${english(question.about)} ${question.choices.map(english).join(' or ')}; assumed: ${english(question.suggested)}`,
+      `${question.needsAnswer ? '?' : '-'} ${english(question.about)} ${question.choices.map(english).join(' or ')}; assumed: ${english(question.suggested)}`,
       ...optionLines(question),
     ]),
     ...losses.map((loss) => `! ${english(loss)}`),
@@ -138,9 +138,14 @@ function optionLines({ choices, answers }: Report['questions'][number]): readonl
   // Only questions about the time zone have no fixed answers.
   if (answers.length === 0) return [`    ${usageMessages.zone}`];
   return answers.slice(0, OPTION_LINES_MAX).flatMap((answer, index) => {
-    const flags = (Object.keys(usageMessages) as FlagName[]).flatMap((name) => formatFlags(name, answer));
-    return flags.length === 0 ? [] : [`    ${english(choices[index] ?? '')}: ${flags.join(' ')}`];
+    const flags = flagsOf(answer);
+    return flags === '' ? [] : [`    ${english(choices[index] ?? '')}: ${flags}`];
   });
+}
+
+/** Writes options as the user would type them. */
+export function flagsOf(options: ImportOptions): string {
+  return (Object.keys(usageMessages) as FlagName[]).flatMap((name) => formatFlags(name, options)).join(' ');
 }
 
 /** Writes one option of an answer as the user would type it. */

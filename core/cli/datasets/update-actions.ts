@@ -15,6 +15,7 @@ import { command } from '../output/command-hints.ts';
 import { addResult, formatMs, print, printFields, printMessage, warn, warnUnlessJson } from '../output/output.ts';
 import { buildImportRequest, type ImportCommandOptions, withImportFiles } from './import-actions.ts';
 import { readingLines } from './import-flags.ts';
+import { withAnswers } from './import-questions.ts';
 
 interface UpdateOptions extends Omit<ImportCommandOptions, 'pseudonym'> {
   readonly dryRun?: true;
@@ -32,14 +33,15 @@ export async function update(mode: UpdateMode, text: string, paths: readonly str
 
     return withImportFiles(paths, home, async (files, caller) => {
       const importing = await buildImportRequest(call, files, { ...options, pseudonym: '0' }, stored);
-      const { pseudonymIndex, name: _name, requestId: _requestId, savePreset: _preset, ...choices } = importing;
+      const { path, morePaths = [], columns, answers = {}, units, original } = importing;
+      const choices = { path, morePaths, columns, answers, units, original };
       const request = { ...choices, update: { datasetId, mode, acceptsChanges: acceptChanges } };
       if (dryRun && mode === 'replace') {
         const proposal = await call('dataset.proposeUpdate', { ...choices, datasetId }, caller);
         if (proposal.mode !== mode) printMessage(`For these files, Vouchsafe proposes dataset ${proposal.mode}.`);
       }
       if (dryRun) return { made: undefined, listings: [], shares: [], ...(await call('dataset.previewUpdate', request, caller)) };
-      const dataset = await call('dataset.import', { ...request, pseudonymIndex }, caller);
+      const dataset = await withAnswers({ ...importing, ...request }, (answered) => call('dataset.import', answered, caller));
       const listings = looksStandalone(home) ? [] : (await call('listing.mine', {})).items;
       const shares = await call('share.list', {});
       return { made: dataset, listings, shares, changes: dataset.changes as Changes, report: dataset.report, exclusiveSale: undefined };

@@ -193,7 +193,7 @@ const verification = { ...renamed(verificationView, { state: 'verification' }), 
 const connectionTest = object({ passed: flag, problem: flat(connectionProblemView.nullable()) });
 
 const column = renamed(columnView, { name: 'title', type: 'kind', unit: 'unit' });
-const questions = list(pick(importReport.shape.questions.unwrap().element, 'about', 'choices', 'suggested'));
+const questions = list(pick(importReport.shape.questions.unwrap().element, 'about', 'needsAnswer', 'choices', 'suggested'));
 const reading = { decisions: messages, questions, losses: messages };
 const importedColumns = list(pick(importReport.shape.columns.element, 'title', 'kind', 'unit', 'rounded'));
 const imported = { datasetId, rows, report: flat(object({ columns: importedColumns, ...reading })) };

@@ -6,7 +6,7 @@
 
 import { type LocalizedText, type Sentence, say } from '../../base/sentence.ts';
 import { columnsNamed } from './columns/header-index.ts';
-import { ask, type Layout, type Plan, type Question, type RowNotes, type TimePlan } from './plan.ts';
+import { ask, assume, type Layout, type Plan, type Question, type RowNotes, type TimePlan } from './plan.ts';
 import { zoneQuestions } from './time/doubtful-zone.ts';
 import { type DateOrder, isoTime } from './time/times.ts';
 import type { ZoneClock } from './time/zone-clock.ts';
@@ -41,17 +41,17 @@ export function optionName({ names }: Layout, column: number): string {
 
 export function wordQuestion(word: string, isMissing: boolean): Question {
   const about = say`Does "${word}" stand for a missing number?`;
-  return ask(['missing-number', word], about, [missing, say`text`], missingOrReading(word), isMissing ? 0 : 1);
+  return (isMissing ? assume : ask)(['missing-number', word], about, [missing, say`text`], missingOrReading(word), isMissing ? 0 : 1);
 }
 
 export function markQuestion(word: string): Question {
   const about = say`Does "${word}" stand for a missing value in a column of texts?`;
-  return ask(['missing-text', word], about, [missing, say`text`], missingOrReading(word));
+  return assume(['missing-text', word], about, [missing, say`text`], missingOrReading(word));
 }
 
 export function sentinelQuestion(value: number): Question {
   const about = say`Is ${String(value)} a reading? It is far from all other values in its column.`;
-  return ask(['sentinel', String(value)], about, [missing, say`a reading`], [{}, { readings: [String(value)] }]);
+  return assume(['sentinel', String(value)], about, [missing, say`a reading`], [{}, { readings: [String(value)] }]);
 }
 
 export function plausibleSentinelQuestion(value: string): Question {

@@ -1,50 +1,82 @@
 /**
- * Decides whether a file may be imported unattended, for example from a watched folder. A *doubt* is an open question about the file, or a
- * loss such as rounding. Each doubt has a *topic*, an identifier that stays the same from file to file. The file may be imported only if
- * its preset (the saved import settings) lists all its topics as accepted by the owner.
+ * The one rule by which every import goes on or stops: Vouchsafe assumes only what cannot store a wrong number or time.
+ * A *doubt* is a question about the file, or a loss such as rounding. Each says whether it needs an answer (`ask` and `assume` in plan.ts),
+ * and has a *topic*, an identifier that stays the same from file to file.
  */
 import { AppError } from '../../base/app-error.ts';
-import { type LocalizedText, say, sentenceOf } from '../../base/sentence.ts';
+import { english, say, sentenceOf } from '../../base/sentence.ts';
+import type { ImportOptions } from './options.ts';
+import type { Loss, Question } from './plan.ts';
 import type { Preset } from './preset.ts';
 import type { Reading } from './recipe.ts';
-import { CHECKED, checkKinds, isAccepted, keyOf, type Topic } from './topics.ts';
+import { isAccepted, keyOf, type Topic } from './topics.ts';
 
 type Doubtful = Pick<Reading, 'questions' | 'losses'>;
 
-function doubtsOf({ questions, losses }: Doubtful): { readonly topic: Topic; readonly message: LocalizedText }[] {
-  return [
-    ...questions.map(({ topic, about }) => ({ topic, message: about })),
-    ...losses.map(({ topic, ...message }) => ({ topic, message })),
-  ];
+/** What the owner has said about a file's doubts, apart from the options that remove them. */
+export interface Consent {
+  /** The keys of the topics for which the owner has chosen the suggestion, or agreed to the loss. */
+  readonly accepted?: readonly string[] | undefined;
+  /** Takes every suggestion and every loss, but no suggested zone. */
+  readonly acceptsAssumed?: boolean | undefined;
+  /** Stops at times without a zone. By default, they are stored as written, and the dataset's zone is unknown. */
+  readonly needsZone?: boolean | undefined;
+}
+
+/** A doubt as plain data in English. The error `IMPORT_NEEDS_OWNER` has a list of them, as JSON in its field `doubts`. */
+export interface OpenDoubt {
+  readonly topic: Topic;
+  readonly about: string;
+  /** Empty for a loss, and for the question about the zone. */
+  readonly choices: readonly { readonly text: string; readonly isSuggested: boolean; readonly options: ImportOptions }[];
+}
+
+const DOUBTS_LISTED = 10;
+
+/** Whether a topic is about the zone, which only the owner can choose. */
+export function isAboutZone([kind]: Topic): boolean {
+  return kind === 'zone' || kind === 'stated-zone' || kind === 'chosen-zone';
+}
+
+function doubtsOf({ questions, losses }: Doubtful): Question[] {
+  const asQuestion = ({ topic, needsAnswer, ...about }: Loss) => ({ topic, needsAnswer, about, choices: [], suggested: '', answers: [] });
+  return [...questions, ...losses.map(asQuestion)];
 }
 
 /** Returns the topics that the owner accepts by importing the file as it was read. */
 export function topicsOf(reading: Doubtful): string[] {
-  return doubtsOf(reading).map(({ topic }) => keyOf(topic));
+  return doubtsOf(reading).flatMap(({ topic }) => (topic[0] === 'zone' ? [] : keyOf(topic)));
 }
 
-/**
- * Returns the topics that a preset accepts. A preset without such a list accepts only the time zone, because the form from which it was
- * saved showed UTC unless the owner chose another zone.
- */
-export function acceptedBy({ accepted }: Pick<Preset, 'accepted'>): readonly string[] {
-  return accepted ?? [keyOf(['zone'])];
+export function acceptedBy({ accepted = [] }: Pick<Preset, 'accepted'>): readonly string[] {
+  return accepted;
 }
 
-/**
- * Returns a warning about the first doubt that only a preset of Vouchsafe 0.5.0 or earlier may ignore, or null if there is none.
- * @throws AppError `IMPORT_NEEDS_OWNER` with the first other doubt that is not accepted
- */
-export function requireSettled(reading: Doubtful, accepted: readonly string[]): AppError | null {
-  const open = doubtsOf(reading).filter(({ topic }) => !isAccepted(topic, accepted));
-  const blocking = open.find(({ topic }) => accepted.includes(CHECKED) || !checkKinds.some((kind) => kind === topic[0]));
-  const doubt = blocking ?? open[0];
-  if (doubt === undefined) return null;
-  const error = new AppError('IMPORT_NEEDS_OWNER', {
-    what: say`The preset does not cover this: ${sentenceOf(doubt.message)}`,
-    consequence: blocking ? say`The file is not imported yet.` : say`The file was read like the earlier files, which may be wrong.`,
-    remedy: 'Import it by hand, and keep the settings. They then apply to later files too.',
+/** Returns the doubts that stop the import. */
+export function openDoubts(reading: Doubtful, { accepted = [], acceptsAssumed = false, needsZone = false }: Consent): Question[] {
+  return doubtsOf(reading).filter(({ topic, needsAnswer }) => {
+    if (topic[0] === 'zone') return needsZone;
+    return needsAnswer && !isAccepted(topic, accepted) && (!acceptsAssumed || isAboutZone(topic));
   });
-  if (blocking) throw error;
-  return error;
+}
+
+/** @throws AppError `IMPORT_NEEDS_OWNER` if a doubt stops the import */
+export function requireSettled(reading: Doubtful, consent: Consent): void {
+  const open = openDoubts(reading, consent);
+  if (open[0] === undefined) return;
+  const sentences = {
+    what: say`The file needs your answer: ${sentenceOf(open[0].about)}`,
+    consequence: 'The file is not imported yet.',
+    remedy: 'Import it by hand, and keep the settings. They then apply to later files too.',
+  };
+  throw new AppError('IMPORT_NEEDS_OWNER', sentences, { data: { doubts: JSON.stringify(open.slice(0, DOUBTS_LISTED).map(inEnglish)) } });
+}
+
+function inEnglish({ topic, about, choices, suggested, answers }: Question): OpenDoubt {
+  const texts = choices.map(english);
+  return {
+    topic,
+    about: english(about),
+    choices: answers.map((options, index) => ({ text: texts[index] ?? '', isSuggested: texts[index] === english(suggested), options })),
+  };
 }

@@ -221,6 +221,8 @@ export interface ZoneHint {
 /** An ambiguity that only the user can resolve. */
 export interface Question {
   readonly topic: Topic;
+  /** Whether the suggestion could store a wrong number or time, so the import stops until the user answers (doubts.ts). */
+  readonly needsAnswer: boolean;
   readonly about: LocalizedText;
   readonly choices: readonly LocalizedText[];
   readonly suggested: LocalizedText;
@@ -231,18 +233,21 @@ export interface Question {
   readonly answers: readonly ImportOptions[];
 }
 
-/** Builds a question. `assumed` is the index of the choice that applies until the user answers, and -1 stands for the last. */
+/** Builds a question that stops the import. `assumed` is the index of the suggested choice, and -1 stands for the last. */
 export function ask(topic: Topic, about: LocalizedText, choices: Question['choices'], answers: Question['answers'], assumed = 0): Question {
-  return { topic, about, choices, suggested: choices.at(assumed) ?? '', answers };
+  return { topic, needsAnswer: true, about, choices, suggested: choices.at(assumed) ?? '', answers };
+}
+
+/** Like {@link ask}, but the import goes on with the suggestion. That may leave out a value that is no reading, or a doubtful unit. */
+export function assume(...question: Parameters<typeof ask>): Question {
+  return { ...ask(...question), needsAnswer: false };
 }
 
 /**
  * A message that says how the import changes a column, for example by rounding, with an example.
  * The message's first argument is the column's name.
  */
-export interface Loss extends Sentence {
-  readonly topic: Topic;
-}
+export type Loss = Sentence & Pick<Question, 'topic' | 'needsAnswer'>;
 
 /** The rows of a file, which can be read more than once. */
 export interface RowSource {

@@ -53,18 +53,9 @@ export function keyOf(topic: Topic): string {
 /** Returns whether an unattended import may continue despite this question or loss. `accepted` holds the keys that the preset stores. */
 export function isAccepted(topic: Topic, accepted: readonly string[]): boolean {
   const [kind, ...subjects] = topic;
-  // Both ways to read a column of durations keep every value, so an unattended import does not wait for the answer.
-  if (kind === 'durations') return true;
-  // Until the answer, the column keeps every value and claims no unit.
-  if (kind === 'unit-in-part' || kind === 'unit-as-name') return true;
-  // The question which burst of samples to read needs no answer, because any rounding of the times is reported as a loss with its own
-  // topic.
-  if (kind === 'bursts') return true;
   // The owner has accepted this quality code for a file in which it came with placeholder values.
   // That also covers a file without placeholders, in which the same answer keeps every value.
   if (kind === 'quality-code' && accepted.includes(keyOf([kind, subjects[0] ?? '', 'placeholders']))) return true;
-  // No row of the file has a date, so the preset is taken to be meant for tables without times.
-  if (kind === 'no-time' && subjects[1] === 'timeless') return true;
   const writers: Partial<Record<Topic[0], KeyWriter>> = legacyKeys;
   const legacyKey = writers[kind]?.(...subjects);
   return accepted.some((key) => key === keyOf(topic) || key === legacyKey);

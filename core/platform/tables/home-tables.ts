@@ -18,9 +18,9 @@ import type { FileLabel } from '../../crypto/file-stream.ts';
 import type { FieldHash } from '../../dataset/field.ts';
 import { type BeyondTable, beyondTable, readingKey } from '../../dataset/import/beyond-table.ts';
 import { choosableOf, isAmong, namesForLater } from '../../dataset/import/columns/renaming.ts';
-import { optionsForPreset } from '../../dataset/import/columns/units.ts';
-import { requireSettled } from '../../dataset/import/doubts.ts';
+import { type Consent, requireSettled } from '../../dataset/import/doubts.ts';
 import { type ImportOptions, withExpectedUnits } from '../../dataset/import/options.ts';
+import { optionsForPreset } from '../../dataset/import/preset-options.ts';
 import type { Reading } from '../../dataset/import/recipe.ts';
 import { fileChanged, noColumn, unreadable } from '../../dataset/import/refusals.ts';
 import { fillTable, type TableDestination } from '../../dataset/import/rows/filled-table.ts';
@@ -107,7 +107,7 @@ const proofsFolder = 'readings';
 /** JSON has no bigint, so we store a bigint as a string of digits followed by `n`. */
 const integerText = /^-?\d+n$/;
 
-export interface ImportChoices {
+export interface ImportChoices extends Consent {
   /** Units from a request or a preset, by column name. They apply where the file gives no unit. The owner's own choices are `answers`. */
   readonly units: ReadonlyMap<string, string>;
   /**
@@ -121,11 +121,6 @@ export interface ImportChoices {
   readonly fileName?: string;
   /** The owner's import options for the file's format. */
   readonly answers?: ImportOptions;
-  /**
-   * The topics of the warnings that the user has accepted.
-   * If set, the import is refused if the file has any other ambiguity or would lose other data (doubts.ts).
-   */
-  readonly accepted?: readonly string[];
   /**
    * The expected notation of dates and numbers.
    * If set, the import is refused if it would use another notation that `answers` does not ask for.
@@ -190,7 +185,7 @@ export class HomeTables extends HomeFolders {
   async importTable(
     source: Inputs,
     datasetId: Hex,
-    { units, fileName, picked, columns: names, answers = {}, accepted, like, original: keepsFile = true }: ImportChoices,
+    { units, fileName, picked, columns: names, answers = {}, like, original: keepsFile = true, ...consent }: ImportChoices,
     { signal, onProgress }: TransferOptions,
   ): Promise<ImportedTable> {
     // We read the files twice: first to detect their format, then to import their cells.
@@ -203,11 +198,11 @@ export class HomeTables extends HomeFolders {
     const reading = await inspectTable(
       source,
       { ...(signal ? { signal } : {}), onProgress: reportHalf, listed, recordsAll: picked === undefined && names === undefined },
-      withExpectedUnits({ defaultsToUtc: true, ...answers }, units),
+      withExpectedUnits(answers, units),
     );
     isInspected = true;
     reportHalf(0, 1);
-    if (accepted !== undefined) requireSettled(reading, accepted);
+    requireSettled(reading, consent);
     if (like !== undefined) await requireNotation(reading.recipe, like, answers);
     const found = choosableOf(reading.recipe);
     const chosen = picked ?? indexesOfColumns(reading, names);

@@ -10,7 +10,7 @@ import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { ErrorCode } from '../../base/error-codes/index.ts';
 import { say } from '../../base/sentence.ts';
-import { acceptedBy, requireSettled } from '../../dataset/import/doubts.ts';
+import { acceptedBy } from '../../dataset/import/doubts.ts';
 import { optionsOfPreset, presetFor } from '../../dataset/import/preset.ts';
 import { repeatsRows } from '../../dataset/table/repeated-rows.ts';
 import type { Table } from '../../dataset/table/table.ts';
@@ -73,14 +73,15 @@ export async function importWatched(
   const choice = {
     name: parse(path).name.slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed(),
     pseudonymIndex: 0,
-    answers: { ...optionsOfPreset(preset), defaultsToUtc: false },
+    answers: optionsOfPreset(preset),
+    needsZone: true,
     accepted: acceptedBy(preset),
     like: await earlierNotation(openHome, header),
     units: new Map(Object.entries(preset.units)),
     ...(preset.columns === null ? {} : { columns: preset.columns }),
   };
   const watch = { ...(signal ? { signal } : {}), ...(onProgress ? { onTransfer: onProgress } : {}) };
-  const { work, report } = await importWithReport(openHome, path, choice, watch);
+  const { work } = await importWithReport(openHome, path, choice, watch);
   const { datasetId } = work;
 
   // An import reads its file several times. If the file grew meanwhile, the table may lack rows that the stored file has.
@@ -93,7 +94,7 @@ export async function importWatched(
     });
   }
   await checkAndPublish(openHome, file, datasetId, publish, signal);
-  return { datasetId, warning: requireSettled(report, choice.accepted) };
+  return { datasetId, warning: null };
 }
 
 /**

@@ -69,7 +69,8 @@ export async function previewImport(
   request: RequestOf<'dataset.previewUpdate'>,
   watch: Watch,
 ): Promise<Omit<ResponseOf<'dataset.previewUpdate'>, 'exclusiveSale'> & { readonly isCorrection: boolean }> {
-  const next = { files: filesOf(request), choices: await forUpdate(openHome, request, choicesOf(request)), update: request.update };
+  const choices = await forUpdate(openHome, request, choicesOf({ ...request, acceptsAssumed: true }));
+  const next = { files: filesOf(request), choices, update: request.update };
   return withNextVersion(openHome, next, watch, async (imported, earlier) => {
     const isCorrection = !continuesHistory((await histories(openHome))(earlier.datasetId), imported);
     return { changes: imported.changes, report: describeImport(imported), isCorrection };
@@ -83,7 +84,7 @@ export function proposeUpdate(
   watch: Watch,
 ): Promise<ResponseOf<'dataset.proposeUpdate'>> {
   const update = { datasetId: request.datasetId, mode: 'replace' } as const;
-  const next = { files: filesOf(request), choices: { ...choicesOf(request), original: false }, update };
+  const next = { files: filesOf(request), choices: choicesOf({ ...request, acceptsAssumed: true, original: false }), update };
   return withNextVersion(openHome, next, watch, async (imported, earlier) => {
     const mode = proposedMode(imported);
     const isPossible = (await updateRefusal(openHome, earlier, mode)) === null;
@@ -105,17 +106,17 @@ function filesOf({ path, morePaths = [] }: FileChoices): Inputs {
 }
 
 function choicesOf(request: FileChoices, requirement?: Requirement): ImportChoices {
-  const { columns, original, update } = request;
+  const { columns, original, update, accepted, acceptsAssumed, needsZone } = request;
   const answers = { ...request.answers, ...(update?.mode === 'correct' && ({ overlap: 'correction' } as const)) };
   const units = expectedUnits(request, requirement);
-  return { answers, units, ...(original !== undefined && { original }), ...chosenColumns(columns) };
+  return { answers, units, accepted, acceptsAssumed, needsZone, ...(original !== undefined && { original }), ...chosenColumns(columns) };
 }
 
 function describeImport({ report, columns }: ImportedTable): ImportResponse['report'] {
   return {
     decisions: report.decisions,
     questions: report.questions.map(({ topic: _, ...question }) => question),
-    losses: report.losses.map(({ topic: _, ...loss }) => loss),
+    losses: report.losses.map(({ topic: _, needsAnswer: __, ...loss }) => loss),
     columns: columns.map(({ zone: _, ...column }) => column),
   };
 }

@@ -18,7 +18,6 @@ import { type PreviewRow, previewOf } from '../../dataset/import/preview.ts';
 import type { ColumnReading, ColumnRecipe, Reading } from '../../dataset/import/recipe.ts';
 import { countTableRows } from '../../dataset/import/rows/filled-table.ts';
 import { COLUMNS_MAX } from '../../dataset/table/constants.ts';
-import { isFineRounding } from '../../dataset/table/rounding.ts';
 import { withScratchFile } from '../../platform/tables/import/scratch-file.ts';
 import { titleLengthMax, unitLengthMax } from '../operations/datasets.ts';
 import type { ContentView } from '../operations/inspection.ts';
@@ -84,10 +83,10 @@ export async function contentView(reading: Reading, signal?: AbortSignal): Promi
     },
     decisions: [...decisions],
     topics: topicsOf(reading),
-    losses: losses.map(({ topic, ...message }) => ({
+    losses: losses.map(({ topic: _, needsAnswer, ...message }) => ({
       column: clipped(String(message.values[0]), titleLengthMax),
       words: message,
-      isFine: topic[0] === 'rounded-to-places' && isMinorRounding(message.values),
+      isFine: !needsAnswer,
     })),
     // Skip a question if its list `answers` is empty. Such a question is about the time zone, the sheet or the table.
     // `layout` has a field for each of these three.
@@ -147,12 +146,4 @@ function rangesOf({ ranges }: Sketch): ContentView['columns'][number]['sketch'] 
 
 function rowView({ line, cells }: PreviewRow) {
   return { line, cells: cells.map(({ text, kind }) => ({ text: clipped(text), kind })) };
-}
-
-/**
- * Returns whether rounding a column loses only a little precision.
- * Takes the values of the rounding warning: the column, its decimal places, and the value that loses the most.
- */
-function isMinorRounding([, decimals, example]: readonly unknown[]): boolean {
-  return isFineRounding(Number(decimals), [Number((example as { decimal: string }).decimal)]);
 }

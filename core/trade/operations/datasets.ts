@@ -237,6 +237,10 @@ const importRequest = z.strictObject({
   /** The columns to import, by their indexes in the result of inspecting the file, or by their names. Null means all. */
   columns: z.union([z.array(z.int().min(0)).min(1), z.array(z.string()).readonly()]).nullable(),
   answers: importOptionsSchema.exactOptional(),
+  /** These three say which doubts about the files do not stop the import (`Consent` in doubts.ts). */
+  accepted: z.array(z.string()).readonly().optional(),
+  acceptsAssumed: z.boolean().optional(),
+  needsZone: z.boolean().optional(),
   /** Units by column name. They apply where neither the file nor `answers` gives a unit. */
   units: z.record(z.string(), z.string()).optional(),
   /** A buyer's request whose units serve as defaults, like `units`. */
@@ -269,6 +273,7 @@ export const importReport = z.strictObject({
     .array(
       z.strictObject({
         about: localizedText,
+        needsAnswer: z.boolean(),
         choices: z.array(localizedText).readonly(),
         suggested: localizedText,
         answers: z.array(importOptionsSchema).readonly(),
@@ -339,7 +344,7 @@ export const datasetOperations = {
   'dataset.import': vault.task(importRequest, importedView, {
     windowRequest: (request) =>
       request
-        .pick({ columns: true, answers: true, original: true, pseudonymIndex: true, update: true })
+        .pick({ columns: true, answers: true, accepted: true, original: true, pseudonymIndex: true, update: true })
         .extend({ file: fileToken, more: moreFiles, name: typedName, savePreset: savePreset.extend({ name: typedName }).optional() }),
     // The app has already shown how the files are read, so its response omits the report.
     windowResponse: () => z.object({ ...datasetView.shape, withdrawnOffers }),

@@ -11,7 +11,7 @@ import { isConstant } from '../columns/summary.ts';
 import { fileUnitOf, namesOf } from '../columns/units.ts';
 import { unitsLabel } from '../layout/property-rows.ts';
 import type { ImportOptions } from '../options.ts';
-import { ask, type Layout, type Question } from '../plan.ts';
+import { assume, type Layout, type Question } from '../plan.ts';
 import type { ColumnRecipe, Pass, Recipe } from '../recipe.ts';
 
 const UNITS_SHOWN = 6;
@@ -48,7 +48,7 @@ export function missedUnitQuestions(recipe: Recipe, pass: Pass, { units = {}, un
     const answer = { units: Object.fromEntries(columns.map((column) => [column.id, { unit, insteadOf: fileUnitOf(column) }])) };
     const answers = [...lines.map((line) => ({ headerLine: line, unitsLine: line + 1 })), answer, {}];
     const isTitle = lines.length === 0 && columns.every(({ name, sharedName = name }) => sharedName === unit);
-    return unit === '' ? [] : ask([isTitle ? 'unit-as-name' : 'missed-unit', unit], about, choices, answers, -1);
+    return unit === '' ? [] : assume([isTitle ? 'unit-as-name' : 'missed-unit', unit], about, choices, answers, -1);
   });
 }
 
@@ -77,7 +77,7 @@ function unitRowQuestions({ unusedRows, width, names, hasNames, isLegacy }: Layo
     const units = [...new Set(known.filter(Boolean))].slice(0, UNITS_SHOWN).join(', ');
     const about = say`Line ${line} seems to give units: ${units}. In which unit are the numbers?`;
     const choices = [say`${units}, as line ${line} says`, say`no unit`];
-    return [ask(['skipped-units', units], about, choices, [{ unitsLine: line }, { unitsLine: 0 }], -1)];
+    return [assume(['skipped-units', units], about, choices, [{ unitsLine: line }, { unitsLine: 0 }], -1)];
   }
   return [];
 }

@@ -8,7 +8,7 @@ import { say } from '../../../base/sentence.ts';
 import type { DecimalMark } from '../../decimal.ts';
 import { columnId } from '../decisions.ts';
 import type { ImportOptions } from '../options.ts';
-import { ask, type DurationColumn, type Layout, type Plan, type Question, type TimePlan } from '../plan.ts';
+import { assume, type DurationColumn, type Layout, type Plan, type Question, type TimePlan } from '../plan.ts';
 import type { ColumnRecipe } from '../recipe.ts';
 import { isMissingMark } from './cell-class.ts';
 import { numberParserOf } from './decimal-marks.ts';
@@ -93,7 +93,13 @@ export function durationQuestions(plan: Plan, columns: readonly ColumnRecipe[], 
 function kindQuestion({ id, name, kind }: ColumnRecipe): Question {
   const choices = [say`yes, read them in seconds`, say`no, keep the column as text`] as const;
   const about = say`Does the column "${name}" hold durations?`;
-  return ask(['durations', name], about, choices, [{ kinds: { [id]: 'number' } }, { kinds: { [id]: 'text' } }], kind === 'number' ? 0 : 1);
+  return assume(
+    ['durations', name],
+    about,
+    choices,
+    [{ kinds: { [id]: 'number' } }, { kinds: { [id]: 'text' } }],
+    kind === 'number' ? 0 : 1,
+  );
 }
 
 /** Whether a workbook's column may hold durations as days. pandas writes them that way, such as 0.0104166666666667 for 15 minutes. */
@@ -104,7 +110,7 @@ function mayCountDays({ isWorkbook, layout }: Plan, { name, kind, unit, numbers 
 function daysQuestion({ id, name }: ColumnRecipe): Question {
   const about = say`Are the numbers in "${name}" days? Workbooks store durations in days, and this column gives no unit.`;
   const answers = ['d', ''].map((unit) => ({ units: { [id]: { unit, insteadOf: '' } } }));
-  return ask(['durations', name], about, [say`yes`, say`no unit`], answers, 1);
+  return assume(['durations', name], about, [say`yes`, say`no unit`], answers, 1);
 }
 
 function sampleOf({ sample }: Layout, position: number): string[] {

@@ -5,7 +5,7 @@
  */
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import type { ImportOptions } from '../options.ts';
-import { ask, type Question } from '../plan.ts';
+import { ask, assume, type Question } from '../plan.ts';
 import type { ColumnRecipe, Reading } from '../recipe.ts';
 import { isoTime } from '../time/times.ts';
 import type { Topic } from '../topics.ts';
@@ -109,7 +109,8 @@ export function decideIfMissing(
 ): boolean {
   if (option === 'missing' || option === 'reading') return option === 'missing';
   const answers = (['missing', 'reading'] as const).map((choice) => ({ outliers: { [id]: choice } }));
-  questions.push(ask(topic, about, [say`missing`, kept], answers, isSuggested ? 0 : 1));
+  const choices = [say`missing`, kept];
+  questions.push(isSuggested ? assume(topic, about, choices, answers) : ask(topic, about, choices, answers, 1));
   return isSuggested;
 }
 

@@ -8,7 +8,7 @@ import { SPREAD_MAX } from '../../table/constants.ts';
 import { recordedUnit } from '../../table/conversion.ts';
 import { decimalText } from '../../table/facts.ts';
 import { powerOfTen } from '../../table/integers.ts';
-import { STEP_DECIMALS_MAX } from '../../table/rounding.ts';
+import { isFineRounding, STEP_DECIMALS_MAX } from '../../table/rounding.ts';
 import { type Column, INTEGER_END } from '../../table/table.ts';
 import { isConverted, readUnit } from '../../units/spelling.ts';
 import { withoutFraction } from '../../units/titles.ts';
@@ -120,6 +120,7 @@ export function lossOf(column: ColumnRecipe): Loss | null {
   if (decimals === null)
     return {
       topic: ['too-large', name],
+      needsAnswer: true,
       ...say`The column "${name}" is stored as text, because its numbers are too large: from ${from} to ${to}.`,
     };
   // Choose an example of the rounding. Prefer the value nearest to 0, which loses the most in proportion.
@@ -132,11 +133,13 @@ export function lossOf(column: ColumnRecipe): Loss | null {
   if (decimals > STEP_DECIMALS_MAX)
     return {
       topic: ['rounded-to-places', name],
+      needsAnswer: !isFineRounding(decimals, [Number(example.decimal)]),
       ...say`The column "${name}" is rounded to ${decimals} decimal places: ${example} becomes ${exact(stored)}. More places do not fit its range from ${from} to ${to}.`,
     };
   const step = { decimal: decimalText(1n, decimals) };
   return {
     topic: ['rounded-to-steps', name],
+    needsAnswer: true,
     ...say`The column "${name}" is rounded to the nearest ${step}: ${example} becomes ${exact(stored)}. More digits do not fit its range from ${from} to ${to}.`,
   };
 }
@@ -157,6 +160,7 @@ export function timeLoss(name: string, { finest }: TimeSummary, decimals: number
   const step = { decimal: decimalText(1n, decimals) };
   return {
     topic: ['rounded-times', name],
+    needsAnswer: true,
     ...say`The times in "${name}" are rounded to the nearest ${step} s, because some lie far apart: ${before as string} becomes ${after as string}. Different times can become equal.`,
   };
 }

@@ -10,10 +10,9 @@ import { unitForPeople } from '../../units/for-people.ts';
 import { isSameUnit, readUnit, unambiguousSpelling, unconverted } from '../../units/spelling.ts';
 import { withoutFraction } from '../../units/titles.ts';
 import type { ImportOptions, UnitOption } from '../options.ts';
-import { ask, type Question } from '../plan.ts';
-import type { ColumnRecipe, Reading } from '../recipe.ts';
+import { ask, assume, type Question } from '../plan.ts';
+import type { ColumnRecipe } from '../recipe.ts';
 import { noNumberColumn } from '../refusals.ts';
-import { findMisreadText } from '../time/earlier-rules.ts';
 import type { Topic } from '../topics.ts';
 import { isAmong } from './renaming.ts';
 
@@ -71,25 +70,6 @@ export function settleUnits(
  */
 export function fileUnitOf(column: ColumnRecipe): string {
   return distinctUnits(column).join(EITHER);
-}
-
-/** Returns the import options to save as a preset. Each chosen unit then applies only to files that state the same unit as this file. */
-export function optionsForPreset({ recipe }: Reading, given: ImportOptions): ImportOptions {
-  // Do not save the choice of a burst (one recording within a file), because later files would lose their other bursts.
-  const { burst: _, explicit: _explicit, knownSentinels: _sentinels, legacyDetection: _legacy, earlierRules = false, ...others } = given;
-  // Save an assumed correction of the times, because a later file may be too short to show that it needs one.
-  const { repair } = recipe.plan;
-  if (repair !== undefined) others.clock = repair.kind;
-  if (findMisreadText(recipe.plan) !== undefined) others.acceptsNewTimes = true;
-  const columns = recipe.series.size > 0 ? [...recipe.series.values()] : recipe.columns;
-  const dependsOnRules = columns.some(({ earlierUnits }) => earlierUnits);
-  const importOptions = dependsOnRules ? { ...others, earlierRules } : others;
-  if (importOptions.units === undefined) return importOptions;
-  const units = Object.entries(importOptions.units).map(([key, option]) => {
-    const column = columns.find((each) => isAmong([key], each));
-    return [key, { insteadOf: column === undefined ? '' : fileUnitOf(column), ...option }];
-  });
-  return { ...importOptions, units: Object.fromEntries(units) };
 }
 
 /** Returns the spellings in the file that differ in meaning. Of `g` and `gram`, only `gram` remains. */
@@ -219,7 +199,10 @@ function unitQuestion(
     const { unit, fraction } = withoutFraction(assumed);
     importOptions.push(optionOf(assumed === '' || unit.startsWith('{') ? assumed : `${fraction}{${unit}}`));
   }
-  return ask([...topic, ...columns.map(({ name }) => name)], about, choices, importOptions, units.indexOf(assumed));
+  // No unit cannot be wrong, and neither can a spelling that is never converted. Numbers in several units must not share a column.
+  const isHarmless = assumed === '' || topic[0] === 'ambiguous-unit' || topic[0] === 'temperature-difference';
+  const subjects: Topic = [...topic, ...columns.map(({ name }) => name)];
+  return (isHarmless ? assume : ask)(subjects, about, choices, importOptions, units.indexOf(assumed));
 }
 
 function describeUnitChoice(unit: string): Sentence {

@@ -7,7 +7,7 @@
 import { say } from '../../../base/sentence.ts';
 import { SPREAD_MAX } from '../../table/constants.ts';
 import { timeStorage } from '../columns/precision.ts';
-import { ask, type Question } from '../plan.ts';
+import { assume, type Question } from '../plan.ts';
 import type { Recipe } from '../recipe.ts';
 import { eachFileRow } from '../rows/rows.ts';
 import { isoTime } from './times.ts';
@@ -59,5 +59,5 @@ export function burstQuestions(bursts: readonly Burst[], offset: number | null):
   const about = say`The file holds ${bursts.length} bursts (short runs of fast samples). To keep their exact times, import each burst alone. Which should be read?`;
   const choices = listed.map(([seconds], index) => say`burst ${index + 1} (${isoTime({ seconds, nanos: 0 }, offset)})`);
   const answers = listed.map((_, index) => ({ burst: index + 1 }));
-  return [ask(['bursts'], about, [say`all bursts, with rounded times`, ...choices], [{}, ...answers])];
+  return [assume(['bursts'], about, [say`all bursts, with rounded times`, ...choices], [{}, ...answers])];
 }

@@ -11,7 +11,7 @@ import { nameOf, optionName } from '../decisions.ts';
 import { ownText } from '../formats/records.ts';
 import { SAMPLE_ROWS } from '../layout/layout.ts';
 import { asWritten, type ImportOptions } from '../options.ts';
-import { ask, type Layout, type Plan, type Question, type Row, type RowSource, type TimePlan } from '../plan.ts';
+import { ask, assume, type Layout, type Plan, type Question, type Row, type RowSource, type TimePlan } from '../plan.ts';
 import type { Recipe } from '../recipe.ts';
 import { planOf } from '../rows/rows.ts';
 import type { Topic } from '../topics.ts';
@@ -89,7 +89,12 @@ export function missedTimeQuestions({ plan, source }: Recipe, importOptions: Imp
   };
   // The assumed "no" sets no option. The app saves assumed answers for later files, which would then not get their times.
   const offer = (topic: Topic, about: LocalizedText, columns: readonly number[]) => [
-    ask(topic, about, [time === null ? say`no, the rows have no time` : say`no, use only the date`, say`yes`], [{}, optionFor(columns)]),
+    (topic[2] === 'timeless' ? assume : ask)(
+      topic,
+      about,
+      [time === null ? say`no, the rows have no time` : say`no, use only the date`, say`yes`],
+      [{}, optionFor(columns)],
+    ),
   ];
   const candidates = likeliestColumns(plan, (column) => looksLikeTimes(plan, column));
   for (const column of candidates) {

@@ -3,7 +3,7 @@
 import { TextDecoder } from 'node:util';
 import { say } from '../../../base/sentence.ts';
 import type { ImportOptions } from '../../../dataset/import/options.ts';
-import { ask, type Question } from '../../../dataset/import/plan.ts';
+import { assume, type Question } from '../../../dataset/import/plan.ts';
 
 export type Encoding = NonNullable<ImportOptions['encoding']>;
 
@@ -86,7 +86,7 @@ export async function codePageOf(
   });
   const about = say`The file does not name its encoding. Which of these texts is right?`;
   const importOptions = possible.map(({ encoding }) => ({ encoding }));
-  return { encoding: best.encoding, questions: [ask(['encoding'], about, choices, importOptions)] };
+  return { encoding: best.encoding, questions: [assume(['encoding'], about, choices, importOptions)] };
 }
 
 /**

@@ -183,7 +183,8 @@ class Attempt {
     const { questions, losses, recipe } = this.reading;
     const isMoot = (kind: Topic[0]) => kind === 'split' || ignored.includes(kind) || (kind === 'no-numbers' && recipe.badValues > 0);
     const accepted = this.#accepted.filter((key) => isChecked || key !== CHECKED);
-    return requireSettled({ questions: questions.filter(({ topic }) => !isMoot(topic[0])), losses }, accepted);
+    requireSettled({ questions: questions.filter(({ topic }) => !isMoot(topic[0])), losses }, { accepted, needsZone: true });
+    return null;
   }
 
   get #accepted(): readonly string[] {

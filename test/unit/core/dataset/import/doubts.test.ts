@@ -25,7 +25,7 @@ test.each([
     losses: losses.map((loss) => ({ ...loss, template: 'Reworded' })),
   };
   expect(topicsOf(reworded)).toEqual([key]);
-  expect(() => requireSettled(reworded, [key])).not.toThrow();
-  expect(() => requireSettled(reworded, [releasedKey])).not.toThrow();
-  expect(() => requireSettled(reworded, ['["missing-number","other"]'])).toThrow('Reworded');
+  expect(() => requireSettled(reworded, { accepted: [key] })).not.toThrow();
+  expect(() => requireSettled(reworded, { accepted: [releasedKey] })).not.toThrow();
+  expect(() => requireSettled(reworded, { accepted: ['["missing-number","other"]'] })).toThrow('Reworded');
 });

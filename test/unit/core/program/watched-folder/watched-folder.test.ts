@@ -408,11 +408,11 @@ test("a file waits if its unit disagrees with the preset's, or if the import wou
 test('an accepted loss of precision also applies to later files, but only for the same column', () => {
   const loss = (column: string, example: string) => ({
     questions: [],
-    losses: [{ topic: ['rounded-to-steps', column] as const, ...say`${column} is rounded: ${example}` }],
+    losses: [{ topic: ['rounded-to-steps', column] as const, needsAnswer: true, ...say`${column} is rounded: ${example}` }],
   });
   const accepted = topicsOf(loss('level', '1.23'));
-  expect(() => requireSettled(loss('level', '4.56'), accepted)).not.toThrow();
-  expect(() => requireSettled(loss('flow', '1.23'), accepted)).toThrow('flow is rounded: 1.23');
+  expect(() => requireSettled(loss('level', '4.56'), { accepted })).not.toThrow();
+  expect(() => requireSettled(loss('flow', '1.23'), { accepted })).toThrow('flow is rounded: 1.23');
 });
 
 test('lists an unreadable file with the reason, and retries when the file changes', async () => {

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { english } from '../../../../../../core/base/sentence.ts';
 import { readingLines } from '../../../../../../core/cli/datasets/import-flags.ts';
-import { optionsForPreset } from '../../../../../../core/dataset/import/columns/units.ts';
 import { type ImportOptions, withExplicit } from '../../../../../../core/dataset/import/options.ts';
+import { optionsForPreset } from '../../../../../../core/dataset/import/preset-options.ts';
 import { earlierNotation } from '../../../../../../core/features/sources/connectors/folder/history.ts';
 import { inspectTable } from '../../../../../../core/platform/tables/import/inspect.ts';
 import { notationOf, requireNotation } from '../../../../../../core/platform/tables/import/notation.ts';
@@ -303,6 +303,6 @@ test.each<[ImportOptions, string]>([
   [{ readings: ['-999'] }, '--reading=-999'],
   [{ clock: 'late-date' }, '--clock late-date'],
 ])('the command line prints the answer %j as %s', (answer, flag) => {
-  const question = { about: 'Which?', choices: ['this'], suggested: 'this', answers: [answer] };
+  const question = { about: 'Which?', needsAnswer: true, choices: ['this'], suggested: 'this', answers: [answer] };
   expect(readingLines({ decisions: [], losses: [], questions: [question] }).at(-1)).toBe(`    this: ${flag}`);
 });

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { ColumnCells } from '../../../../../../core/dataset/import/columns/cells.ts';
-import { optionsForPreset } from '../../../../../../core/dataset/import/columns/units.ts';
 import { requireSettled, topicsOf } from '../../../../../../core/dataset/import/doubts.ts';
 import type { ImportOptions } from '../../../../../../core/dataset/import/options.ts';
 import { optionsOfPreset } from '../../../../../../core/dataset/import/preset.ts';
+import { optionsForPreset } from '../../../../../../core/dataset/import/preset-options.ts';
 import { EMPTY } from '../../../../../../core/dataset/table/table.ts';
 import { unitForPeople } from '../../../../../../core/dataset/units/for-people.ts';
 import { readUnit } from '../../../../../../core/dataset/units/spelling.ts';
@@ -180,8 +180,8 @@ describe('values', () => {
   test('an unattended import waits for one answer, which then covers other faults of the column', async () => {
     const { reading } = await read('Oil (°C)', around(70, [-300]));
     const later = await read('Oil (°C)', around(70, [-310, 3276.6]));
-    expect(() => requireSettled(reading, [])).toThrow('physically impossible');
-    expect(() => requireSettled(later.reading, topicsOf(reading))).not.toThrow();
+    expect(() => requireSettled(reading, {})).toThrow('physically impossible');
+    expect(() => requireSettled(later.reading, { accepted: topicsOf(reading) })).not.toThrow();
   });
 
   test.each([

@@ -137,7 +137,7 @@ describe('a mark', () => {
     const line = (row: number) => `${at(row)},${70 + row},${row === 5 ? 0 : 'Good'},${row},0`;
     const reading = await read('time,Temp,Temp Quality,Flow,Flow Status', 12, line, withAcceptedCodes(preset).answers);
     expect(reading.columns.map(({ missing }) => missing)).toEqual([0, 1, 0, 0, 0]);
-    expect(() => requireSettled(reading, preset.accepted)).not.toThrow();
+    expect(() => requireSettled(reading, { accepted: preset.accepted })).not.toThrow();
   });
 });
 

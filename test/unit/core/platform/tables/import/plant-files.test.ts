@@ -10,9 +10,9 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { ZipFile } from 'yazl';
 import { english } from '../../../../../../core/base/sentence.ts';
 import { beyondTable } from '../../../../../../core/dataset/import/beyond-table.ts';
-import { optionsForPreset } from '../../../../../../core/dataset/import/columns/units.ts';
 import { requireSettled, topicsOf } from '../../../../../../core/dataset/import/doubts.ts';
 import { asWritten, type ImportOptions } from '../../../../../../core/dataset/import/options.ts';
+import { optionsForPreset } from '../../../../../../core/dataset/import/preset-options.ts';
 import { tableOf } from '../../../../../../core/dataset/import/rows/filled-table.ts';
 import { csvOf } from '../../../../../../core/dataset/table/csv.ts';
 import { inspectTable, readHeader } from '../../../../../../core/platform/tables/import/inspect.ts';
@@ -124,7 +124,7 @@ describe('quality', () => {
     const answered = await Promise.all((open.questions[0]?.answers ?? []).map((answer) => read(file, answer)));
     expect(answered.map(({ table, asked }) => [table.temp, ...asked])).toEqual([['70 _'], ['70 71'], ['70 71']]);
     const later = await read(`${file}|@2,72,9`);
-    expect(() => requireSettled(later, topicsOf(open))).toThrow('"9"');
+    expect(() => requireSettled(later, { accepted: topicsOf(open) })).toThrow('"9"');
   });
 
   test('assumes that the most frequent unknown code means good quality', async () => {

@@ -101,7 +101,7 @@ describe('a start in the titles', () => {
     const file = (day: number) => table(`Exported: 20.03.2026 10:00:00\nRun of ${day}.03.2026 08:00:00\nTime (s),U (V)`, '§,3.§');
     const reading = await read(file(14));
     expect([span(reading), asked(reading)]).toEqual([null, ['no-time']]);
-    expect(() => requireSettled(reading, ['["zone"]'])).not.toThrow();
+    expect(() => requireSettled(reading, {})).not.toThrow();
     expect(span(await read(file(15), reading.questions[0]?.answers[1]))).toBe('2026-03-15T08:00:01 2026-03-15T08:00:06');
   });
 
@@ -215,7 +215,7 @@ describe('a time that is not found', () => {
     const { answers = [] } = reading.questions.find(({ topic }) => topic[0] === 'no-time') ?? {};
     for (const answer of [...answers.filter((each) => 'time' in each), { time: [] }])
       expect(asked(await read(table(header, row), answer))).not.toContain('no-time');
-    expect(() => requireSettled(reading, ['["zone"]'])).toThrow('cannot be read as a time of day');
+    expect(() => requireSettled(reading, {})).toThrow('cannot be read as a time of day');
   });
 
   test.each([

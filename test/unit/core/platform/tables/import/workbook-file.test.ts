@@ -99,7 +99,7 @@ describe('a column of durations', () => {
   ])('named %s is a question, which stops no unattended import', async (title, column, assumed, answered) => {
     const reading = await read(bookOf(title, column), { zone });
     expect(reading.columns[1]).toMatchObject(assumed);
-    expect(() => requireSettled(reading, [])).not.toThrow();
+    expect(() => requireSettled(reading, {})).not.toThrow();
     const again = await read(bookOf(title, column), { zone, ...reading.questions[0]?.answers[0] });
     expect(again.columns[1]).toMatchObject(answered);
     expect(again.questions).toEqual([]);
