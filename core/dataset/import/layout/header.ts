@@ -103,7 +103,7 @@ function distinctCount({ cells }: Row): number {
  * Chooses the rows with the names, the units and the group titles.
  * `userChoice` overrides the row of names, and null means that the file has none.
  */
-export function headerOf(above: readonly Row[], classes: readonly CellClass[], userChoice?: Row | null, isLegacy = false): Header {
+export function headerOf(above: readonly Row[], classes: readonly CellClass[], userChoice?: Row | null): Header {
   const width = classes.length;
   // Collect the rows that may belong to the header. A row that is wider than the table is assumed to be a title, unless it is directly
   // above the data: a header is wider if some of its columns have no data. Normally only the last `HEADER_ROWS_MAX` rows count. But many
@@ -134,15 +134,15 @@ export function headerOf(above: readonly Row[], classes: readonly CellClass[], u
     const hasTime = timeName.test(row.cells[classes.indexOf('time')] ?? '') && !row.cells.some((cell) => cell.startsWith('='));
     return (
       !isSetting &&
-      (isLegacy || !isAmongSettings(row, above, classes)) &&
+      !isAmongSettings(row, above, classes) &&
       (hasTime || row === propertyBlock[0] || between.length < 2 || between.every(({ cells }) => Math.abs(cells.length - width) < 2))
     );
   };
   const chosen = userChoice === undefined ? namesRow(candidates.filter(mayBeHeader), classes) : userChoice;
-  const ofRecorder = userChoice === undefined && (isLegacy || !endsWithMark(above)) ? recorderHeader(above, classes, chosen) : null;
+  const ofRecorder = userChoice === undefined && !endsWithMark(above) ? recorderHeader(above, classes, chosen) : null;
   if (ofRecorder !== null) return { ...ofRecorder, groups: null };
   if (chosen === null) return { names: null, units: null, groups: null };
-  const isSetting = (row: Row) => !isLegacy && row.line < chosen.line && isUnitSetting(row, chosen, classes);
+  const isSetting = (row: Row) => row.line < chosen.line && isUnitSetting(row, chosen, classes);
   const unitRows = candidates.filter((row) => row !== chosen && row.line > chosen.line - 2 && isUnitRow(row, classes) && !isSetting(row));
   const units = unitRows.find(({ cells }) => unitsLabel.test(cells[0] ?? '')) ?? unitRows[0] ?? null;
   const isGroups = (row: Row) =>

@@ -15,7 +15,7 @@ import { alignUnit, factorQuestions, findFactorRow, widthQuestions } from './hea
 import { isNumericHeader } from './numeric-header.ts';
 import { afterProperties, timeUnitBelow } from './property-rows.ts';
 import { stackedNames } from './stacked-names.ts';
-import { titleAbove, titleUnitsOf } from './title-units.ts';
+import { titleUnitsOf } from './title-units.ts';
 
 export const SAMPLE_ROWS = 1000;
 const SAMPLE_CELLS = 2_000_000;
@@ -158,20 +158,19 @@ function withoutHeader(body: readonly Row[]): readonly Row[] {
  */
 export function layoutOf(source: RowSource, importOptions: ImportOptions): Layout {
   const { first, last, delimiter, alignedLines } = source;
-  const { legacyDetection } = importOptions;
   if (first.length === SAMPLE_ROWS && first.every(isBlankOrComment)) throw noTableAtTop(SAMPLE_ROWS);
   const rows = first.filter((row) => row.cells.some((cell) => cell !== '') && !/^sep=.?$/i.test(row.cells.join('')));
   const [chosenNames, chosenUnits] = [importOptions.headerLine, importOptions.unitsLine].map((line) => rowIn(rows, line));
   const below = rows.filter(({ line }) => line > Math.max(chosenNames?.line ?? 0, chosenUnits?.line ?? 0));
   const regular = regularRows(withoutProse(below));
-  const body = withoutHeader(bodyOf(legacyDetection ? regular : withoutStrayRow(regular, below)));
+  const body = withoutHeader(bodyOf(withoutStrayRow(regular, below)));
   const dataWidth = body[0]?.cells.length ?? 0;
   const classes = columnClasses(body, dataWidth);
   const chosenData = rowIn(below, importOptions.dataLine);
   const start = chosenData ? rows.indexOf(chosenData) : rows.length - below.length + dataStart(below, classes, chosenNames);
   if (start >= rows.length) throw noRows();
   // Columns that are added early get the same check as those that are added late (added-columns.ts), so the first rows give the layout.
-  const added = legacyDetection || importOptions.skipDamaged || chosenNames || delimiter === ALIGNED ? [] : widerRows(rows, start, classes);
+  const added = importOptions.skipDamaged || chosenNames || delimiter === ALIGNED ? [] : widerRows(rows, start, classes);
   if (added[0] !== undefined)
     return layoutOf({ ...source, first: first.slice(0, first.indexOf(added[0])), last: [...added, ...last] }, importOptions);
   const above = rows.slice(0, start);
@@ -179,7 +178,6 @@ export function layoutOf(source: RowSource, importOptions: ImportOptions): Layou
     above.filter((row) => row !== chosenUnits),
     classes,
     chosenNames,
-    legacyDetection,
   );
   if (chosenNames === undefined && found.names === null && isNumericHeader(rows.slice(start).map(({ cells }) => cells)))
     return { ...layoutOf(source, { ...importOptions, headerLine: (rows[start] as Row).line }), isHeaderGuessed: true };
@@ -202,12 +200,10 @@ export function layoutOf(source: RowSource, importOptions: ImportOptions): Layou
   const unused = above.filter((row) => row !== header.units && row !== header.names && !stacked.rows.includes(row));
   const factorRow = findFactorRow(unused, classes);
   const unapplied = properties.filter((row) => row !== factorRow || (importOptions.factors ?? 'ignore') === 'ignore');
-  const inTitles = legacyDetection
-    ? clean.map((_, column) => ({ unit: unitInName(titleAbove(header.groups?.cells ?? [], column)), isSure: true }))
-    : titleUnitsOf(header, above, clean, classes);
+  const inTitles = titleUnitsOf(header, above, clean, classes);
   const ownUnit = (name: string, column: number) =>
     unitOf(unitHeader, name, column) ?? (inTitles[column]?.isSure ? inTitles[column].unit : null);
-  const isSetting = (row: Row) => !legacyDetection && headerLine === null && isAmongSettings(row, above, classes);
+  const isSetting = (row: Row) => headerLine === null && isAmongSettings(row, above, classes);
   const layout: Layout = {
     width,
     factorRow,

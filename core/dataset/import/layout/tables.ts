@@ -76,7 +76,7 @@ function suggestion(
   tables: readonly FoundTable[],
   canJoin: boolean,
   isAlike: boolean,
-  { headerLine = 0, largestTable }: ImportOptions,
+  { headerLine = 0 }: ImportOptions,
 ): NonNullable<ImportOptions['table']> {
   const hasTitles = new Set(tables.slice(1).flatMap(({ titles }) => titles)).size > 0;
   const restarts = tables.some(
@@ -87,8 +87,7 @@ function suggestion(
   const isLong = !canJoin && tables.every(({ firstRow }) => firstRow.some((cell) => classOf(cell) === 'text'));
   if (isAlike && (!restarts || isLong)) return 'none';
   const tableOfHeaderLine = tables.findLastIndex(({ top }) => top <= headerLine) + 1;
-  const recurs = new Set(tables.map(({ header }) => header)).size < tables.length;
-  if (tableOfHeaderLine === 0 && canJoin && (recurs || !largestTable)) return 'all';
+  if (tableOfHeaderLine === 0 && canJoin) return 'all';
   const most = Math.max(...tables.map(({ rows }) => rows));
   return tableOfHeaderLine || tables.findIndex(({ rows }) => rows === most) + 1;
 }

@@ -37,7 +37,7 @@ export function titleUnitsOf(found: Header, above: readonly Row[], names: readon
 }
 
 /** A group title spans several columns, so this is the nearest title to the left. */
-export function titleAbove(titles: readonly string[], column: number): string {
+function titleAbove(titles: readonly string[], column: number): string {
   return titles.slice(0, column + 1).findLast((cell) => cell !== '') ?? '';
 }
 

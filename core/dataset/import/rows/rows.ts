@@ -58,7 +58,7 @@ export function planOf(source: RowSource, given: ImportOptions): Plan {
   const importOptions: ImportOptions = source.isUnfolded ? others : given;
   const found =
     source.header === undefined ? layoutOf(source, importOptions) : namedLayout(source.header, [...source.first, ...source.last]);
-  const layout = withMatches({ ...found, isLegacy: importOptions.legacyDetection === true }, importOptions);
+  const layout = withMatches(found, importOptions);
   const marks = marksOf(notationsOf(layout.sample), source, importOptions.decimalMark);
   const { mark } = marks;
   const { dateOrder } = importOptions;

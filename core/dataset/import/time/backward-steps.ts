@@ -66,11 +66,11 @@ export async function withClockRepair(checked: Checked, job: Job): Promise<Check
 }
 
 /** Returns the steps that may show a fault of the clock. A step between two files does not, so joined files are read one by one. */
-async function clockSteps({ plan, pass }: Checked, { source, options, read }: Job): Promise<readonly TimeStep[]> {
+async function clockSteps({ plan, pass }: Checked, { source, read }: Job): Promise<readonly TimeStep[]> {
   const steps = timelines(pass).flatMap(suspectSteps);
   const { files } = source as Partial<JoinedSource>;
   const isExplained = steps.some((step) => Object.values(repairs).some(({ explains }) => explains(hoursOf(step))));
-  if (files === undefined || !isExplained || (options.legacyDetection && options.overlap !== 'correction')) return steps;
+  if (files === undefined || !isExplained) return steps;
   const own: TimeStep[] = [];
   for (const { rows, sample } of files) {
     const file = await read({ ...plan, layout: { ...plan.layout, sample } }, { ...source, rows });

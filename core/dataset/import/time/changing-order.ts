@@ -46,7 +46,7 @@ const daysOf = (date: string) => ({ 'day-first': dayIn(date, 'day-first'), 'mont
 export async function inOneOrder(source: RowSource, { plan, pass }: Checked, options: ImportOptions) {
   const { time, layout } = plan;
   const column = time?.parts.find(({ part }) => part === 'date')?.column;
-  const isAllowed = options.clock === 'changing-order' || (options.clock === undefined && !options.legacyDetection);
+  const isAllowed = options.clock === 'changing-order' || options.clock === undefined;
   if (!isAllowed || source.isMerged || time === null || column === undefined || time.order === 'year-first') return null;
   const sampled = layout.sample.flatMap((cells) => DATE.exec(cells[column] ?? '')?.[0] ?? []);
   const isIso = sampled.every(startsWithYear);

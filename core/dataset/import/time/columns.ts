@@ -228,7 +228,7 @@ function findDateColumn(layout: Layout, cells: Columns): PartialPlan | null {
   const clocks = cells.flatMap((column, position) => (isClock(column, layout.names[position] ?? '') ? [position] : []));
   const candidates = cells.flatMap((dates, column) => {
     const name = layout.names[column] ?? '';
-    if (!isDates(dates, name) && (layout.isLegacy || !changesOrder(dates))) return [];
+    if (!isDates(dates, name) && !changesOrder(dates)) return [];
     const clock = clocks.find((position) => Math.abs(position - column) === 1);
     const isTimed = hasClock(dates);
     const distinct = new Set(layout.sample.flatMap((row) => (row[column] ? [`${row[column]} ${isTimed ? '' : row[clock ?? -1]}`] : [])))
