@@ -55,8 +55,7 @@ const unitOption = z.strictObject({
 });
 export type UnitOption = z.infer<typeof unitOption>;
 
-/** If an option is omitted, the importer detects or guesses the setting. An option identifies a column by its name or its number. */
-export const importOptionsSchema = z.strictObject({
+const chosenOptions = z.strictObject({
   encoding: z.enum(encodings).exactOptional(),
   /** The character between cells. A space means that the columns are aligned with any number of spaces. */
   delimiter: z
@@ -163,6 +162,47 @@ export const importOptionsSchema = z.strictObject({
   explicit: texts.exactOptional(),
   /** Set in a preset whose owner has seen times that Vouchsafe 0.4.0 read differently (time/earlier-rules.ts). */
   acceptsNewTimes: z.literal(true).exactOptional(),
+});
+
+/** The options that an import can decide by itself, and that then hold for later files of the same kind. */
+export const decidableOptions = chosenOptions.pick({
+  encoding: true,
+  delimiter: true,
+  sheet: true,
+  table: true,
+  sideBySide: true,
+  cellValues: true,
+  shiftNames: true,
+  factors: true,
+  time: true,
+  dateOrder: true,
+  clock: true,
+  decimalMark: true,
+  sensor: true,
+  value: true,
+  split: true,
+  quality: true,
+  codes: true,
+  kinds: true,
+  missing: true,
+});
+
+/** What the import of an earlier file decided (preset-options.ts). A field is missing if that file did not show it. */
+export const decidedShape = decidableOptions.extend({
+  /** The columns that also had numbers with the other decimal mark, or with separators of thousands. */
+  otherMarkIn: z.array(z.string()).readonly().exactOptional(),
+  /** The columns or sensors, with the titles and units that a table gives them. An empty column has no kind. */
+  columns: z
+    .array(z.strictObject({ title: z.string(), unit: z.string(), kind: z.enum(['time', 'number', 'text']).exactOptional() }))
+    .readonly()
+    .exactOptional(),
+});
+export type Decided = Readonly<z.infer<typeof decidedShape>>;
+
+/** If an option is omitted, the importer detects or guesses the setting. An option identifies a column by its name or its number. */
+export const importOptionsSchema = chosenOptions.extend({
+  /** The file is read by these decisions, and must fit them (preset-fit.ts). Every other option overrides them. */
+  decided: decidedShape.exactOptional(),
 });
 export type ImportOptions = Readonly<z.infer<typeof importOptionsSchema>>;
 

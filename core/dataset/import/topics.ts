@@ -22,28 +22,7 @@ export const CHECKED = '["checked"]';
 /** A preset has this key unless it reads files with the option `legacyDetection`. Older versions ignore a key, but refuse a new option. */
 export const DETECTION_2 = '["detection","2"]';
 
-export type Topic = readonly [
-  kind:
-    | keyof typeof legacyKeys
-    | (typeof checkKinds)[number]
-    | 'implausible'
-    | 'plausible-sentinel'
-    | 'unit-in-part'
-    | 'unit-as-name'
-    | 'durations'
-    | 'quality-code'
-    | 'factors'
-    | 'header-width'
-    | 'split'
-    | 'overlap'
-    | 'bursts'
-    | 'no-time'
-    | 'backward-steps'
-    | 'changing-order'
-    | 'offset-column'
-    | 'unix-time',
-  ...subjects: string[],
-];
+export type Topic = readonly [kind: string, ...subjects: string[]];
 
 /** Returns the text that a preset stores for a topic. */
 export function keyOf(topic: Topic): string {
