@@ -78,6 +78,7 @@ export const windowCalls: { readonly [Name in DataChannel]: readonly [command: s
   'dataset.removedReadings': ['dataset show', { datasetId: id }],
   'dataset.rename': ['dataset rename', { datasetId: id, name: 'Oven' }],
   'dataset.save': ['dataset save', { datasetId: id }],
+  'dataset.setZone': ['dataset publish', { datasetId: id, zone: 'UTC' }],
   'dataset.similar': ['dataset import', { file }],
   'dataset.summary': ['dataset list', {}],
   'dataset.tag': ['dataset tag', { datasetIds: [id], add: ['Oven'] }],

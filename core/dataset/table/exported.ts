@@ -101,10 +101,18 @@ export async function* shortBlocks(blocks: AsyncIterable<readonly Cells[]>): Asy
   }
 }
 
+/** The `zone` of a column whose times are stored as they were written, because nobody has said in which zone they are. */
+export const UNKNOWN_ZONE = 'unknown';
+
+/** Whether a table has times of an unknown zone. Such a table must not leave the home. */
+export function isZoneUnknown(columns: readonly Pick<Column, 'zone'>[]): boolean {
+  return columns.some(({ zone }) => zone === UNKNOWN_ZONE);
+}
+
 /** Returns the zone of a table's times, or null for UTC or an unknown zone. */
 export function zoneOf(columns: readonly Column[]): Zone | null {
   const name = columns.find(({ kind }) => kind === 'time')?.zone;
-  return name === undefined ? null : Zone.named(name);
+  return name === undefined || name === UNKNOWN_ZONE ? null : Zone.named(name);
 }
 
 /** Returns the name of the table's time zone, such as `UTC`, `UTC+01:00` or `Europe/Berlin`. */

@@ -19,7 +19,10 @@ export interface Column {
   readonly decimals: number;
   /** Whether the import rounded any cell because the cell had more decimal places than `decimals`. */
   readonly rounded: boolean;
-  /** The time zone to use when a time column is exported. The stored times are in UTC, and no proof depends on the zone. */
+  /**
+   * The time zone to use when a time column is exported. The stored times are in UTC, and no proof depends on the zone.
+   * With `UNKNOWN_ZONE`, they are stored as written. A number column of dates can have that mark too.
+   */
   readonly zone?: string;
 }
 

@@ -7,7 +7,7 @@
 import { existsSync } from 'node:fs';
 import type { Hex } from '../../base/bytes.ts';
 import type { Sentence } from '../../base/sentence.ts';
-import { zoneOf } from '../../dataset/table/exported.ts';
+import { isZoneUnknown, zoneOf } from '../../dataset/table/exported.ts';
 import { describeMisreadUnit } from '../../dataset/units/misread.ts';
 import { viewOfError } from '../../platform/hosting/link.ts';
 import { memoized } from '../../platform/member/home/memo.ts';
@@ -125,7 +125,7 @@ async function partView(member: MemberContext, datasetId: Hex): Promise<DatasetV
 
 type FileMetadata = Pick<
   DatasetView,
-  'hasOriginal' | 'zone' | 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns' | 'misreadUnits'
+  'hasOriginal' | 'zone' | 'isZoneUnknown' | 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns' | 'misreadUnits'
 >;
 
 /** The placeholder for a dataset whose files are missing. */
@@ -147,6 +147,7 @@ async function readFileMetadata({ openHome }: MemberContext, datasetId: Hex): Pr
   return {
     hasOriginal: original !== null,
     zone: zoneOf(columns)?.name ?? null,
+    ...(isZoneUnknown(columns) && { isZoneUnknown: true }),
     fileName: original?.name ?? '',
     fileBytes: original?.size ?? 0,
     fileSha256: original?.sha256 ?? noFile.fileSha256,

@@ -126,8 +126,10 @@ export const datasetView = z.strictObject({
   uploadedBeyond: z.array(localizedText).exactOptional(),
   /** Set if the dataset has the old data format. New trades and parts then use a second import of its file, whose columns may differ. */
   isOfVersion1: z.boolean().exactOptional(),
-  /** The zone of the times. Null for UTC. */
+  /** The zone of the times. Null for UTC, and if the zone is unknown. */
   zone: line(100).nullable(),
+  /** Set while the times are stored as written. The dataset cannot leave the home until `dataset.setZone` gives it a zone. */
+  isZoneUnknown: z.literal(true).exactOptional(),
   /** Null unless the dataset is a part. `depth` counts the sources above it. It is 0, and the name is null, if the source was deleted. */
   part: z.strictObject({ sourceId: id32, sourceName: line(200).nullable(), depth: z.int(), forOffer: z.boolean() }).nullable(),
   /** The existing versions of the dataset, including this one, oldest first. */
@@ -408,6 +410,14 @@ export const datasetOperations = {
   'dataset.publish': vault.task(
     datasetRef.extend({ prove: z.boolean().exactOptional() }),
     datasetView.extend({ engine: proofEngine.exactOptional() }),
+  ),
+  /**
+   * Gives the zone to a dataset whose zone is unknown, and to its versions and parts. Their ids stay. A dataset that has a zone keeps it.
+   * `repeatedHour` answers the error `DATASET_HOUR_UNCLEAR`. `notes` says what the owner should know about the result.
+   */
+  'dataset.setZone': vault.task(
+    datasetRef.extend({ zone: z.string().max(100), repeatedHour: z.enum(['summer', 'standard']).optional() }),
+    datasetView.extend({ notes: z.array(localizedText) }),
   ),
   'dataset.pause': vault.action(datasetRef, datasetView),
   /** Records the user's confirmation that the dataset's units are right, although the imported file disagrees. */
