@@ -61,10 +61,7 @@ export function encodingName(encoding: Encoding): string {
  * Guesses the encoding from whole lines of a file.
  * If the guess is uncertain, also returns a question for the user, which shows the text in each possible encoding.
  */
-export async function codePageOf(
-  lines: Uint8Array,
-  isLegacy = false,
-): Promise<{ readonly encoding: Encoding; readonly questions: readonly Question[] }> {
+export async function codePageOf(lines: Uint8Array): Promise<{ readonly encoding: Encoding; readonly questions: readonly Question[] }> {
   const bytes = nonAsciiCells(lines);
   const decoded = (encoding: Encoding) => new TextDecoder(encoding).decode(bytes);
   if (countNonAscii(decoded('windows-1252').replaceAll(western, '')) === 0) return { encoding: 'windows-1252', questions: [] };
@@ -74,7 +71,7 @@ export async function codePageOf(
   );
   // A file in UTF-8 may have a few damaged bytes. Any other encoding would garble all its other characters.
   const utf8 = decoded('utf-8');
-  const isDamaged = countNonAscii(utf8.replaceAll('\ufffd', '')) > countNonAscii(utf8) / 2 || (!isLegacy && utf8.search(western) >= 0);
+  const isDamaged = countNonAscii(utf8.replaceAll('\ufffd', '')) > countNonAscii(utf8) / 2 || utf8.search(western) >= 0;
   if (isDamaged || possible.length === 0) possible.unshift({ encoding: 'utf-8', score: 0, text: utf8 });
   const [best, second] = possible as [(typeof possible)[number], ...typeof possible];
   const isSure = countNonAscii(bytes.toString('latin1')) >= SURE.bytes && best.score > SURE.lead * (second?.score ?? 0);

@@ -10,10 +10,9 @@ import { withNames } from '../../../dataset/import/columns/renaming.ts';
 import { comtradeRefusal, formatRefusal } from '../../../dataset/import/formats/unread-formats.ts';
 import { inRange } from '../../../dataset/import/layout/tables.ts';
 import { FILES_MAX, requireReadable } from '../../../dataset/import/limits.ts';
-import { asWritten, type ImportOptions, tableLocationOptions } from '../../../dataset/import/options.ts';
+import { type ImportOptions, tableLocationOptions } from '../../../dataset/import/options.ts';
 import type { NamedSource, RowSource } from '../../../dataset/import/plan.ts';
 import { headerOf, readFiles, withoutIdle } from '../../../dataset/import/read-files.ts';
-import { readTable } from '../../../dataset/import/reading.ts';
 import type { Reading } from '../../../dataset/import/recipe.ts';
 import { inFile, noRows, notForFormat, nulBytes, tooManyFiles, unreadable } from '../../../dataset/import/refusals.ts';
 import { withFileNameInErrors } from '../../../dataset/import/rows/joined-rows.ts';
@@ -66,8 +65,7 @@ export async function inspectTable(inputs: Inputs, options: InspectOptions = {},
 export async function readHeader(inputs: Inputs, importOptions?: ImportOptions, signal?: AbortSignal): Promise<readonly string[]> {
   const read = (given: ImportOptions) => withSources(inputs, signal ? { signal } : {}, given, async (files) => headerOf(files, given));
   try {
-    // The names are stored in presets, so they must not change with the rules of detection.
-    return await read({ legacyDetection: true });
+    return await read({});
   } catch (error) {
     if (importOptions === undefined || !isAppError(error)) throw error;
     return read(importOptions);
@@ -80,20 +78,6 @@ export function firstLines(inputs: Inputs, importOptions: ImportOptions): Promis
     const lines = source.beginning?.split(/\r\n?|\n/, LINES_SHOWN).map((text, index) => ({ line: index + 1, text }));
     return lines ?? source.first.slice(0, LINES_SHOWN).map(({ line, cells }) => ({ line, text: cells.join(' | ') }));
   });
-}
-
-/** Returns the spellings of each column's or sensor's unit, by name. Reads only the first rows. Throws like {@link inspectTable}. */
-export async function statedUnits(inputs: Inputs): Promise<ReadonlyMap<string, readonly string[]>> {
-  const options = { ...asWritten, legacyDetection: true };
-  const { recipe } = await withSources(inputs, {}, options, ([{ source }]) => {
-    const rows: RowSource['rows'] = async (sink) => {
-      for (const { cells, line } of source.first) sink(cells, line);
-    };
-    return readTable({ ...source, last: [], rows }, options);
-  });
-  const byName = Map.groupBy([...recipe.columns, ...recipe.series.values()], ({ name }) => name);
-  // If two columns have the same name, we return no units for it, because we cannot know which column was imported.
-  return new Map([...byName].map(([name, [first, ...others]]) => [name, others.length === 0 ? (first?.stated ?? []) : []]));
 }
 
 type Work<Result> = (
@@ -212,9 +196,7 @@ function requireOptionsFitFormat({ header, sheets }: RowSource, { sheet, delimit
 
 async function openRows(file: SourceFile & InputFile, importOptions: ImportOptions, isThorough: boolean): Promise<RowSource> {
   const head = await headOf(file);
-  // Vouchsafe 0.6.0 read the counts in a COMTRADE text, and its datasets must stay readable.
-  const settings = importOptions.legacyDetection && !head.includes('\0') ? '' : await headOfSettings(file);
-  const refusal = comtradeRefusal(settings) ?? formatRefusal(file.name, head);
+  const refusal = comtradeRefusal(await headOfSettings(file)) ?? formatRefusal(file.name, head);
   if (refusal !== null) throw refusal;
   const begin = head.slice(0, 4);
   // These two readers load only when needed, because their libraries would slow the start of every command.
@@ -227,7 +209,7 @@ async function openRows(file: SourceFile & InputFile, importOptions: ImportOptio
       : delimitedRows(text, importOptions);
   if (text.hasNuls && source.header !== undefined) throw nulBytes(await firstNulLine(text));
   return {
-    ...(text.hasNuls ? await withoutPaddedCells(source, importOptions) : source),
+    ...(text.hasNuls ? await withoutPaddedCells(source) : source),
     isText: true,
     beginning: text.beginning,
     hasNuls: text.hasNuls,

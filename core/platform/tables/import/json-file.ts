@@ -33,8 +33,8 @@ export function isJson(text: string): boolean {
 export async function jsonRows(file: TextFile, importOptions: ImportOptions): Promise<RowSource> {
   const position = locateRecords(file.beginning);
   if (position === null) return columnRows(file, importOptions);
-  // Vouchsafe 0.6.0 read a list of channels as one row for each channel. JSON Lines begin at 0, and are always rows.
-  const canBeChannels = !importOptions.legacyDetection && position.start > 0 && file.size <= JSON_LENGTH_MAX;
+  // JSON Lines begin at 0, and are always rows.
+  const canBeChannels = position.start > 0 && file.size <= JSON_LENGTH_MAX;
   if (canBeChannels && mayListChannels(file.beginning.slice(position.start))) {
     const channels = await parseWhole(file, (text) => channelTable(text, importOptions));
     if (channels === 'no-start') throw noChannelStart();
@@ -121,7 +121,7 @@ async function columnRows(file: TextFile, importOptions: ImportOptions): Promise
   const found = await parseWhole(file, (text) => {
     const columns = columnLists(text);
     // The seconds 0, 1 and 2 look like the numbers of rows, but their objects are no cells.
-    if (columns !== null && (importOptions.legacyDetection || !columns.rows[0]?.some(isObject))) return columns;
+    if (columns !== null && !columns.rows[0]?.some(isObject)) return columns;
     const channels = channelTable(text, importOptions);
     return channels === null || channels === 'no-start' ? (columns ?? channels) : channels;
   });

@@ -7,7 +7,6 @@
  */
 import { say } from '../../../base/sentence.ts';
 import { classOf } from '../../../dataset/import/columns/cell-class.ts';
-import type { ImportOptions } from '../../../dataset/import/options.ts';
 import type { Row, RowSource } from '../../../dataset/import/plan.ts';
 
 const PADDED = /^[^\0]*\0{1,256} *$/;
@@ -21,29 +20,26 @@ const shapesOf = (cell: string, column: number) => [
 ];
 
 /** Reads the whole file, and returns its rows without the padding. A row with any other NUL byte stays as it is. */
-export async function withoutPaddedCells(source: RowSource, { legacyDetection }: ImportOptions): Promise<RowSource> {
+export async function withoutPaddedCells(source: RowSource): Promise<RowSource> {
   // Rows of different widths are counted apart, because a line that was cut off has fewer cells.
   const byColumn = new Map<string, number>();
   const textsByWidth = new Map<number, number>();
   // The row that has a shape, or null if several have it.
   const byShape = new Map<string, Row | null>();
   let rows = 0;
-  let padded = 0;
   await source.rows((cells, line) => {
     const width = cells.length;
     if (width === 0) return;
     rows++;
     for (const [column, cell] of cells.entries()) {
       if (!cell.includes('\0') || !PADDED.test(cell)) continue;
-      padded++;
       for (const shape of shapesOf(cell, column)) byShape.set(shape, byShape.has(shape) ? null : { cells, line });
       byColumn.set(`${width} ${column}`, (byColumn.get(`${width} ${column}`) ?? 0) + 1);
       const texts = textsByWidth.get(width) ?? 0;
       if (texts < TEXTS_MIN && width > 1 && classOf(unpadded(cell)) === 'text') textsByWidth.set(width, texts + 1);
     }
   });
-  // Vouchsafe 0.6.0 refused a file with much padding. With less, it skipped the padded lines.
-  if (padded === 0 || (legacyDetection && padded * 2 <= rows)) return source;
+  if (byColumn.size === 0) return source;
 
   const body = source.first.slice(source.first.length >> 1).filter(({ cells }) => cells.length > 0);
   const textColumns = new Set(

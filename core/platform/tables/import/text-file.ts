@@ -68,7 +68,7 @@ export interface TextFile {
  * @throws AppError `DATASET_EMPTY`, `DATASET_NOT_TEXT`, and file system errors
  */
 export async function openTextFile(file: SourceFile, options: ImportOptions = {}, isThorough = false): Promise<TextFile> {
-  const { encoding: chosen, legacyDetection = false } = options;
+  const { encoding: chosen } = options;
   const { beginning, end, size } = await readEnds(file);
   if (size === 0) throw noRows();
   const isWhole = size <= beginning.length;
@@ -79,17 +79,16 @@ export async function openTextFile(file: SourceFile, options: ImportOptions = {}
   const named = chosen ?? utf16Of(withoutPadding(beginning), end);
   const isUtf16 = named?.startsWith('utf-16') === true;
   // Most code pages accept any byte, so reading would not notice that a guess from the two ends is wrong.
-  const isDoubtful = !legacyDetection && (end.includes(0) || (named === null && !lines.every((bytes) => isUtf8(bytes))));
+  const isDoubtful = end.includes(0) || (named === null && !lines.every((bytes) => isUtf8(bytes)));
   const survey = !isWhole && !isUtf16 && (isThorough || isDoubtful) ? await surveyBytes(file, size) : null;
   if (survey !== null) lines.push(survey.lines);
   const known = named ?? (lines.every((bytes) => isUtf8(bytes)) ? 'utf-8' : null);
-  const { encoding, questions } =
-    known === null ? await codePageOf(Buffer.concat(lines), legacyDetection) : { encoding: known, questions: [] };
+  const { encoding, questions } = known === null ? await codePageOf(Buffer.concat(lines)) : { encoding: known, questions: [] };
   const decoded = new TextDecoder(encoding).decode(beginning, { stream: !isWhole });
   const text = isWhole ? `${decoded}\n` : decoded;
   // The sample in `end` starts in the middle of a line, so drop that incomplete line.
   const last = isWhole ? '' : new TextDecoder(encoding).decode(end).replace(/^[^\n]*\n/, '');
-  const hasLaterNuls = !legacyDetection && !isWhole && (survey?.hasNuls ?? isThorough);
+  const hasLaterNuls = !isWhole && (survey?.hasNuls ?? isThorough);
   // NUL bytes after the last line are only padding.
   const hasNuls = hasLaterNuls || text.replace(/\n\0+\n?$/, '').includes('\0');
   return {
@@ -102,7 +101,7 @@ export async function openTextFile(file: SourceFile, options: ImportOptions = {}
     isWhole,
     end: last,
     hasNuls,
-    refusesNuls: !(hasNuls || isWhole || legacyDetection || survey !== null || last.includes('\0')),
+    refusesNuls: !(hasNuls || isWhole || survey !== null || last.includes('\0')),
     hasInvalid: (text + last + new TextDecoder(encoding).decode(survey?.lines)).includes('\ufffd'),
   };
 }
@@ -179,13 +178,13 @@ const wrapped = /^\s*(="|')(.*)["']\s*$/s;
 
 /** Reads the rows of delimited text, such as CSV. @throws AppError `DATASET_CSV_MALFORMED` */
 export function delimitedRows(file: TextFile, options: ImportOptions): RowSource {
-  const { delimiter: chosen, range, headerLine, unitsLine, legacySeries, skipDamaged } = options;
+  const { delimiter: chosen, range, headerLine, unitsLine, skipDamaged } = options;
   const labview = labviewDelimiter(file.beginning);
   const isInfluxLineProtocol = chosen === undefined && isLineProtocol(file.beginning);
   // If the user specifies a cell range or line numbers, we skip the special readers for Sea-Bird, MTConnect, LabVIEW and interval files.
   const hasChosenLines = (range ?? headerLine ?? unitsLine) !== undefined;
   const isSeabird = chosen === undefined && !hasChosenLines && isSeabirdFile(file.beginning);
-  const isMtconnect = chosen === undefined && !hasChosenLines && !legacySeries && isAdapterLog(file.beginning);
+  const isMtconnect = chosen === undefined && !hasChosenLines && isAdapterLog(file.beginning);
   const delimiter = isInfluxLineProtocol || isMtconnect || isSeabird ? WHOLE_LINES : (chosen ?? labview ?? delimiterOf(file.beginning));
   const written = rowsOf(file.beginning, delimiter);
   const repair = headerRepairOf(written, delimiter);
@@ -194,7 +193,6 @@ export function delimitedRows(file: TextFile, options: ImportOptions): RowSource
   if (isCut && first.length < 2) throw rowTooLong(first.length + 1, file.beginning.length);
   const isWrapped = first.some(({ cells }) => cells.some((cell) => wrapped.test(cell)));
   const unwrapCells = (cells: readonly string[]) => (isWrapped ? cells.map((cell) => wrapped.exec(cell)?.[2] ?? cell) : cells);
-  const quoting = options.legacyDetection ? 'lenient' : 'strict';
   const mayHaveBlocks = file.size >= SCANNED_BYTES_MIN && !isWrapped && repair === null;
   const source: RowSource = {
     delimiter,
@@ -207,7 +205,7 @@ export function delimitedRows(file: TextFile, options: ImportOptions): RowSource
         requireReadable(cells.length);
         sink(unwrapCells(repair?.(cells) ?? cells), line);
       };
-      const splitter = new RecordSplitter(delimiter, addRow, skipDamaged ? 'line-bound' : quoting);
+      const splitter = new RecordSplitter(delimiter, addRow, skipDamaged ? 'line-bound' : 'strict');
       if (blocks !== undefined && mayHaveBlocks)
         for await (const piece of scannedText(streamedText(file, SCANNED_LENGTH), blocks.format)) {
           if (typeof piece === 'string') splitter.push(piece);
