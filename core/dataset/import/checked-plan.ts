@@ -48,7 +48,7 @@ async function withDecimalMarks({ plan, pass }: Checked, { source, options, read
 async function withMixedMarks(checked: Checked, { source, options, read }: Job): Promise<Checked> {
   const { plan, pass } = checked;
   // Factors were applied only to the numbers with the column's own mark.
-  if (options.legacyDetection || (options.factors ?? 'ignore') !== 'ignore') return checked;
+  if ((options.factors ?? 'ignore') !== 'ignore') return checked;
   const mixedMarks = new Map<number, 'decimals' | 'thousands'>();
   let openMixed: Plan['openMixed'];
   for (const [column, { notation, numbers, texts }] of pass.columns.entries()) {

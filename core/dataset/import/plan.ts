@@ -61,8 +61,6 @@ export interface Layout {
   readonly nameLines?: readonly number[];
   /** The unit that a title may or may not give to each column (title-units.ts). */
   readonly doubtfulUnits?: readonly (string | null)[];
-  /** The option `legacyDetection`. */
-  readonly isLegacy?: boolean;
   /** Data rows from the start and the end of the file. */
   readonly sample: readonly (readonly string[])[];
 }
@@ -173,7 +171,6 @@ export interface QualityColumn extends QualityField {
   readonly scheme: 'classic' | 'ua' | 'wonderware' | 'edge' | 'nem12' | 'plain' | 'data';
   /** The owner's answers, by the code in lower case. */
   readonly answers: NonNullable<ImportOptions['codes']>;
-  readonly badUnknowns: readonly string[];
   /**
    * Set if the column was recognised only because some of its codes coincide with stray zeros (flags.ts).
    * These are those codes, and all other codes are ignored.
@@ -223,6 +220,8 @@ export interface Question {
   readonly topic: Topic;
   /** Whether the suggestion could store a wrong number or time, so the import stops until the user answers (doubts.ts). */
   readonly needsAnswer: boolean;
+  /** The ids of the columns or sensors, if the question concerns only these. It does not matter to an import that leaves them out. */
+  readonly columns?: readonly string[] | undefined;
   readonly about: LocalizedText;
   readonly choices: readonly LocalizedText[];
   readonly suggested: LocalizedText;
@@ -247,7 +246,7 @@ export function assume(...question: Parameters<typeof ask>): Question {
  * A message that says how the import changes a column, for example by rounding, with an example.
  * The message's first argument is the column's name.
  */
-export type Loss = Sentence & Pick<Question, 'topic' | 'needsAnswer'>;
+export type Loss = Sentence & Pick<Question, 'topic' | 'needsAnswer' | 'columns'>;
 
 /** The rows of a file, which can be read more than once. */
 export interface RowSource {

@@ -92,19 +92,18 @@ export async function readTable(
     reading = await toReading(plan, await readRows(source, plan, importOptions));
   }
   const outliers = outliersOf(withoutCodes(reading), importOptions);
-  const { realTimes, decisions, questions } = outliers;
-  if (realTimes !== null) plan = { ...plan, realTimes };
+  const { decisions, questions } = outliers;
   const { series, columns } = reading.recipe;
   const readWithout = async (tests: ReadonlyMap<string, NumberTest>) => {
     const keyed = series.size > 0 ? [...series] : columns.map((column) => [column.position, column] as const);
     const testsByKey = new Map<string | number, NumberTest | undefined>(keyed.map(([key, { id }]) => [key, tests.get(id)]));
     return toReading(plan, await readRows(source, plan, importOptions, testsByKey));
   };
-  if (outliers.tests.size > 0 || realTimes !== null) reading = await readWithout(outliers.tests);
+  if (outliers.tests.size > 0) reading = await readWithout(outliers.tests);
   if (await addImplausible(withoutCodes(reading), importOptions, outliers, readWithout)) reading = await readWithout(outliers.tests);
   if (burst !== undefined)
     decisions.push(say`Only burst ${burst} of ${bursts.length} is read. Import the file again for each other burst.`);
-  else if (realTimes === null) questions.push(...burstQuestions(bursts, pass.offset));
+  else questions.push(...burstQuestions(bursts, pass.offset));
   return { ...reading, decisions: [...reading.decisions, ...decisions], questions: [...reading.questions, ...questions] };
 }
 
@@ -276,7 +275,6 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
   const recipes = withUnitColumns(
     pass.columns.map((column, position) => buildColumnRecipe(plan, pass, column, position, fileContext, decisions)),
     pass.columns,
-    layout.isLegacy,
   );
   const filled = recipes.filter(({ position }) => !isEmptyAndUnnamed(plan, pass, position));
   if (filled.length < layout.width)
@@ -288,7 +286,7 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
   const sensors = settleSeries(plan, pass, recipes, fileContext, decisions);
   if (pass.series.size >= SERIES_MAX)
     decisions.push(say`Only the first ${SERIES_MAX} sensors are read. Split the file to import any others.`);
-  const revised = reviseUnits(sensors.length > 0 ? sensors.map(({ recipe }) => recipe) : dataColumns, importOptions, decisions);
+  const revised = reviseUnits(sensors.length > 0 ? sensors.map(({ recipe }) => recipe) : dataColumns);
   const recorded = settleUnits(revised, importOptions, decisions, questions);
   const series = sensors.map((sensor, index) => ({ ...sensor, recipe: recorded[index] as ColumnRecipe }));
   // If the table has one row per sensor and time, the dataset stores the sensors instead of the file's own columns.

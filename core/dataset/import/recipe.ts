@@ -94,9 +94,6 @@ export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kin
   readonly sureUnits?: readonly string[];
   /** Set if only `part` of a `text` in the column's name is a known unit. */
   readonly unitInPart?: { readonly text: string; readonly part: string };
-  /** The units that Vouchsafe 0.4.0 read, if revised-units.ts finds others. `isUnitChosen` then says whether an option sets the unit. */
-  readonly earlierUnits?: readonly string[];
-  readonly isUnitChosen?: boolean;
   readonly numbers: NumberSummary;
   /** Set only for time columns. */
   readonly times: TimeSummary | null;

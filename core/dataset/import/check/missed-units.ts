@@ -33,7 +33,7 @@ export function missedUnitQuestions(recipe: Recipe, pass: Pass, { units = {}, un
   const ownPart = (name: string) => name.replace(/^.+(?= )/, (start) => (names.has(start) ? '' : start));
   const inTitles = unitsInTitles(layout);
   const inText = (name: string) =>
-    possibleUnitIn(layout.isLegacy ? ownPart(name) : withoutPhase(ownPart(name)), allNames) ??
+    possibleUnitIn(withoutPhase(ownPart(name)), allNames) ??
     inTitles.get(name) ??
     layout.doubtfulUnits?.[layout.names.indexOf(name)] ??
     inTitles.get('');
@@ -59,20 +59,20 @@ function withoutPhase(name: string): string {
 }
 
 /** Returns the unit of each name in titles such as `Flow: l/min` or `CH1,Oil,°C`. The empty name stands for a title such as `Unit: kW`. */
-function unitsInTitles({ titles, isLegacy }: Layout): Map<string, string> {
+function unitsInTitles({ titles }: Layout): Map<string, string> {
   const parts = titles.map(({ cells }) => cells.flatMap((cell) => cell.replace(/^#\s*/, '').split(/ ?[:=] ?/)).filter(Boolean));
-  const pairs = parts.map((own) => (own.length === 3 && !isLegacy && !isUnit(own[1] ?? '') ? own.toSpliced(1, 1) : own));
+  const pairs = parts.map((own) => (own.length === 3 && !isUnit(own[1] ?? '') ? own.toSpliced(1, 1) : own));
   const stated = pairs.filter(([, unit = '', more]) => more === undefined && isUnit(unit));
   return new Map(stated.map(([name = '', unit = '']) => [unitsLabel.test(name) ? '' : name, unit]));
 }
 
 /** Asks about the lowest unused row that has a unit above one of the columns. */
-function unitRowQuestions({ unusedRows, width, names, hasNames, isLegacy }: Layout, open: readonly ColumnRecipe[]): Question[] {
+function unitRowQuestions({ unusedRows, width, names, hasNames }: Layout, open: readonly ColumnRecipe[]): Question[] {
   for (const { cells, line } of unusedRows.filter(({ cells }) => !hasNames || cells.findLastIndex(Boolean) < width).toReversed()) {
     const known = cells.map((cell) => unitInCell(cell) ?? '').map((unit) => (isUnit(withoutFraction(unit).unit) ? unit : ''));
     const isLabelled = cells.some((cell) => unitsLabel.test(cell) || cell.startsWith('['));
     const isClear = (unit = '', name = '') => unit !== '' && (isLabelled || !mayBeLabel(unit) || fitsQuantity(name, unit));
-    const isLegend = !isLegacy && open.some(({ name, position }) => position > 0 && name === cells[0]);
+    const isLegend = open.some(({ name, position }) => position > 0 && name === cells[0]);
     if (isLegend || !open.some(({ position }) => cells.length * 2 > width && isClear(known[position], names[position]))) continue;
     const units = [...new Set(known.filter(Boolean))].slice(0, UNITS_SHOWN).join(', ');
     const about = say`Line ${line} seems to give units: ${units}. In which unit are the numbers?`;
@@ -90,7 +90,7 @@ function unitsInColumns({ plan, columns, series }: Recipe, pass: Pass, numbers: 
   const values = named.length > 0 ? named : numbers.filter((column) => !isConstant(column.numbers));
   for (const { name, position } of columns.slice(0, COLUMNS_MAX)) {
     const words = [...(pass.columns[position]?.words.keys() ?? [])];
-    const suited = values.filter((column) => !plan.layout.isLegacy && words.length === 1 && suitsName(column.name, words[0] as string));
+    const suited = values.filter((column) => words.length === 1 && suitsName(column.name, words[0] as string));
     const value = (suited.length === 1 ? suited : values).findLast((column) => column.position < position) ?? values[0];
     const isKnown = (word: string) => value?.stated.includes(word) || (word.length > 1 && possibleUnitIn(word, '') === word);
     const known = unitName.test(name) && words.some(isUnit) ? words : words.filter(isKnown);

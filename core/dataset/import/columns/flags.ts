@@ -69,7 +69,14 @@ export async function flagsOf(source: RowSource, plan: Plan, pass: Pass, options
       return codes.length === 0 ? [] : { position, codes, usual: mainTally?.code ?? null };
     });
     if (found[0] === undefined) return [];
-    const mark = { column, role: 'status', isBesideValue: true, scheme: 'plain', usual: found[0].usual, ...answersIn(options) } as const;
+    const mark = {
+      column,
+      role: 'status',
+      isBesideValue: true,
+      scheme: 'plain',
+      usual: found[0].usual,
+      answers: answersIn(options),
+    } as const;
     const suspects = [...new Set(found.flatMap(({ codes }) => codes))];
     return [{ ...mark, targets: [...new Set(found.map(({ position }) => position))], suspects }];
   });

@@ -51,13 +51,13 @@ export async function addImplausible(
   return missing.length > 0;
 }
 
-function suspectsIn(column: ColumnRecipe, { outliers = {}, readings = [], legacyDetection }: ImportOptions): Suspects | null {
+function suspectsIn(column: ColumnRecipe, { outliers = {}, readings = [] }: ImportOptions): Suspects | null {
   const { id, name, sharedName = name, unit, sketch, isOutlier } = column;
   const option = outliers[id] ?? outliers[name] ?? outliers[sharedName];
   const level = levelOf(column);
   if (level === null || option === 'reading' || holdsCodes(column)) return null;
   const possible = possibleRange(name, unit);
-  const isInDegrees = !legacyDetection && ['Cel', '[degF]', 'K'].includes(readUnit(unit ?? '', name).recorded);
+  const isInDegrees = ['Cel', '[degF]', 'K'].includes(readUnit(unit ?? '', name).recorded);
   const range = possible !== null && isInDegrees ? { ...possible, greatest: DEGREES_MAX } : possible;
   const confirmed = new Set(readings.map(Number));
   const samples = [level.least, level.greatest, ...sketch.ranges.flatMap((ends) => ends ?? [])].filter((value) => !confirmed.has(value));

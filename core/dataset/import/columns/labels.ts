@@ -10,7 +10,6 @@ import { STATE } from '../../fields/quality.ts';
 import { describesOneMachine } from '../../fields/states.ts';
 import { isUnit } from '../../units/spelling.ts';
 import { SAMPLE_ROWS } from '../layout/layout.ts';
-import type { ImportOptions } from '../options.ts';
 import type { LabelColumn, Layout, Plan } from '../plan.ts';
 import { TimeReader } from '../time/reader.ts';
 import { classOf } from './cell-class.ts';
@@ -116,10 +115,10 @@ interface Keys {
 }
 
 /** Returns the further keys that distinguish more series than the `known` keys do, in any of these samples of rows. */
-export function keysAmong(plan: Plan, known: readonly number[], samples: readonly (readonly Cells[])[], options: ImportOptions): Keys {
+export function keysAmong(plan: Plan, known: readonly number[], samples: readonly (readonly Cells[])[]): Keys {
   let found: Keys = { keys: [], doubtful: [] };
   for (const sampleRows of samples) {
-    const more = keysIn(plan, [...known, ...found.keys], sampleRows, options);
+    const more = keysIn(plan, [...known, ...found.keys], sampleRows);
     found = { keys: [...found.keys, ...more.keys], doubtful: [...found.doubtful, ...more.doubtful] };
   }
   return found;
@@ -129,7 +128,7 @@ export function keysAmong(plan: Plan, known: readonly number[], samples: readonl
  * Finds further keys in one sample of rows. A candidate becomes a key if its name is clear, if it tells rows with equal times apart, or if
  * its values alternate as the names of machines do.
  */
-function keysIn(plan: Plan, known: readonly number[], sampleRows: readonly Cells[], { legacySeries }: ImportOptions): Keys {
+function keysIn(plan: Plan, known: readonly number[], sampleRows: readonly Cells[]): Keys {
   const labels = plan.labels.filter(({ column }) => !known.includes(column));
   const faint = plan.faint.filter((column) => !known.includes(column));
   const rows = labels.length + faint.length === 0 ? [] : timedRows(plan, sampleRows);
@@ -140,7 +139,6 @@ function keysIn(plan: Plan, known: readonly number[], sampleRows: readonly Cells
   const sure: number[] = [];
   // One machine has only one state at a time, so values that share their times may always be machines.
   const isOfOneMachine = (column: number) =>
-    !legacySeries &&
     countDistinctTimes([...known, ...keys, column]) < 1.05 * countDistinctTimes([...known, ...keys]) &&
     isStateOrReading(plan.layout.names[column] ?? '', rows, column);
   for (const label of labels) {

@@ -7,9 +7,8 @@ import { type LocalizedText, say } from '../../../base/sentence.ts';
 import type { ImportOptions } from '../options.ts';
 import { ask, assume, type Question } from '../plan.ts';
 import type { ColumnRecipe, Reading } from '../recipe.ts';
-import { isoTime } from '../time/times.ts';
 import type { Topic } from '../topics.ts';
-import { exact, needsRounding, timeLoss, timeStorage } from './precision.ts';
+import { exact, needsRounding } from './precision.ts';
 import { type NumberTest, toNumber } from './summary.ts';
 
 /**
@@ -21,7 +20,6 @@ const RATIO_BITS = { rounded: 13, exact: 20 };
 const ABSURD = { any: 1e12, rare: 1e6 };
 const RARE_FRACTION = 0.05;
 const codeName = /status|state|flags?\b|mask|word|wort|code|alarm|crc|checksum|(?<![a-z])(?:id|bits|port)(?![a-z])/i;
-const TEN_YEARS_SECONDS = 10 * 365 * 86_400;
 
 /**
  * The tests with which the file is read again to leave out its outliers, and the explanations (`decisions`) and questions for the owner.
@@ -31,8 +29,6 @@ export interface Outliers {
   readonly tests: Map<string, NumberTest>;
   /** The ids of the columns whose outliers count as readings. */
   readonly kept: Set<string>;
-  /** Times outside this range of seconds count as missing. */
-  realTimes: readonly [from: number, to: number] | null;
   readonly decisions: LocalizedText[];
   readonly questions: Question[];
 }
@@ -47,36 +43,21 @@ export function holdsCodes({ name, unit }: ColumnRecipe): boolean {
 }
 
 export function outliersOf(reading: Reading, importOptions: ImportOptions): Outliers {
-  const { recipe, time } = reading;
-  const found: Outliers = { tests: new Map(), kept: new Set(), realTimes: null, decisions: [], questions: [] };
+  const found: Outliers = { tests: new Map(), kept: new Set(), decisions: [], questions: [] };
   for (const column of numberColumnsOf(reading)) addNumberOutliers(column, importOptions, found);
-  const { times } = recipe;
-  const { earliest, latest, gap, count, beforeGap } = times;
-  const [name] = time?.columns ?? [];
-  const farRows = Math.min(beforeGap.count, count - beforeGap.count);
-  if (name === undefined || earliest === null || latest === null || gap < TEN_YEARS_SECONDS || count < 3 || !isRare(farRows, count))
-    return found;
-  const isEarly = farRows === beforeGap.count;
-  const example = isoTime(isEarly ? earliest : latest, null);
-  const isLossy = timeLoss(name, times, timeStorage(times).decimals) !== null;
-  const about = say`Is ${example} a real time? It is more than ten years from the other times in "${name}" (rows like it: ${farRows}).`;
-  const topic: Topic = ['time-outlier', name, example, String(farRows)];
-  if (!decideIfMissing(name, importOptions.outliers?.[name], isLossy, { topic, about }, say`a real time`, found)) return found;
-  const middle = beforeGap.seconds + gap / 2;
-  found.decisions.push(say`Times such as ${example} count as missing (rows: ${farRows}).`);
-  return { ...found, realTimes: isEarly ? [middle, Number.POSITIVE_INFINITY] : [Number.NEGATIVE_INFINITY, middle] };
+  return found;
 }
 
 function addNumberOutliers(column: ColumnRecipe, options: ImportOptions, found: Outliers): void {
   const { id, name, numbers } = column;
-  const { outliers = {}, readings = [], legacyDetection } = options;
+  const { outliers = {}, readings = [] } = options;
   const { least, greatest } = numbers;
   const isLossy = needsRounding(numbers);
   if (least === null || greatest === null) return;
   const value = -toNumber(least) > toNumber(greatest) ? least : greatest;
   const size = Math.abs(toNumber(value));
   const gaps = numbers.gaps(isLossy ? RATIO_BITS.rounded : RATIO_BITS.exact);
-  const isJudged = !legacyDetection && !holdsCodes(column);
+  const isJudged = !holdsCodes(column);
   // Outliers are normally the minority. But a bus that is down most of the time repeats one error value more often than there are readings.
   const gap =
     gaps.find(({ below, above }) => below > above) ??

@@ -50,7 +50,6 @@ const wonderware: Readonly<Record<number, Verdict>> = { 0: 'good', 1: 'bad', 16:
 /** Siemens Industrial Edge writes these codes under `qc`. */
 const industrialEdgeCodes: Readonly<Record<number, Verdict>> = { 0: 'bad', 1: 'bad', 2: 'good', 3: 'good' };
 const FRACTION = /^[-+−]? ?\d*[.,](?:\d*[1-9]\d*|\d+e[-+]?\d+) ?%?$/i;
-const LEGACY_FRACTION = /^-?\d*[.,]\d*[1-9]\d*$/;
 /** Column names from process historians, in addition to those that `keyOf` knows. */
 const historianRoles: readonly (readonly [QualityRole, RegExp])[] = [
   [
@@ -107,14 +106,14 @@ export function qualitiesOf(
     const saysGood = mark.role === 'status' && !mark.isVague && rowsWith(counts, (code) => /^(good|gut$)/.test(keyOf(code).word)) > 0;
     const isBesideValue = !isState && (mark.isBesideValue || saysGood);
     const scheme = schemeOf(layout, hints, { ...mark, isBesideValue }, counts) ?? (chosen === undefined ? 'data' : 'plain');
-    const quality = { column: mark.column, role: mark.role, targets: mark.targets, isBesideValue, scheme, ...answers, usual: null };
+    const quality = { column: mark.column, role: mark.role, targets: mark.targets, isBesideValue, scheme, answers, usual: null };
     return { ...quality, usual: presumedGoodCode(quality, counts) };
   });
 }
 
 /** Returns the owner's answers about which codes are good or bad. */
-export function answersIn({ codes = {}, badUnknowns = [] }: ImportOptions): Pick<QualityColumn, 'answers' | 'badUnknowns'> {
-  return { answers: Object.fromEntries(Object.entries(codes).map(([code, verdict]) => [code.toLowerCase(), verdict])), badUnknowns };
+export function answersIn({ codes = {} }: ImportOptions): QualityColumn['answers'] {
+  return Object.fromEntries(Object.entries(codes).map(([code, verdict]) => [code.toLowerCase(), verdict]));
 }
 
 function rowsWith(counts: CodeCounts, test: (code: string) => boolean): number {
@@ -136,8 +135,8 @@ function holdsStates(counts: CodeCounts): boolean {
   return isCommon(counts, isState) && rowsWith(counts, isState) > rowsWith(counts, isGood);
 }
 
-function holdsFractions({ isLegacy }: Layout, counts: CodeCounts): boolean {
-  return isCommon(counts, (code) => (isLegacy ? LEGACY_FRACTION : FRACTION).test(code));
+function holdsFractions(counts: CodeCounts): boolean {
+  return isCommon(counts, (code) => FRACTION.test(code));
 }
 
 function sampleCodes({ sample }: Layout, column: number): CodeCounts {
@@ -166,7 +165,7 @@ function marksOf({ layout, time }: Table, values: readonly number[], chosen: rea
     (units[column] === null || found[column]?.stem !== '') &&
     !(values.length === 1 && values[0] === column) &&
     !times.has(column) &&
-    !holdsFractions(layout, sampleCodes(layout, column));
+    !holdsFractions(sampleCodes(layout, column));
   const columns = new Set(chosen?.toSorted((left, right) => left - right) ?? [...names.keys()].filter(mayMark));
   if (columns.size === 0) return [];
   const isId = (column: number) => values.length > 1 && /^(id|row|record)$/.test(splitKeyWords(names[column] ?? '').at(-1) ?? '');
@@ -260,7 +259,7 @@ function schemeOf(layout: Layout, hints: TableHints, mark: Mark, counts: CodeCou
   const numbers = [...counts.keys()].flatMap((code) => numberIn(code) ?? []);
   const isOften = (test: (code: number) => boolean) =>
     isCommon(counts, (code) => numberIn(code) !== null && test(numberIn(code) as number));
-  if (holdsFractions(layout, counts)) return null;
+  if (holdsFractions(counts)) return null;
   if (role !== 'quality' && role !== 'status') {
     // A column such as `Position Error` holds an amount, and not a code. Negative numbers or consecutive steps reveal that.
     const isAmount = role === 'error' && (isOften((code) => code < 0) || [1, 2].every((step) => isOften((code) => code === step)));
@@ -296,7 +295,7 @@ function schemeOf(layout: Layout, hints: TableHints, mark: Mark, counts: CodeCou
  * Returns null if the code says nothing about their quality.
  */
 export function verdictOf(quality: QualityColumn, code: string): Verdict {
-  const { scheme, answers, badUnknowns, suspects, usual, role, isBesideValue } = quality;
+  const { scheme, answers, suspects, role, isBesideValue } = quality;
   if (scheme === 'data' || code === '' || suspects?.includes(code) === false) return null;
   const number = numberIn(code);
   const known = number === null ? verdictOfWord(quality, code) : verdictOfNumber(quality, number);
@@ -304,8 +303,7 @@ export function verdictOf(quality: QualityColumn, code: string): Verdict {
   // The owner's answers apply to a code in all columns.
   // Skip them for a column of machine states, because an answer about the code 1, for example, was meant for another column.
   if (verdict === null && !isBesideValue && role === 'status') return null;
-  if (Object.hasOwn(answers, code.toLowerCase())) return answers[code.toLowerCase()] ?? null;
-  return (verdict === 'unclear' || verdict === 'fault') && code !== usual && badUnknowns.includes(code) ? 'bad' : verdict;
+  return Object.hasOwn(answers, code.toLowerCase()) ? (answers[code.toLowerCase()] ?? null) : verdict;
 }
 
 function verdictOfWord(quality: QualityColumn, code: string): Verdict {

@@ -1,38 +1,14 @@
-/**
- * Checks the units that the import has found against the whole name of each column, and drops those that rest on a single letter.
- * Presets and series from Vouchsafe 0.4.0 or earlier must keep their units, so a revised column also has the units that those versions read.
- */
-import { type LocalizedText, say } from '../../../base/sentence.ts';
+/** Checks the units that the import has found against the whole name of each column, and drops those that rest on a single letter. */
 import { fitsQuantity } from '../../units/quantities.ts';
 import { readUnit } from '../../units/spelling.ts';
 import { titleWithoutUnit, unitInName } from '../../units/titles.ts';
-import { isLaterSpelling, machineLengths } from '../../units/vocabulary.ts';
+import { machineLengths } from '../../units/vocabulary.ts';
 import { wholeUnitIn } from '../../units/whole-unit.ts';
-import type { ImportOptions } from '../options.ts';
 import type { ColumnRecipe } from '../recipe.ts';
 
-export function reviseUnits(
-  columns: readonly ColumnRecipe[],
-  { earlierRules, units = {} }: ImportOptions,
-  decisions: LocalizedText[],
-): readonly ColumnRecipe[] {
+export function reviseUnits(columns: readonly ColumnRecipe[]): readonly ColumnRecipe[] {
   const titles = new Set(columns.map(({ name }) => name));
-  return columns.map((column) => {
-    if (column.kind !== 'number') return column;
-    const earlierUnits = earlierUnitsOf(column);
-    const revised = revise(column, titles);
-    if (revised.unitInPart === undefined && revised.stated.join() === earlierUnits.join()) return column;
-    const isChosen = (units[column.id] ?? units[column.sharedName ?? column.name]) !== undefined;
-    if (!earlierRules) return { ...column, ...revised, earlierUnits, isUnitChosen: isChosen };
-    if (earlierUnits.length > 0 && !isChosen)
-      decisions.push(say`The preset keeps the unit ${earlierUnits.join(', ')} for "${column.name}". Check that this unit is right.`);
-    return { ...column, stated: earlierUnits, earlierUnits, isUnitChosen: isChosen };
-  });
-}
-
-/** In a name, Vouchsafe 0.4.0 found only the spellings that it knew. */
-function earlierUnitsOf({ stated, name }: ColumnRecipe): readonly string[] {
-  return stated.filter((unit) => !isLaterSpelling(unit) || !name.includes(unit));
+  return columns.map((column) => (column.kind === 'number' ? { ...column, ...revise(column, titles) } : column));
 }
 
 function revise(column: ColumnRecipe, titles: ReadonlySet<string>): Pick<ColumnRecipe, 'stated' | 'unitInPart'> {

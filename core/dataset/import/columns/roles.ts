@@ -75,7 +75,7 @@ function seriesIn(
   const longFormat = seriesOf(layout, time, hasValue ? { sensor: options.split ?? [], ...options } : options);
   const isDetected = chosen === undefined && options.sensor === undefined;
   const known = [...(source.keys ?? []), ...(longFormat?.keys ?? [])];
-  const found = isDetected ? keysAmong(plan, known, samples, options) : { keys: chosen ?? [], doubtful: [] };
+  const found = isDetected ? keysAmong(plan, known, samples) : { keys: chosen ?? [], doubtful: [] };
   const keys = [...new Set([...known, ...found.keys])];
   const unit = nonTimeColumns.find((column) => !keys.includes(column) && unitName.test(layout.names[column] ?? '')) ?? -1;
   const others = nonTimeColumns.filter((column) => !keys.includes(column) && !unitName.test(layout.names[column] ?? ''));

@@ -16,7 +16,7 @@ export function mayNameSensors(title: string): boolean {
 
 /** Makes the column of names the first key, if each number has one name. The number remains a key, because names may repeat. */
 export function withSensorNames({ names, sample }: Layout, series: SeriesColumns | null, options: ImportOptions): SeriesColumns | null {
-  if (series === null || series.values !== undefined || options.legacySeries || options.sensor !== undefined) return series;
+  if (series === null || series.values !== undefined || options.sensor !== undefined) return series;
   const { keys } = series;
   const numbered = keys.filter((key) => sample.every((cells) => /^[\d.]+$/.test(cells[key]?.trim() ?? '')));
   if (numbered.length === 0) return series;

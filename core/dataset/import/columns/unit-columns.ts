@@ -47,16 +47,15 @@ export function withSeriesUnits({ names, sample }: Layout, series: SeriesColumns
 }
 
 /** Adds the units in each unit column to the `stated` units of the number column that it describes. */
-export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: readonly ColumnSummary[], isLegacy = false): ColumnRecipe[] {
+export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: readonly ColumnSummary[]): ColumnRecipe[] {
   const changed = [...columns];
   const unitsIn = (position: number) => (columns[position]?.kind === 'number' ? [] : [...(summaries[position]?.words.keys() ?? [])]);
-  const valueColumnOf = valueColumnFinder(columns, (position) => isLegacy || unitsIn(position).some(isUnit));
-  const checked = (position: number, assumed: number) =>
-    isLegacy ? assumed : describedColumn(columns, position, unitsIn(position), assumed);
+  const valueColumnOf = valueColumnFinder(columns, (position) => unitsIn(position).some(isUnit));
+  const checked = (position: number, assumed: number) => describedColumn(columns, position, unitsIn(position), assumed);
   // In `Unit, A, Unit, B`, each column of units comes before its values.
   const named = columns.filter(({ name }) => unitName.test(name.trim()));
   const isFollowed = ({ position }: ColumnRecipe) => columns[position + 1]?.kind === 'number';
-  const mayLead = !isLegacy && named.length > 1 && named.every(isFollowed);
+  const mayLead = named.length > 1 && named.every(isFollowed);
   const unitsLead = mayLead && named[0] === columns.find(isFollowed);
   // In `Count, Unit, A, Unit, B`, the first unit does not suit its left neighbour, so the side of all is in doubt.
   const first = named[0]?.position ?? 0;
