@@ -5,7 +5,6 @@
 
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
-import type { LocalizedText } from '../../base/sentence.ts';
 import type { Decimal } from '../../dataset/decimal.ts';
 import type { NumberSummary } from '../../dataset/import/columns/numbers.ts';
 import { plainDecimal } from '../../dataset/import/columns/numbers.ts';
@@ -13,13 +12,13 @@ import { roundedIn } from '../../dataset/import/columns/precision.ts';
 import type { Sketch } from '../../dataset/import/columns/sketch.ts';
 import { fileUnitOf } from '../../dataset/import/columns/units.ts';
 import { nameOf } from '../../dataset/import/decisions.ts';
-import { topicsOf } from '../../dataset/import/doubts.ts';
 import { type PreviewRow, previewOf } from '../../dataset/import/preview.ts';
 import type { ColumnReading, ColumnRecipe, Reading } from '../../dataset/import/recipe.ts';
 import { countTableRows } from '../../dataset/import/rows/filled-table.ts';
 import { COLUMNS_MAX } from '../../dataset/table/constants.ts';
 import { withScratchFile } from '../../platform/tables/import/scratch-file.ts';
 import { titleLengthMax, unitLengthMax } from '../operations/datasets.ts';
+import { describeDoubts } from '../operations/doubts.ts';
 import type { ContentView } from '../operations/inspection.ts';
 import { clipped } from './column-view.ts';
 
@@ -41,7 +40,7 @@ export async function inspectionOf(path: string, reading: Reading, signal?: Abor
  * the start of the file, this function reads the file again to show that row in the preview.
  */
 export async function contentView(reading: Reading, signal?: AbortSignal): Promise<ContentView> {
-  const { header, columns, series, time, decisions, questions, losses, recipe } = reading;
+  const { header, columns, series, time, decisions, recipe } = reading;
   const { columns: previewed, hidden, first, troubles } = await previewOf(reading);
   const recipes = series.length > 0 ? [...recipe.series.values()] : recipe.columns;
   const found = series.length > 0 ? series : columns;
@@ -82,20 +81,7 @@ export async function contentView(reading: Reading, signal?: AbortSignal): Promi
       troubles: troubles.map(rowView),
     },
     decisions: [...decisions],
-    topics: topicsOf(reading),
-    losses: losses.map(({ topic: _, needsAnswer, ...message }) => ({
-      column: clipped(String(message.values[0]), titleLengthMax),
-      words: message,
-      isFine: !needsAnswer,
-    })),
-    // Skip a question if its list `answers` is empty. Such a question is about the time zone, the sheet or the table.
-    // `layout` has a field for each of these three.
-    // The form has its own fields for the zone and the sheet.
-    questions: questions.flatMap(({ topic, about, suggested, choices, answers }) =>
-      answers.length === 0 || topic[0] === 'sheet'
-        ? []
-        : [{ about, suggested, choices: answers.map((option, index) => ({ words: choices[index] as LocalizedText, answer: option })) }],
-    ),
+    ...describeDoubts(reading),
   };
 }
 

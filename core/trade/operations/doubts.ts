@@ -21,15 +21,16 @@ export type DoubtsView = z.infer<typeof doubtsView>;
 export function describeDoubts({ questions, losses }: Pick<Reading, 'questions' | 'losses'>): DoubtsView {
   return {
     questions: questions
-      .filter(({ answers }) => answers.length > 0)
+      .filter(({ topic }) => topic[0] !== 'zone')
       .map(({ topic, needsAnswer, about, suggested, choices, answers }) => ({
         topic,
         needsAnswer,
         about,
         suggested: choices.map(english).indexOf(english(suggested)),
-        choices: answers.map((answer, index) => ({ words: choices[index] ?? '', answer })),
+        // A question without answers can only be confirmed. Another zone is chosen in the form's field.
+        choices: (answers.length > 0 ? answers : [{}]).map((answer, index) => ({ words: choices[index] ?? '', answer })),
       })),
     losses: losses.map(({ topic, needsAnswer, ...about }) => ({ topic, needsAnswer, about, column: String(about.values[0]) })),
-    lacksZone: questions.some(({ answers }) => answers.length === 0),
+    lacksZone: questions.some(({ topic }) => topic[0] === 'zone'),
   };
 }

@@ -4,9 +4,9 @@
  */
 
 import { z } from 'zod';
-import { importOptionsSchema } from '../../dataset/import/options.ts';
 import { line, localizedText } from '../../platform/operations/shapes.ts';
 import { columnView, titleLengthMax, unitLengthMax } from './datasets.ts';
+import { doubtsView } from './doubts.ts';
 
 const figure = line(100).nullable();
 /** A row of the import preview. A cell is `odd` if it holds text in a column of numbers, or if it holds an invalid time. */
@@ -74,20 +74,6 @@ export const contentView = z.strictObject({
   /** The first and last time, in ISO 8601. They include a time zone only if the file has one. Null for a table without times. */
   time: z.strictObject({ first: figure, last: figure }).nullable(),
   decisions: z.array(localizedText),
-  /** Identifiers for the `questions` and `losses`. A preset stores them to remember what the user has accepted. */
-  topics: z.array(z.string()),
-  /**
-   * What the import would round. `column` is the name of the column, and `words` is the message for the user.
-   * `isFine` means that the rounding is too small for a warning.
-   */
-  losses: z.array(z.strictObject({ column: line(titleLengthMax), words: localizedText, isFine: z.boolean() })),
-  /** Questions about ambiguities in the file, which the user can answer. This inspection assumed the suggested answer to each question. */
-  questions: z.array(
-    z.strictObject({
-      about: localizedText,
-      suggested: localizedText,
-      choices: z.array(z.strictObject({ words: localizedText, answer: importOptionsSchema })),
-    }),
-  ),
+  ...doubtsView.shape,
 });
 export type ContentView = z.infer<typeof contentView>;

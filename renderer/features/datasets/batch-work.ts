@@ -78,7 +78,8 @@ export function useGroupImports() {
         const name = defaultName(group);
         queries.setQueryData<Step>(stepKey, { name, fraction: index / ready.length, cancel: () => stop.abort() });
         const { options: answers } = firstChoices(preset, group.zone);
-        const request = { ...fileTokens(group), name, answers, columns: preset?.columns ?? null, pseudonymIndex: 0 };
+        const { columns = null, accepted } = preset ?? {};
+        const request = { ...fileTokens(group), name, answers, accepted, columns, pseudonymIndex: 0 };
         try {
           datasets.push(await callUntil(stop.signal, 'dataset.import', request));
           onImported(group);

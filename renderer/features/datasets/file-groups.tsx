@@ -166,6 +166,9 @@ function Entry({ checked: { group, state, inspection, error, similar, preset }, 
     preset && t('groups.preset', { name: preset.name }),
     error && `${localize(error.what)} ${localize(error.remedy)}`,
   ];
+  const assumptions = (state === 'ready' ? inspection?.questions : [])?.map(({ about, choices, suggested }) =>
+    t('groups.assumed', { question: localize(about), answer: localize(choices[suggested]?.words ?? '') }),
+  );
   const action = (key: string, onPress: () => void) => (
     <Button size="small" kind="quiet" label={`${t(key)}: ${files[0].name}`} isDisabled={isDisabled} onPress={onPress}>
       {t(key)}
@@ -186,6 +189,9 @@ function Entry({ checked: { group, state, inspection, error, similar, preset }, 
         </Row>
       </Row>
       <Hint>{facts.filter(Boolean).join(' · ')}</Hint>
+      {[...new Set(assumptions)].map((text) => (
+        <Hint key={text}>{text}</Hint>
+      ))}
     </li>
   );
 }

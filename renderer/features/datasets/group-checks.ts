@@ -1,14 +1,12 @@
 /** Groups chosen files by their columns, and finds out which groups can be imported without asking the user anything. */
-import { acceptedBy } from '../../../core/dataset/import/doubts.ts';
 import type { ImportOptions } from '../../../core/dataset/import/options.ts';
 import { type Preset, presetFor } from '../../../core/dataset/import/preset.ts';
-import { isAccepted, type Topic } from '../../../core/dataset/import/topics.ts';
 import { COLUMNS_MAX } from '../../../core/dataset/table/constants.ts';
 import type { ErrorView } from '../../../core/platform/operations/shapes.ts';
 import type { SimilarDataset } from '../../../core/trade/operations/datasets.ts';
 import type { InspectionView } from '../../../electron/views.ts';
 import { type Batch, type FileGroup, hasChoices, splitGroup } from './import-batch.ts';
-import { firstChoices } from './reading-choices.ts';
+import { firstChoices, needsUser } from './reading-choices.ts';
 
 export interface CheckedGroup {
   readonly group: FileGroup;
@@ -103,26 +101,14 @@ async function checkGroup(files: AlikeFiles, zone: string | undefined, ports: Ch
   const inspect = (zone?: string) => ports.inspect(files.group, firstChoices(preset, zone).options);
   let found = await inspect();
   // The zone is only for files that need one, because it would override a zone that stands above a file's table.
-  const lacksZone = !('code' in found) && needsZone(found, preset);
+  const lacksZone = !('code' in found) && found.lacksZone;
   if (lacksZone && zone !== undefined) found = await inspect(zone);
   const group = { files: files.group.files, usesPreset: true, zone: lacksZone ? zone : undefined };
   const { similar } = files;
 
   if ('code' in found) return { group, state: 'question', error: found, lacksZone };
   const isTooWide = (preset?.columns ?? found.columns).length >= COLUMNS_MAX;
-  const hasQuestion = isTooWide || openTopics(found, preset).some(([kind]) => kind !== 'zone');
+  const hasQuestion = isTooWide || [...found.questions, ...found.losses].some((doubt) => needsUser(doubt, preset));
   const state = similar === undefined ? (hasQuestion ? 'question' : 'ready') : 'similar';
   return { group, state, inspection: found, similar, preset, lacksZone };
-}
-
-/** Whether neither the files nor the preset say in which zone the times are. */
-export function needsZone(inspection: InspectionView, preset: Preset | undefined): boolean {
-  return openTopics(inspection, preset).some(([kind]) => kind === 'zone');
-}
-
-/** Returns the questions and losses that the preset does not cover. A rounding that is too small for a warning does not count. */
-function openTopics({ topics, losses }: InspectionView, preset: Preset | undefined): readonly Topic[] {
-  const isFine = ([kind, name]: Topic) => kind === 'rounded-to-places' && losses.some(({ column, isFine }) => isFine && column === name);
-  const isCovered = (topic: Topic) => preset !== undefined && isAccepted(topic, acceptedBy(preset));
-  return topics.map((key) => JSON.parse(key) as Topic).filter((topic) => !isFine(topic) && !isCovered(topic));
 }

@@ -3,12 +3,14 @@
  * If the file's timestamps have no time zone, the user can also choose the zone.
  */
 
+import type { Preset } from '../../../core/dataset/import/preset.ts';
 import type { InspectionView } from '../../../electron/views.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Notice, Select, type SelectProps, Stack } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import styles from './how-it-was-read.module.css';
 import { Chosen, ImportOptionFields, type OptionsProps } from './import-options.tsx';
+import { needsUser, type OpenQuestion } from './reading-choices.ts';
 
 /** UTC and this computer's time zone come first, then fixed offsets, then all named zones. */
 const zones = [
@@ -24,14 +26,11 @@ function fixedZone(hours: number): string {
   return hours === 0 ? 'UTC' : `${hours < 0 ? '-' : '+'}${String(Math.abs(hours)).padStart(2, '0')}:00`;
 }
 
-/** A question about how to parse the file. `chosen` is the index of the selected choice. */
-export type OpenQuestion = InspectionView['questions'][number] & { readonly id: string; readonly chosen: number };
-
 /** How the file is read, and the ways to change that. */
 export interface ReadingProps extends OptionsProps {
   readonly questions: readonly OpenQuestion[];
   /** Called when the user answers a question. The parent then reads the file again. */
-  readonly onChoose: (question: string, choice: number) => void;
+  readonly onChoose: (question: OpenQuestion, picked: number) => void;
 }
 type Inspected = ReadingProps & { readonly inspection: InspectionView };
 
@@ -39,25 +38,40 @@ function optionsAsked(questions: readonly OpenQuestion[]): readonly string[] {
   return questions.flatMap(({ choices }) => choices.flatMap(({ answer }) => Object.keys(answer)));
 }
 
-export function Questions({ questions, onChoose }: Pick<ReadingProps, 'questions' | 'onChoose'>) {
+type QuestionsProps = Pick<ReadingProps, 'questions' | 'onChoose'> & { readonly preset: Preset | undefined };
+
+/** Shows the questions that need an answer, with nothing preselected, and below them what the import assumes. */
+export function Questions({ questions, preset, onChoose }: QuestionsProps) {
   const t = useTexts('datasets');
   const localize = useLocalizedText();
-  if (questions.length === 0) return null;
+  const { asked, assumed } = Object.groupBy(questions, (question) => (needsUser(question, preset) ? 'asked' : 'assumed'));
+  const field = (question: OpenQuestion) => {
+    const { id, about, choices, picked, suggested } = question;
+    const value = picked ?? (needsUser(question, preset) ? undefined : suggested);
+    return (
+      <Select
+        key={id}
+        label={localize(about)}
+        value={value?.toString() ?? null}
+        onChange={(choice) => onChoose(question, Number(choice))}
+        options={choices.map(({ words }, index) => ({ id: String(index), label: localize(words) }))}
+      />
+    );
+  };
   return (
-    <Notice kind="warning">
-      <p className={styles.title}>{t('reading.open')}</p>
-      <div className={styles.questions}>
-        {questions.map(({ id, about, choices, chosen }) => (
-          <Select
-            key={id}
-            label={localize(about)}
-            value={String(chosen)}
-            onChange={(choice) => onChoose(id, Number(choice))}
-            options={choices.map(({ words }, index) => ({ id: String(index), label: localize(words) }))}
-          />
-        ))}
-      </div>
-    </Notice>
+    <>
+      {asked && (
+        <Notice kind={asked.some(({ picked }) => picked === undefined) ? 'warning' : 'neutral'}>
+          <p className={styles.title}>{t('reading.open')}</p>
+          <div className={styles.questions}>{asked.map(field)}</div>
+        </Notice>
+      )}
+      {assumed && (
+        <Disclosure title={t('reading.assumed', { count: assumed.length })} isOpen>
+          <div className={styles.questions}>{assumed.map(field)}</div>
+        </Disclosure>
+      )}
+    </>
   );
 }
 
@@ -74,26 +88,27 @@ function zoneOption(id: string) {
 }
 
 interface ZoneProps extends Pick<SelectProps, 'onChange' | 'isDisabled'> {
-  readonly zone: string | null | undefined;
+  /** Null if the zone is unknown. */
+  readonly zone: string | null;
 }
 
 export function ZoneSelect({ zone, ...field }: ZoneProps) {
   const t = useTexts('datasets');
-  const value = zone ?? 'UTC';
-  return <Select label={t('reading.zone')} value={value} options={[...new Set([...zones, value])].map(zoneOption)} {...field} />;
+  const options = [...new Set([...zones, zone ?? 'UTC'])].map(zoneOption);
+  return <Select label={t('reading.zone')} placeholder={t('zone.unknown')} value={zone} options={options} {...field} />;
 }
 
 /** The fields for the sheet, the table and the time zone. Each appears only if the file leaves a choice. */
-export function MainChoices({ inspection: { time, layout }, questions, answers, onChange }: Inspected) {
+export function MainChoices({ inspection: { lacksZone, layout }, questions, answers, onChange }: Inspected) {
   const t = useTexts('datasets');
   const asked = optionsAsked(questions);
   const zone = answers.zone ?? layout.zone;
-  const isLocal = zone !== null || (time?.first != null && !/(?:Z|[+-]\d\d:\d\d)$/.test(time.first));
+  const isLocal = zone !== null || lacksZone;
   const sheets = layout.sheets.map((label, index) => ({ id: String(index), value: label, label }));
   const tables = layout.tables.map((lines, index) => ({ id: String(index), value: index + 1, label: t('option.lines', lines) }));
   return (
     <>
-      {sheets.length > 1 && <Chosen name="sheet" options={sheets} answers={answers} onChange={onChange} />}
+      {sheets.length > 1 && !asked.includes('sheet') && <Chosen name="sheet" options={sheets} answers={answers} onChange={onChange} />}
       {tables.length > 1 && !asked.includes('table') && <Chosen name="table" options={tables} answers={answers} onChange={onChange} />}
       {asked.includes('zone') && <Chosen name="zone" options={[...new Set(zones)].map(zoneOption)} answers={answers} onChange={onChange} />}
       {isLocal && !asked.includes('zone') && <ZoneSelect zone={zone} onChange={(chosen) => onChange({ zone: chosen })} />}

@@ -2,9 +2,8 @@ import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { useDraft } from '../../app/drafts.tsx';
 import type { ColumnChoice, SeenColumn } from './column-choices.ts';
-import type { OpenQuestion } from './how-it-was-read.tsx';
 import type { PresetChoice } from './presets.tsx';
-import type { ReadingChoices } from './reading-choices.ts';
+import type { OpenQuestion, ReadingChoices } from './reading-choices.ts';
 import type { Update } from './update-plan.ts';
 
 /** What the user has entered in the import form. */
@@ -17,7 +16,7 @@ export interface FormEntries {
   /** One choice for each column in `seen`. */
   readonly choices: readonly ColumnChoice[];
   readonly seen: readonly SeenColumn[];
-  /** The answers to questions that arise only when the new files are read together with a dataset's earlier files. */
+  /** The answers to questions that arise only when the new files are joined to a dataset. */
   readonly answered: readonly OpenQuestion[];
 }
 

@@ -9,7 +9,7 @@ import type { ImportOptions } from '../../../core/dataset/import/options.ts';
 import type { Preset } from '../../../core/dataset/import/preset.ts';
 import { COLUMNS_MAX } from '../../../core/dataset/table/constants.ts';
 import type { InspectionView } from '../../../electron/views.ts';
-import { useCall, useTask } from '../../api/client.ts';
+import { errorViewOf, useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, Checkbox, formatCount, Notice, Row, Section, Select, Tabs, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
@@ -18,12 +18,13 @@ import { type ColumnChoice, chosenNames, isRowTime, nameProblems, withChoices } 
 import { ColumnTable, type OnKind } from './column-table.tsx';
 import { FileLines } from './file-lines.tsx';
 import { FilePreview } from './file-preview.tsx';
+import { countUnanswered, type FormDoubts, useFormDoubts } from './form-doubts.ts';
 import { useFormEntries } from './form-entries.ts';
 import { HowItWasRead, MainChoices, Questions, type ReadingProps, UnreadTimes } from './how-it-was-read.tsx';
 import { fileTokens, type GroupProps } from './import-batch.ts';
 import styles from './import-form.module.css';
 import { KeepAsPreset, type PresetChoice } from './presets.tsx';
-import { withAnswers } from './reading-choices.ts';
+import { type OpenQuestion, withAnswers, withNewQuestions } from './reading-choices.ts';
 import { useUpdatePlan } from './update-plan.ts';
 import { UpdatePreview } from './update-preview.tsx';
 
@@ -83,9 +84,6 @@ export function ImportForm({ group, update, inspection, reading, known, isStale,
   const [tab, setTab] = useState('columns');
   const importing = useTask('dataset.import');
   const recorded = choices.flatMap(({ isRecorded }, index) => (isRecorded ? [index] : []));
-  const losses = inspection.losses.filter(
-    ({ column }) => columns.every(({ name }) => name !== column) || recorded.some((index) => columns[index]?.name === column),
-  );
   const ownProblem = problemOf(inspection, choices, name, keeping);
   const alone = { ...fileTokens(group), columns: recorded, answers: withChoices(known.answers, columns, choices) };
   const joined = {
@@ -93,19 +91,37 @@ export function ImportForm({ group, update, inspection, reading, known, isStale,
     columns: chosenNames(columns, choices, known.preset),
     answers: withAnswers(withChoices(known.answers, columns, choices, true), answered),
   };
-  const plan = useUpdatePlan(update?.dataset.datasetId, { alone, joined }, ownProblem === null && !isStale);
-  const problem = ownProblem ?? plan.problem;
+  const isComplete = ownProblem === null && !isStale && countUnanswered(reading.questions, known.preset) === 0;
+  const plan = useUpdatePlan(update?.dataset.datasetId, { alone, joined }, isComplete);
+  // Joining the file to a dataset can raise further questions and losses.
+  const ofUpdate = plan.preview.result?.doubts;
+  const isOwn = ({ id }: OpenQuestion) => reading.questions.some((each) => each.id === id);
+  const further = withNewQuestions(plan.mode === 'replace' ? [] : answered, ofUpdate?.questions ?? []).filter((each) => !isOwn(each));
+  const questions = [...reading.questions, ...further];
+  const answer = (question: OpenQuestion, picked: number) =>
+    isOwn(question)
+      ? reading.onChoose(question, picked)
+      : enter({ answered: further.map((each) => (each === question ? { ...each, picked } : each)) });
+  const leftOut = columns.map(({ name }) => name).filter((name) => recorded.every((index) => columns[index]?.name !== name));
+  const doubts = useFormDoubts(questions, (ofUpdate ?? inspection).losses, leftOut, known.preset);
+  const problem =
+    ownProblem ??
+    (countUnanswered(questions, known.preset) > 0 ? 'reading.unanswered' : plan.problem) ??
+    (doubts.needsTick && !doubts.isTicked ? 'losses.unticked' : null);
   const isReady = problem === null && !isStale && (update === undefined || plan.isReady);
-  const accepted = [...new Set([...(known.preset?.accepted ?? []), ...inspection.topics])];
   const start = () =>
     importing
       .run({
         ...(plan.request ?? alone),
+        accepted: doubts.accepted,
         name: name.trim(),
         pseudonymIndex: Number(pseudonym),
-        ...(keeping.isKept && !update ? { savePreset: { name: keeping.name.trim(), accepted } } : {}),
+        ...(keeping.isKept && !update ? { savePreset: { name: keeping.name.trim() } } : {}),
       })
-      .then(onDone, () => undefined); // TaskProgress shows the error
+      .then(onDone, (error: unknown) => {
+        // TaskProgress shows the error. A typed unit can raise a question, which appears once the file is read with that unit.
+        if (errorViewOf(error).code === 'IMPORT_NEEDS_OWNER') reading.onChange({ units: alone.answers.units });
+      });
   const table = <ColumnTable inspection={inspection} choices={choices} onChange={setChoices} onKind={onKind} />;
   const howRead = <HowItWasRead inspection={inspection} {...reading} />;
   const previews = (
@@ -125,12 +141,11 @@ export function ImportForm({ group, update, inspection, reading, known, isStale,
   // While the file is read again, the number of rows is unknown.
   const importLabel = isStale ? t('import') : t('import.start', { count: rows, rows: formatCount(rows, language) });
   const changed = plan.preview.result?.changes.readings;
-  const hints = [changed && t('update.summary', changed), losses.length > 0 && t('losses.reminder')].filter(Boolean);
+  const hint = changed ? t('update.summary', changed) : t('columns.lead');
   return (
     <div className={styles.form}>
-      {update !== undefined && (
-        <UpdatePreview update={update} plan={plan} reading={reading} answered={answered} onAnswered={(answered) => enter({ answered })} />
-      )}
+      <Questions questions={questions} preset={known.preset} onChoose={answer} />
+      {update !== undefined && <UpdatePreview update={update} plan={plan} />}
       <div className={styles.fields}>
         {update === undefined && (
           <TextField
@@ -144,12 +159,11 @@ export function ImportForm({ group, update, inspection, reading, known, isStale,
         <MainChoices inspection={inspection} {...reading} />
         {update === undefined && <Pseudonym value={pseudonym} onChange={(pseudonym) => enter({ pseudonym })} />}
       </div>
-      {update === undefined && <Questions {...reading} />}
       <UnreadTimes decisions={inspection.decisions} />
       {badValues > 0 && (
         <Notice kind="info">{t('reading.bad-values', { count: badValues, values: formatCount(badValues, language) })}</Notice>
       )}
-      <Losses losses={losses} />
+      <Losses {...doubts} />
       <Tabs label={t('import.tabs')} selected={tab} onSelect={setTab} tabs={tabs} />
       <div className={styles.end}>
         {(importing.running || importing.error !== null) && (
@@ -165,7 +179,7 @@ export function ImportForm({ group, update, inspection, reading, known, isStale,
             {update === undefined ? importLabel : t(plan.mode ? `update.${plan.mode}` : 'action.update')}
           </Button>
           <Text tone={problem === null ? 'quiet' : 'danger'} size="small">
-            {problem === null ? hints.join(' ') || t('columns.lead') : t(problem, { count: COLUMNS_MAX - 1 })}
+            {problem === null ? hint : t(problem, { count: COLUMNS_MAX - 1 })}
           </Text>
         </Row>
       </div>
@@ -206,13 +220,14 @@ function Pseudonym({ value, onChange }: { readonly value: string; readonly onCha
   );
 }
 
-function Losses({ losses }: Pick<InspectionView, 'losses'>) {
+function Losses({ losses, needsTick, isTicked, tick }: FormDoubts) {
   const t = useTexts('datasets');
   const ofReceived = useTexts('received');
   const localize = useLocalizedText();
   if (losses.length === 0) return null;
-  const all = [...new Set(losses.map(({ words }) => localize(words)))].map((loss) => <li key={loss}>{loss}</li>);
-  if (losses.every(({ isFine }) => isFine))
+  const seriousFirst = losses.toSorted((first, second) => Number(second.needsAnswer) - Number(first.needsAnswer));
+  const all = [...new Set(seriousFirst.map(({ about }) => localize(about)))].map((loss) => <li key={loss}>{loss}</li>);
+  if (losses.every(({ needsAnswer }) => !needsAnswer))
     return (
       <Disclosure title={ofReceived('rounding')}>
         <ul className={styles.losses}>{all}</ul>
@@ -227,7 +242,12 @@ function Losses({ losses }: Pick<InspectionView, 'losses'>) {
           <ul className={styles.losses}>{all.slice(LOSSES_SHOWN)}</ul>
         </Disclosure>
       )}
-      {t('losses.help')}
+      <p className={styles.losses}>{t('losses.help')}</p>
+      {needsTick && (
+        <Checkbox isSelected={isTicked} onChange={tick}>
+          {t('losses.accept')}
+        </Checkbox>
+      )}
     </Notice>
   );
 }

@@ -10,14 +10,21 @@ import { ErrorPanel, Stack, TaskProgress } from '../../ui/index.ts';
 import { ColumnMatches } from './column-matches.tsx';
 import type { OnKind } from './column-table.tsx';
 import { FileLines } from './file-lines.tsx';
-import { needsZone } from './group-checks.ts';
 import { HowItWasRead } from './how-it-was-read.tsx';
 import { fileTokens, type GroupProps } from './import-batch.ts';
 import { ImportForm } from './import-form.tsx';
 import type { Changed } from './import-options.tsx';
 import { PresetList, PresetNotice } from './presets.tsx';
 import { proposedZone, useLastZone } from './proposed-zone.ts';
-import { firstChoices, importOptionsOf, type ReadingChoices, withChange, withChoice, withNewQuestions } from './reading-choices.ts';
+import {
+  firstChoices,
+  importOptionsOf,
+  type OpenQuestion,
+  type ReadingChoices,
+  withChange,
+  withChoice,
+  withNewQuestions,
+} from './reading-choices.ts';
 
 /** Inspects the files on mount, and again each time the import options change. */
 function useReading({ group, update, onChange }: GroupProps) {
@@ -33,6 +40,10 @@ function useReading({ group, update, onChange }: GroupProps) {
     inspectWith(answers).catch((error: unknown) =>
       errorViewOf(error).code === 'DATASET_NO_COLUMN' ? inspectWith({ ...answers, kinds: {} }) : Promise.reject(error),
     );
+  const zoneToStartWith = async () => {
+    if (update === undefined) return proposedZone(lastZone, await call('preset.list', {}));
+    return update.dataset.isZoneUnknown ? undefined : (update.dataset.zone ?? 'UTC');
+  };
   const read = async (next: ReadingChoices, findsPreset = false): Promise<void> => {
     setChoices(next);
     newest.current = next;
@@ -40,8 +51,8 @@ function useReading({ group, update, onChange }: GroupProps) {
       const answers = importOptionsOf(next);
       const inspection = await (update ? inspectUpdate(answers) : inspectWith(answers));
       const preset = findsPreset ? presetFor(await call('preset.list', {}), inspection.header) : undefined;
-      const lacksZone = update === undefined && answers.zone === undefined && needsZone(inspection, next.preset);
-      const zone = lacksZone ? proposedZone(lastZone, await call('preset.list', {})) : undefined;
+      const lacksZone = inspection.lacksZone && answers.zone === undefined;
+      const zone = lacksZone ? await zoneToStartWith() : undefined;
       if (newest.current !== next) return;
       if (preset !== undefined) return await read(firstChoices(preset, group.zone));
       if (zone !== undefined) return await read({ ...next, options: { ...next.options, zone } });
@@ -88,7 +99,7 @@ export function InspectedFile(props: GroupProps) {
   const reading = {
     questions: choices.questions,
     answers: choices.options,
-    onChoose: (question: string, chosen: number) => choose(withChoice(choices, question, chosen)),
+    onChoose: (question: OpenQuestion, picked: number) => choose(withChoice(choices, question, picked)),
     onChange: (changed: Changed) => {
       if (update === undefined && changed.zone !== undefined) rememberZone(changed.zone);
       choose(withChange(choices, changed));

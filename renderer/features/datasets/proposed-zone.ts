@@ -6,12 +6,8 @@ export function useLastZone() {
   return useDraft<string | null>('last zone', null);
 }
 
-/**
- * The last choice is a draft, which expires. The newest preset with a zone then stands in for it.
- * Returns undefined for UTC, in which an import reads such times anyway.
- */
-export function proposedZone(lastZone: string | null, presets: readonly Preset[]): string | undefined {
+/** The last choice is a draft, which expires. The newest preset with a zone then stands in for it. */
+export function proposedZone(lastZone: string | null, presets: readonly Preset[]): string {
   const saved = presets.findLast(({ answers }) => answers.zone !== undefined)?.answers.zone;
-  const zone = lastZone ?? saved ?? new Intl.DateTimeFormat().resolvedOptions().timeZone;
-  return zone === 'UTC' ? undefined : zone;
+  return lastZone ?? saved ?? new Intl.DateTimeFormat().resolvedOptions().timeZone;
 }

@@ -8,9 +8,17 @@ import {
   withOptions,
 } from '../../../core/dataset/import/options.ts';
 import { optionsOfPreset, type Preset } from '../../../core/dataset/import/preset.ts';
-import type { InspectionView } from '../../../electron/views.ts';
-import type { OpenQuestion } from './how-it-was-read.tsx';
+import { isAccepted } from '../../../core/dataset/import/topics.ts';
+import type { DoubtsView } from '../../../core/trade/operations/doubts.ts';
 import type { Changed } from './import-options.tsx';
+
+/** A question about how to read the file. `picked` is the index of the user's own choice. */
+export type OpenQuestion = DoubtsView['questions'][number] & { readonly id: string; readonly picked?: number };
+
+/** Whether a question or a loss stops the import until the user answers it (doubts.ts). */
+export function needsUser({ topic, needsAnswer }: Pick<OpenQuestion, 'topic' | 'needsAnswer'>, preset: Preset | undefined): boolean {
+  return needsAnswer && !isAccepted(topic, preset?.accepted ?? []);
+}
 
 export interface ReadingChoices {
   readonly preset: Preset | undefined;
@@ -31,7 +39,11 @@ export function importOptionsOf({ questions, options, changed }: ReadingChoices)
 }
 
 export function withAnswers(options: ImportOptions, questions: readonly OpenQuestion[]): ImportOptions {
-  return questions.reduce((merged, { choices, chosen }) => withOptions(merged, choices[chosen]?.answer ?? {}), options);
+  return questions.flatMap((question) => answerOf(question) ?? []).reduce(withOptions, options);
+}
+
+function answerOf({ choices, picked }: OpenQuestion): ImportOptions | undefined {
+  return picked === undefined ? undefined : choices[picked]?.answer;
 }
 
 function withChanged(choices: ReadingChoices, questions: readonly OpenQuestion[], change: Changed): ReadingChoices {
@@ -78,20 +90,24 @@ export function withChange(choices: ReadingChoices, change: Changed): ReadingCho
   return withChanged(fresh, others, change);
 }
 
-export function withChoice(choices: ReadingChoices, id: string, chosen: number): ReadingChoices {
-  const questions = choices.questions.map((question) => (question.id === id ? { ...question, chosen } : question));
-  return withoutStale({ ...choices, questions }, questions.filter((question) => question.id === id).flatMap(optionsAsked));
+export function withChoice(choices: ReadingChoices, asked: OpenQuestion, picked: number): ReadingChoices {
+  const questions = choices.questions.map((question) => (question.id === asked.id ? { ...question, picked } : question));
+  // The file was read with the suggestion, so confirming it leaves the other answers valid.
+  const isSame = picked === (asked.picked ?? asked.suggested);
+  return withoutStale({ ...choices, questions }, isSame ? [] : optionsAsked(asked));
 }
 
 /**
- * Each inspection of the files can raise questions about how to parse them. This function adds the new questions to the `known` ones.
- * Answered questions stay in the list, so that the user can change the answers.
+ * Returns the questions to show after an inspection has `raised` these.
+ * An answer that sets an option keeps its question from being raised again. That question stays, so the user can change the answer.
  */
-export function withNewQuestions(known: readonly OpenQuestion[], questions: InspectionView['questions']): readonly OpenQuestion[] {
-  const found = questions.map((question) => ({
-    ...question,
-    id: JSON.stringify(question.about),
-    chosen: question.choices.findIndex(({ words }) => JSON.stringify(words) === JSON.stringify(question.suggested)),
-  }));
-  return [...known, ...found.filter(({ id }) => known.every((each) => each.id !== id))];
+export function withNewQuestions(known: readonly OpenQuestion[], raised: DoubtsView['questions']): readonly OpenQuestion[] {
+  const found = raised.map((question) => ({ ...question, id: JSON.stringify([question.topic, question.about]) }));
+  const kept = known.flatMap((question) => {
+    const again = found.find(({ id }) => id === question.id);
+    const answer = answerOf(question);
+    if (answer === undefined) return again ?? [];
+    return again !== undefined || Object.keys(answer).length > 0 ? question : [];
+  });
+  return [...kept, ...found.filter(({ id }) => kept.every((each) => each.id !== id))];
 }

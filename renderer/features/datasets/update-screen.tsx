@@ -72,7 +72,7 @@ export function UpdateScreen({ datasetId }: { readonly datasetId: string }) {
                   {settings === null && <Notice>{t('update.no-settings')}</Notice>}
                   <InspectedFile
                     key={groupId(group)}
-                    group={settings === null ? { ...group, zone: dataset.zone ?? undefined } : group}
+                    group={group}
                     update={{ dataset, settings: settings ?? undefined, refusals }}
                     onChange={(choices) => setGroup((before) => before && { ...before, ...choices })}
                     onDone={done}

@@ -109,7 +109,7 @@ test('the import uses the sheet, cell range, time column, sensor column and colu
   };
   await openImport();
   await drop(window, dropData, path);
-  await choose(/Sheet$/, 'Pumps');
+  await choose(/Which sheet holds the data/, 'Pumps');
   await window.getByRole('button', { name: 'Import 3 rows' }).waitFor();
   await openTab('How the file was read');
   await window.getByText('Change how the file is read').click();

@@ -14,7 +14,7 @@ test('new files in a watched folder are imported and recorded, but only while th
     writeFileSync(join(watched, name), text);
   write('january.csv');
   const { token } = await chooseFile(app, window, 'data', join(watched, 'january.csv'));
-  const settings = { columns: null, answers: { units: { pressure: { unit: 'bar' } } }, savePreset: { name: 'Pressure' } };
+  const settings = { columns: null, answers: { zone: 'UTC', units: { pressure: { unit: 'bar' } } }, savePreset: { name: 'Pressure' } };
   await ask(window, 'dataset.import', { file: token, name: 'January', pseudonymIndex: 0, ...settings });
 
   await window.evaluate(() => {
@@ -50,9 +50,9 @@ test('new files in a watched folder are imported and recorded, but only while th
   );
 
   write('february.csv', `${february}2026-02-01 00:20,1.7\n`);
-  write('march.csv', 'time,pressure\n2026-03-02 00:00,2.1\n2026-03-02 00:10,Error\n2026-03-02 00:20,2.2\n');
+  write('march.csv', 'time,pressure\n03/04/2026 00:00,2.1\n03/04/2026 00:10,2.2\n');
   await entry('february.csv', 'This file has rows that the dataset "february" has too.');
-  await entry('march.csv', 'Does "Error" stand for a missing number?');
+  await entry('march.csv', 'The file needs your answer');
   expect(await checkWindow(running, 'watched-waiting')).toEqual([]);
   await window.getByRole('navigation').getByRole('link', { name: 'Home' }).click();
   await window.getByText('4 files are not imported.').waitFor();

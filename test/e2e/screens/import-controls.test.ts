@@ -102,7 +102,7 @@ test.each(Object.keys(steps) as LayoutFile[])('%s is imported right', async (nam
   await importButton(screen).click();
   await expect.poll(() => screen.calls('dataset.import')).toHaveLength(1);
   const answers = screen.calls('dataset.import')[0]?.answers;
-  expectRightAnswer(name, await inspectTable(layoutPath(name), {}, { defaultsToUtc: true, ...answers }));
+  expectRightAnswer(name, await inspectTable(layoutPath(name), {}, answers));
 });
 
 function write(name: string, text: string): string {

@@ -5,13 +5,14 @@ import { join } from 'node:path';
 import type { Locator } from '@playwright/test';
 import { afterAll, describe, expect, test } from 'vitest';
 import { AppError, cancelled } from '../../../core/base/app-error.ts';
+import { openDoubts } from '../../../core/dataset/import/doubts.ts';
 import type { Changes } from '../../../core/dataset/table/changes.ts';
 import { viewOfError } from '../../../core/platform/hosting/link.ts';
 import type { TaskView } from '../../../core/platform/operations/shapes.ts';
 import { inspectTable } from '../../../core/platform/tables/import/inspect.ts';
 import { contentView } from '../../../core/trade/datasets/inspection.ts';
 import type { SimilarDataset } from '../../../core/trade/operations/datasets.ts';
-import type { ResponseOf } from '../../../electron/ipc-contract.ts';
+import type { DoubtsView } from '../../../core/trade/operations/doubts.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { failure, fileNamed, pending, type Responses, type Screen, show } from '../kit/recorded.ts';
 import { ids, nowMs, recorded } from '../kit/recording.ts';
@@ -21,7 +22,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const dataset = recorded('owner', 'dataset.get', { datasetId: ids.newDataset });
 const files = new Map<string, FileView>();
 
-function file(name: string, text: string): FileView {
+function file(name: string, text: string | Buffer): FileView {
   const view = { ...fileNamed(name), path: join(folder, name) };
   writeFileSync(view.path, text);
   files.set(view.token, view);
@@ -58,6 +59,7 @@ async function choose(responses: Responses, route = '/datasets/import'): Promise
 
 const imported = (screen: Screen) => screen.calls('dataset.import').map(({ name }) => name);
 const entry = (screen: Screen, name: string) => screen.window.getByRole('listitem').filter({ hasText: name });
+const dateQuestion = 'month first or the day first\\?';
 const heading = (screen: Screen, name: string) => screen.window.getByRole('heading', { name, exact: true }).waitFor();
 
 describe('several files', () => {
@@ -86,6 +88,7 @@ describe('several files', () => {
     const [flow, speed] = screen.calls('dataset.import');
     expect(flow).toMatchObject({ name: 'flow 1', more: [chosen[2]?.token], answers: { zone: '+02:00' } });
     expect([speed?.name, speed?.answers]).toEqual(['speed', {}]);
+    await screen.select(dateQuestion, 'day first');
     await screen.press('Import 2 rows');
     await heading(screen, 'Import boiler.csv');
     expect(screen.calls('dataset.import')[2]).toMatchObject({ name: 'tank', answers: { zone: '+02:00' } });
@@ -177,8 +180,7 @@ describe('several files', () => {
   test('the files and choices survive another screen and the lock', async () => {
     const screen = await choose(responsesFor([file('tank.csv', ambiguous('level')), file('pump.csv', ambiguous('flow'))]));
     await screen.press('Review one by one');
-    await screen.window.getByRole('button', { name: /month first or the day first/ }).click();
-    await screen.window.getByRole('option', { name: 'day first' }).click();
+    await screen.select(dateQuestion, 'day first');
     await screen.type({ 'Name of the dataset': 'North tank', 'Unit of level': 'm' });
     await screen.open('My data');
     await screen.respond({}, { lock: 'locked' });
@@ -202,6 +204,35 @@ describe('several files', () => {
 });
 
 describe('one file', () => {
+  test('is imported only when its question is answered and its loss is ticked', async () => {
+    const text =
+      'time,level,count\n03/04/2026 10:00,1.5,0.5\n03/04/2026 11:00,-9999,4000000000000.5\n03/04/2026 12:00,2.5,2000000000000.5\n';
+    const screen = await choose(responsesFor([file('tank.csv', text)]));
+    const start = screen.button('Import 3 rows');
+    await screen.sees('Answer each question above first.');
+    await screen.sees('1 assumption, which you can change');
+    expect(await start.isDisabled()).toBe(true);
+    await screen.check('import-doubts');
+    await screen.select(dateQuestion, 'month first');
+    await screen.sees('Agree to that above first.');
+    expect(await start.isDisabled()).toBe(true);
+    await screen.window.getByText('Import with these changes').click();
+    await screen.select(dateQuestion, 'day first');
+    await screen.press('Import 3 rows');
+    await screen.sees('“tank” is imported');
+    const { answers, accepted } = screen.calls('dataset.import')[0] ?? {};
+    expect(answers).toMatchObject({ dateOrder: 'day-first' });
+    expect(openDoubts(await inspectTable(join(folder, 'tank.csv'), {}, answers), { accepted, needsZone: true })).toEqual([]);
+  });
+
+  test('needs no answer about its encoding, which the user can change', async () => {
+    const screen = await choose(responsesFor([file('oven.csv', Buffer.from(readings('Wärme (°C)'), 'latin1'))]));
+    await screen.sees('1 assumption, which you can change');
+    await screen.window.getByRole('button', { name: /Wärme.*encoding|encoding.*Wärme/s }).waitFor();
+    await screen.check('import-encoding');
+    expect(await screen.button('Import 2 rows').isDisabled()).toBe(false);
+  });
+
   test('gets the time zone that was last chosen, unless it states its own', async () => {
     const screen = await choose(responsesFor([file('tank.csv', readings('level'))]));
     await screen.select('Times without a zone are in', 'UTC+02:00');
@@ -249,6 +280,7 @@ describe('a new version', () => {
     ],
   };
   const report = { decisions: [], questions: [], losses: [], columns: [] };
+  const doubts = { questions: [], losses: [], lacksZone: false };
   const settings = {
     name: 'Boiler',
     header: ['time', 'heat', 'old'],
@@ -262,7 +294,7 @@ describe('a new version', () => {
     ...responsesFor([file('november.csv', ambiguous('heat'))], { 'november.csv': matches }),
     'dataset.importSettings': stored,
     'dataset.proposeUpdate': { mode: 'add', common: { equal: 0, different: 0 } },
-    'dataset.previewUpdate': { changes: addition, report },
+    'dataset.previewUpdate': { changes: addition, report, doubts },
   });
 
   test('a file that is there already links to its dataset', async () => {
@@ -292,22 +324,31 @@ describe('a new version', () => {
   });
 
   test('adding asks about an overlap, and needs a confirmation if earlier readings change', async () => {
-    const overlap: ResponseOf<'dataset.previewUpdate'>['report']['questions'][number] = {
+    const overlap: DoubtsView['questions'][number] = {
+      topic: ['overlap', 'keep'],
+      needsAnswer: true,
       about: 'The files cover the same time.',
-      choices: ['keep all rows', 'a correction'],
-      suggested: 'keep all rows',
-      answers: [{ overlap: 'keep' }, { overlap: 'correction' }],
+      suggested: 0,
+      choices: [
+        { words: 'keep all rows', answer: { overlap: 'keep' } },
+        { words: 'a correction', answer: { overlap: 'correction' } },
+      ],
     };
     const changes = { ...addition, altersEarlier: true, readings: { added: 720, overlapping: 24, changed: 3, removed: 0 } };
     const screen = await choose(
       {
         ...updating(),
-        'dataset.previewUpdate': ({ answers }) => ({ changes, report: { ...report, questions: answers?.overlap ? [] : [overlap] } }),
+        'dataset.previewUpdate': ({ answers }) => ({
+          changes,
+          report,
+          doubts: { ...doubts, questions: answers?.overlap ? [] : [overlap] },
+        }),
       },
       `${route}/update`,
     );
     const accept = screen.window.getByText('they are right');
     await accept.click();
+    await screen.sees('Answer each question above first.');
     await screen.select('The files cover the same time.', 'a correction');
     await expect.poll(() => screen.calls('dataset.previewUpdate').at(-1)?.answers?.overlap).toBe('correction');
     await screen.sees('Readings: 720 new, 3 changed, 0 removed.');
@@ -335,8 +376,8 @@ describe('a new version', () => {
       'dataset.proposeUpdate': { mode: 'correct', common: { equal: 741, different: 3 } },
       'dataset.previewUpdate': ({ update }) =>
         update.mode === 'replace'
-          ? { changes: changesOf('removed'), report, exclusiveSale: 'running' }
-          : { changes: changesOf('kept'), report },
+          ? { changes: changesOf('removed'), report, doubts, exclusiveSale: 'running' }
+          : { changes: changesOf('kept'), report, doubts },
     };
     const screen = await choose(responses, `${route}/update`);
     await screen.sees('Readings: 0 new, 3 changed, 0 removed.');
@@ -372,7 +413,7 @@ describe('a new version', () => {
 
   test('a file without new readings cannot be added', async () => {
     const changes = { ...addition, after: addition.before, readings: { ...addition.readings, added: 0 } };
-    const screen = await choose({ ...updating(), 'dataset.previewUpdate': { changes, report } }, `${route}/update`);
+    const screen = await choose({ ...updating(), 'dataset.previewUpdate': { changes, report, doubts } }, `${route}/update`);
     await screen.sees('The dataset has all these readings already.');
     expect(await screen.button('Add readings').isDisabled()).toBe(true);
   });
@@ -391,13 +432,14 @@ describe('a new version', () => {
         ...updating(),
         'dataset.importSettings': { ...stored, settings: null, refusals: { add, correct: add, replace: null } },
         'dataset.proposeUpdate': { mode: 'replace', common: { equal: 0, different: 0 } },
-        'dataset.previewUpdate': { changes: { ...addition, altersEarlier: true, removedColumns: ['old'], units }, report },
+        'dataset.previewUpdate': { changes: { ...addition, altersEarlier: true, removedColumns: ['old'], units }, report, doubts },
       },
     });
     await screen.press('Choose files');
     await screen.sees('It lacks its original file.');
     expect(await screen.window.getByRole('radio', { disabled: true }).count()).toBe(2);
-    for (const text of ['were not stored', 'month first or the day first', 'heat: kW → W']) await screen.sees(text);
+    await screen.select(dateQuestion, 'day first');
+    for (const text of ['were not stored', 'heat: kW → W']) await screen.sees(text);
     await screen.window.getByText('they are right').click();
     await screen.press('Replace everything');
     await expect.poll(() => screen.calls('dataset.import')).toMatchObject([{ update: { mode: 'replace' }, columns: [0, 1] }]);
