@@ -48,6 +48,7 @@ import { DeletionDetail } from './deletions.tsx';
 import { MisreadUnits } from './misread-units.tsx';
 import { RemovedReadings } from './removed-readings.tsx';
 import { SellAndShare } from './sell-and-share.tsx';
+import { UnknownZone } from './unknown-zone.tsx';
 
 export function DatasetDetail({ datasetId }: { readonly datasetId: string }) {
   const t = useTexts('datasets');
@@ -91,7 +92,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
     </Stack>
   );
   const versionsTab = { id: 'versions', label: t('tab.versions'), count: versions.length, content: <DatasetVersions dataset={dataset} /> };
-  const isSellNext = isNewest && listed === null && nextAction(dataset) !== 'continue';
+  const isSellNext = isNewest && !dataset.isZoneUnknown && listed === null && nextAction(dataset) !== 'continue';
   return (
     <DetailPane
       wide
@@ -109,7 +110,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
       actions={
         <>
           {isTable(dataset) && !isStandalone && (
-            <SellAndShare dataset={dataset} view={view} sellKind={isSellNext ? 'primary' : 'secondary'} />
+            <SellAndShare dataset={dataset} view={dataset.isZoneUnknown ? null : view} sellKind={isSellNext ? 'primary' : 'secondary'} />
           )}
           <DatasetMenu dataset={dataset} />
         </>
@@ -117,6 +118,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
     >
       <Stack gap={5}>
         <EarlierVersionNotice dataset={dataset} />
+        {dataset.isZoneUnknown && <UnknownZone dataset={dataset} />}
         {state === 'ready' ? <ErrorPanel error={dataset.obstacle} compact /> : <Progress dataset={dataset} publish={publish} />}
         {sealed && <Notice>{t('sealed')}</Notice>}
         {dataset.readableByOperator && (
@@ -191,10 +193,15 @@ function Sale({ dataset, publish, isListed }: Recording & { readonly isListed: b
       </Stack>
       {nextAction(dataset) === 'publish' && !isListed && (
         <Row wrap gap={3}>
-          <Button icon={<Lock />} busy={publish.running} onPress={() => publish.start({ datasetId: dataset.datasetId })}>
+          <Button
+            icon={<Lock />}
+            isDisabled={dataset.isZoneUnknown === true}
+            busy={publish.running}
+            onPress={() => publish.start({ datasetId: dataset.datasetId })}
+          >
             {t('action.publish')}
           </Button>
-          <Text tone="quiet">{t('action.publish-help')}</Text>
+          <Text tone="quiet">{t(dataset.isZoneUnknown ? 'zone.first' : 'action.publish-help')}</Text>
         </Row>
       )}
     </Section>

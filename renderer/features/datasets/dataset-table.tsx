@@ -148,6 +148,7 @@ function NameCell({ dataset, page, requests, findings }: NameCellProps) {
   const notes = [
     ...(number > 1 ? [t('version', { number })] : []),
     ...(misreadUnits.length > 0 ? [ofDatasets('misread.title', { name })] : []),
+    ...(dataset.isZoneUnknown ? [ofDatasets('zone.unknown')] : []),
     ...(requests > 0 ? [t('wanted', { count: requests })] : []),
   ];
   return (

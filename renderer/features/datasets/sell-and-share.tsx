@@ -12,7 +12,7 @@ import type { PartialView, ViewForSale } from '../viewer/viewer.tsx';
 
 interface SellAndShareProps {
   readonly dataset: DatasetView;
-  /** Null if the viewer is closed, or shows everything. */
+  /** Null if the viewer is closed, or shows everything. Also null while the zone is unknown, because setting it moves the times. */
   readonly view: PartialView | null;
   readonly sellKind: ButtonKind;
 }

@@ -6,6 +6,7 @@ import { localeOf } from '../../../electron/language.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { formatCount, KeyValueList, Notice, Stack } from '../../ui/index.ts';
 import { zoneName, zoneOfDataset } from '../parts/part-draft.ts';
+import { useZoneLabel } from '../parts/zone-label.ts';
 import styles from './version-changes.module.css';
 
 type Period = Changes['after']['period'];
@@ -17,6 +18,7 @@ export function VersionChanges({ changes, dataset }: { readonly changes: Changes
   const language = useLanguage();
   const { before, after, readings, addedColumns, removedColumns, units } = changes;
   const zone = zoneOfDataset(dataset);
+  const zoneLabel = useZoneLabel(dataset);
   const times = new Intl.DateTimeFormat(localeOf[language], { dateStyle: 'medium', timeStyle: 'short', timeZone: zoneName(zone) });
   const count = (value: number) => formatCount(value, language);
   const formatPeriod = (period: Period) => (period === null ? '–' : times.formatRange(period.firstMs, period.lastMs));
@@ -28,7 +30,7 @@ export function VersionChanges({ changes, dataset }: { readonly changes: Changes
   const inside = readings.overlapping > 0 && { help: t('update.overlapping', { readings: count(readings.overlapping) }) };
   const items = [
     { label: t('rows'), ...compared(count(before.rows), count(after.rows)) },
-    { label: t('update.period', { zone: zone.place }), ...compared(formatPeriod(before.period), formatPeriod(after.period)) },
+    { label: t('update.period', { zone: zoneLabel }), ...compared(formatPeriod(before.period), formatPeriod(after.period)) },
     { label: t('update.added'), value: count(readings.added), ...inside },
     { label: t('update.changed'), value: count(readings.changed) },
     { label: t('update.removed'), value: count(readings.removed) },

@@ -17,6 +17,7 @@ import { useConsentFacts } from '../authorities/trust.tsx';
 import { DatasetTerms } from '../catalogue/dataset-terms.tsx';
 import { ListingBody } from '../catalogue/listing-body.tsx';
 import { EarlierVersionNotice } from '../datasets/dataset-versions.tsx';
+import { UnknownZone } from '../datasets/unknown-zone.tsx';
 import type { ColumnTests } from '../my-requests/column-tests.ts';
 import { decimalMarkOf } from '../my-requests/decimal-input.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
@@ -41,9 +42,12 @@ export function SellPage({ datasetId }: { readonly datasetId: string }) {
   const found = useCall('dataset.get', { datasetId });
   const suggestion = useCall('listing.suggest', { datasetId });
   const { result, listed } = useOwnListing(datasetId);
-  const form = (dataset: DatasetView) => (
-    <Query result={suggestion}>{(suggested) => <SaleForm dataset={dataset} suggested={suggested} listed={listed} />}</Query>
-  );
+  const form = (dataset: DatasetView) =>
+    dataset.isZoneUnknown ? (
+      <UnknownZone dataset={dataset} />
+    ) : (
+      <Query result={suggestion}>{(suggested) => <SaleForm dataset={dataset} suggested={suggested} listed={listed} />}</Query>
+    );
   return (
     <Page width="wide">
       <PageHeader

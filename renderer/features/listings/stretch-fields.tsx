@@ -20,10 +20,12 @@ export function rangeOf({ from, to }: Stretch, zone = computerZone()) {
 export function StretchFields({
   stretch,
   zone = computerZone(),
+  isZoneUnknown = false,
   onChange,
 }: {
   readonly stretch: Stretch;
   readonly zone?: Zone;
+  readonly isZoneUnknown?: boolean;
   readonly onChange: (changed: Partial<Stretch>) => void;
 }) {
   const t = useTexts('feeds');
@@ -37,7 +39,7 @@ export function StretchFields({
         label={t('dataset.from')}
         value={from}
         onChange={(typed) => onChange({ from: typed })}
-        help={t('dataset.from.help', { zone: zone.place })}
+        help={t(isZoneUnknown ? 'dataset.from.help-as-written' : 'dataset.from.help', { zone: zone.place })}
         problem={problemOf(start, 'day')}
       />
       <TextField

@@ -34,6 +34,7 @@ import {
 } from '../../ui/index.ts';
 import { EarlierVersionNotice } from '../datasets/dataset-versions.tsx';
 import { MisreadUnits } from '../datasets/misread-units.tsx';
+import { UnknownZone } from '../datasets/unknown-zone.tsx';
 import { fixedColumns, PartDialog } from '../parts/part-dialog.tsx';
 import { emptyPartDraft, readPart, typedTime, zoneOfDataset } from '../parts/part-draft.ts';
 import { Obstacle, QueuedNotice } from '../queue/notices.tsx';
@@ -148,6 +149,7 @@ function Trial({ match, onConfirmed, ...asked }: TrialProps) {
   const { datasetId } = match;
   const dataset = useCall('dataset.get', { datasetId });
   const offer = useCall('offer.list', { requestId, datasetId }).data?.items.find((each) => !['none', 'unsold'].includes(each.chainState));
+  if (dataset.data?.isZoneUnknown) return <UnknownZone dataset={dataset.data} />;
   if (offer === undefined)
     return <Query result={dataset}>{(loaded) => <PartTrial {...asked} match={match} onConfirmed={onConfirmed} dataset={loaded} />}</Query>;
   return (

@@ -12,6 +12,7 @@ import { formatCount, type KeyValue, KeyValueList, LinesNotice, Stack } from '..
 import { WideTable } from '../datasets/wide-table.tsx';
 import { zoneName, zoneOfDataset } from './part-draft.ts';
 import styles from './parts.module.css';
+import { useZoneLabel } from './zone-label.ts';
 
 /**
  * At most this many column names are listed, so that they do not crowd out the other facts. The table of the first rows has all columns.
@@ -32,6 +33,7 @@ export function Contents({
   const t = useTexts('parts');
   const language = useLanguage();
   const zone = zoneOfDataset(source);
+  const zoneLabel = useZoneLabel(source);
   const times = new Intl.DateTimeFormat(localeOf[language], { dateStyle: 'medium', timeStyle: 'short', timeZone: zoneName(zone) });
   const names = columns.map(({ name, unit }) => columnName({ title: name, unit }));
   const share = (some: number, all: number) => t('share', { some: formatCount(some, language), all: formatCount(all, language) });
@@ -41,9 +43,7 @@ export function Contents({
       <KeyValueList
         items={[
           { label: t('columns'), value: `${share(columns.length, source.columns.length)}: ${listed}` },
-          ...(period === null
-            ? []
-            : [{ label: t('period'), value: `${times.formatRange(period.firstMs, period.lastMs)} (${zone.place})` }]),
+          ...(period === null ? [] : [{ label: t('period'), value: `${times.formatRange(period.firstMs, period.lastMs)} (${zoneLabel})` }]),
           { label: t('rows'), value: share(rows, source.rows) },
           ...more,
         ]}

@@ -12,6 +12,7 @@ import { Button, Hint, PeriodChart, Query, Select, Skeleton, TextField, useSettl
 import { useReadings } from '../viewer/use-readings.ts';
 import { draggedPeriod, type PartDraft, type PartReading, zoneName, zoneOfDataset } from './part-draft.ts';
 import styles from './parts.module.css';
+import { useZoneLabel } from './zone-label.ts';
 
 const intervalsMs = [1, 10, 60, 300, 600, 900, 1800, 3600, 6 * 3600].map((seconds) => seconds * 1000).concat(DAY_MS);
 const BUCKETS = 600;
@@ -33,6 +34,7 @@ export function PeriodPicker(props: PickerProps) {
   const { dataset, drawn, draft, reading, onChange } = props;
   const t = useTexts('parts');
   const language = useLanguage();
+  const zoneLabel = useZoneLabel(dataset);
   const field = (name: 'from' | 'before') => {
     const found = reading.problems[name];
     const spellings = new Intl.ListFormat(language, { type: 'disjunction' }).format(found?.suggestions ?? []);
@@ -50,7 +52,7 @@ export function PeriodPicker(props: PickerProps) {
     <fieldset className={styles.picker}>
       <legend className={styles.legend}>{t('period')}</legend>
       {drawn !== undefined && <Readings {...props} drawn={drawn} />}
-      <Hint>{t('period.help', { zone: zoneOfDataset(dataset).place })}</Hint>
+      <Hint>{t('period.help', { zone: zoneLabel })}</Hint>
       <div className={styles.fields}>
         {field('from')}
         {field('before')}

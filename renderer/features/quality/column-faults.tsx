@@ -50,7 +50,7 @@ export function ColumnFaults({ outline, column, rows, ...named }: FaultsProps) {
       </Row>
       <ErrorPanel error={view.failed?.error} compact onRetry={() => void view.failed?.refetch()} />
       {view.readings?.isComplete === false && <ProgressBar label={ofViewer('preparing')} value={view.readings.progress} />}
-      <Charts view={view} heading={`${format.range(view.range)}${outline.axis === 'time' ? ` (${view.zone.place})` : ''}`} />
+      <Charts view={view} heading={`${format.range(view.range)}${outline.axis === 'time' ? ` (${view.zoneLabel})` : ''}`} />
       {faults.length > 0 && (
         <ul data-scrolls aria-label={t('faults')} className={styles.faults}>
           {faults.map((fault) => (

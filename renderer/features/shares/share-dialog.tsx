@@ -34,6 +34,7 @@ import {
   useSettled,
 } from '../../ui/index.ts';
 import { reveal } from '../catalogue/decision-dialog.tsx';
+import { UnknownZone } from '../datasets/unknown-zone.tsx';
 import { type ColumnDraft, columnChoiceOf } from '../feeds/feed-draft.ts';
 import { feedRowsMs, PeriodField, RowFields, type Rows } from '../feeds/feed-settings.tsx';
 import { SeriesPicker } from '../feeds/series-picker.tsx';
@@ -81,6 +82,12 @@ export function ShareDataset({ dataset, columns, ...opened }: Opened & { readonl
   const [title, setTitle] = useField('share.title', '');
   const [original, setOriginal] = useState(false);
   const [ranges, setRanges] = useState(false);
+  if (dataset.isZoneUnknown)
+    return (
+      <Dialog isOpen onClose={opened.onClose} title={t('share')}>
+        <UnknownZone dataset={dataset} />
+      </Dialog>
+    );
   return (
     <ShareDialog
       {...opened}

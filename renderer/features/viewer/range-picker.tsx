@@ -29,7 +29,7 @@ export function RangePicker({ view }: { readonly view: View }) {
   }));
   items.push({ id: 'typed', label: t('range.type'), onAction: () => setTyping(true) });
   const otherZone = isLocalTime ? zoneOfDataset(outline).place : localZone();
-  if (otherZone !== view.zone.place)
+  if (!view.isZoneUnknown && otherZone !== view.zone.place)
     items.push({ id: 'zone', label: t('range.zone', { zone: otherZone }), onAction: () => change({ isLocalTime: !isLocalTime }) });
   return (
     <Row wrap gap={1}>
@@ -61,7 +61,7 @@ export function RangePicker({ view }: { readonly view: View }) {
   );
 }
 
-function RangeDialog({ view: { range, zone, change }, onClose }: { readonly view: View; readonly onClose: () => void }) {
+function RangeDialog({ view: { range, zone, isZoneUnknown, change }, onClose }: { readonly view: View; readonly onClose: () => void }) {
   const t = useTexts('viewer');
   const language = useLanguage();
   const [stretch, setStretch] = useState({ from: typedTime(range.from, zone, language), to: typedTime(range.to, zone, language) });
@@ -70,7 +70,12 @@ function RangeDialog({ view: { range, zone, change }, onClose }: { readonly view
   return (
     <DecisionDialog title={t('range')} confirmLabel={t('show')} onConfirm={show} onClose={onClose}>
       <Fields>
-        <StretchFields stretch={stretch} zone={zone} onChange={(changed) => setStretch({ ...stretch, ...changed })} />
+        <StretchFields
+          stretch={stretch}
+          zone={zone}
+          isZoneUnknown={isZoneUnknown}
+          onChange={(changed) => setStretch({ ...stretch, ...changed })}
+        />
       </Fields>
     </DecisionDialog>
   );

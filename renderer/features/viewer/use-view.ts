@@ -7,6 +7,7 @@
 import { useQueries, useQueryClient } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 import { DAY_MS } from '../../../core/base/durations.ts';
+import { UNKNOWN_ZONE } from '../../../core/dataset/table/exported.ts';
 import { SERIES_READ_MAX, type ViewerOutline, type ViewerSeries, type ViewerSubject } from '../../../core/platform/operations/viewer.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -14,6 +15,7 @@ import { columnName } from '../../model/column-name.ts';
 import { useDistinctNames } from '../../ui/index.ts';
 import { localZone } from '../listings/typed.ts';
 import { zoneOfDataset } from '../parts/part-draft.ts';
+import { useZoneLabel } from '../parts/zone-label.ts';
 import type { AskedRange } from '../received/asked-range.ts';
 import { firstIds, isLive, keyOf, type Line, type NamedSubject, type Selection, strokeOf } from './lines.ts';
 import { namedRanges, overlaps, type Range, type RangeChoice, shifted, union } from './ranges.ts';
@@ -112,7 +114,10 @@ export function useView(
   const periodRanges = recent.map(({ startMs, endMs }) => ({ from: startMs, to: endMs }));
   const ranges = [...selections.flatMap((each) => (each.extent ? shifted(each.extent, each.shift) : [])), ...periodRanges];
   const extent = ranges.length > 0 ? union(ranges) : { from: nowMs - DAY_MS, to: nowMs };
-  const zone = zoneOfDataset({ zone: choices.isLocalTime ? localZone() : outline.zone });
+  const isZoneUnknown = outline.zone === UNKNOWN_ZONE;
+  const zoned = { zone: choices.isLocalTime && !isZoneUnknown ? localZone() : outline.zone, isZoneUnknown };
+  const zone = zoneOfDataset(zoned);
+  const zoneLabel = useZoneLabel(zoned);
   const context = { extent, recent: recent.length === 0 ? null : union(periodRanges), nowMs, zone };
   const range = typeof choice === 'string' ? namedRanges[choice](context) : choice;
 
@@ -164,6 +169,8 @@ export function useView(
   return {
     ...choices,
     ...context,
+    zoneLabel,
+    isZoneUnknown,
     outline,
     isFleet,
     own,

@@ -88,7 +88,7 @@ function OpenViewer({
   const [dialog, setDialog] = useState<'series' | 'compare' | 'sell' | 'share' | null>(null);
   const [tab, setTab] = useState('statistics');
   const close = () => setDialog(null);
-  const rangeText = `${useViewFormat(view).range(range)}${outline.axis === 'time' ? ` (${view.zone.place})` : ''}`;
+  const rangeText = `${useViewFormat(view).range(range)}${outline.axis === 'time' ? ` (${view.zoneLabel})` : ''}`;
   const heading = view.isFleet && lines[0] ? `${columnName(lines[0])} · ${rangeText}` : rangeText;
   const exporting = useExport(view, element, heading);
   const numbers = own.all.filter(({ kind }) => kind === 'number').length;
