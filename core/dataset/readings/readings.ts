@@ -132,6 +132,8 @@ export type SetAside =
   | 'large-message'
   | 'unclear-time'
   | 'unclear-sensor'
+  | 'unclear-id'
+  | 'kept-too-long'
   | 'interleaved'
   | 'unclear-quality'
   | 'unclear-number'
@@ -139,7 +141,8 @@ export type SetAside =
   | 'same-time'
   | 'same-stretch'
   | 'unclear-column'
-  | 'unclear-file'
+  | 'changed-file'
+  | 'changed-row'
   | 'stored-bad'
   | 'long-list'
   | 'no-rate'
@@ -170,11 +173,8 @@ export interface ReadingSink {
   /** Reports that the cause of an earlier problem has gone. */
   resolve?(reason: SetAside, series: string): void;
   known?(name: string): (Series & SeriesName) | undefined;
-  /**
-   * Whether doubtful readings of this series are stored with a warning, instead of being set aside.
-   * That applies to a series that an earlier version of Vouchsafe began, until its owner splits it by sensor.
-   */
-  keeps?(name: string): boolean;
+  /** Whether the series was stored without a record of its sensor. */
+  isUnclaimed?(name: string): boolean;
   /** Whether the owner has answered that the series mixes several sensors. */
   isSplit?(name: string): boolean;
   /**
@@ -182,11 +182,8 @@ export interface ReadingSink {
    * The settings of the sale remember the origin even if the journal, which is not backed up, is lost.
    */
   soldOrigin?(name: string): string | undefined;
-  /**
-   * Returns whether an element of this JSON array is already a series of its own.
-   * `sold` means that the owner sells such a series, and `stored` that a source from an earlier version of Vouchsafe stores one.
-   */
-  positionsOf?(list: string): 'sold' | 'stored' | undefined;
+  /** Whether the owner sells an element of this JSON array as a series of its own. */
+  hasSoldPosition?(list: string): boolean;
 }
 
 /** A sink that also accepts held values. A batch of journal writes implements it. */
@@ -222,5 +219,10 @@ export function textOfReading(value: ReadingValue): string {
 
 /** Returns whether a problem with this code delays a file's import until the owner answers. The file's readings are not lost. */
 export function holdsFileBack(code: string): boolean {
-  return code === 'same-stretch' || code === 'unclear-column';
+  return code === 'same-stretch' || code === 'unclear-column' || code === 'changed-file';
+}
+
+/** Returns whether an MQTT source keeps a message with this problem, and reads it again once its sensor is clear. */
+export function keepsMessage(code: string): boolean {
+  return code === 'unclear-sensor' || code === 'unclear-id';
 }

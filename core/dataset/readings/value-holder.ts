@@ -40,9 +40,9 @@ export class ValueHolder {
       doubt: (reason, about) => sink.doubt?.(reason, about),
       resolve: (reason, series) => sink.resolve?.(reason, series),
       known: (name) => sink.known?.(name),
-      keeps: (name) => sink.keeps?.(name) ?? false,
+      isUnclaimed: (name) => sink.isUnclaimed?.(name) ?? false,
       soldOrigin: (name) => sink.soldOrigin?.(name),
-      positionsOf: (list) => sink.positionsOf?.(list),
+      hasSoldPosition: (list) => sink.hasSoldPosition?.(list) ?? false,
       isSplit: (name) => sink.isSplit?.(name) ?? false,
       add: (series, ms, ns, value) => {
         const hold = sink.add(series, ms, ns, value) ? this.#holdOf(series) : undefined;

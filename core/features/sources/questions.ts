@@ -8,7 +8,7 @@ import { AppError } from '../../base/app-error.ts';
 import { DAY_MS } from '../../base/durations.ts';
 import { listed, say, sentenceOf } from '../../base/sentence.ts';
 import { listsAbove } from '../../dataset/readings/messages/lists.ts';
-import { holdsFileBack } from '../../dataset/readings/readings.ts';
+import { holdsFileBack, keepsMessage } from '../../dataset/readings/readings.ts';
 import type { JournalContents } from './journal/journal-reader.ts';
 import type { Problem } from './journal/problems.ts';
 import { reasons } from './journal/set-aside.ts';
@@ -29,9 +29,10 @@ export function problemsOf(source: StoredSource, contents: JournalContents, nowM
   const newestMs = new Map(contents.series.map(({ name, lastMs }) => [name, lastMs]));
   const sold = new Set(soldOf(source).map(({ series }) => series));
   const views = contents.problems
-    .filter(({ count }) => count > 0)
-    // Hide the problem of a file that was held back and has since been read, because nothing was lost.
-    .filter(({ code, isResolved, isStored }) => !holdsFileBack(code) || isStored || !isResolved)
+    // A journal may hold problems for a reason that this release does not have.
+    .filter(({ code, count }) => count > 0 && code in reasons)
+    // Hide the problem of a file or message that was held back and has since been read, because nothing was lost.
+    .filter(({ code, isResolved, isStored }) => !(holdsFileBack(code) || keepsMessage(code)) || isStored || !isResolved)
     .map((problem) => {
       const { isResolved, affects: _, ...shown } = problem;
       const { why } = reasons[problem.code];
@@ -68,8 +69,8 @@ function affectedFeeds({ uses }: StoredSource, { code, series: subject, affects 
  * Whether a problem is worth asking the owner about.
  * A broker often carries pictures and other unrelated messages, so unreadable messages count only while no readings arrive.
  */
-function isQuestion({ code, isStored, lastMs }: Problem, { lastArrivalMs }: JournalContents): boolean {
-  if (isStored || !reasons[code].isQuiet) return true;
+function isQuestion({ code, lastMs }: Problem, { lastArrivalMs }: JournalContents): boolean {
+  if (!reasons[code].isQuiet) return true;
   return (code === 'bad-message' || code === 'unreadable') && lastMs - (lastArrivalMs ?? 0) >= UNREAD_MS;
 }
 
@@ -87,29 +88,13 @@ type Remedy = Pick<ProblemView, 'step' | 'action'>;
  * `isSold` says whether a feed uses an affected series.
  */
 function remedyFor({ kind, address, machine }: StoredSource, { code, isStored }: Problem, isSold: boolean, origin = ''): Remedy {
-  const { step, isQuiet, action = null } = reasons[code];
+  const { step, action = null } = reasons[code];
   if (isStored && code === 'unclear-sensor') {
     const split = isSold
       ? say`If the values come from one sensor, keep the series. Otherwise split it into one series for each sensor, and then choose which sensor continues the series in your feed.`
       : say`Keep the series if it is one sensor. Otherwise split it.`;
     return { step: split, action: 'answer' };
   }
-  if (isStored && isSold && holdsFileBack(code))
-    return {
-      step: listed(
-        [step, say`After a split, the mixed series get no more readings. If a feed uses one of them, choose which sensor continues it.`],
-        ' ',
-      ),
-      action,
-    };
-  if (isStored && isQuiet)
-    return {
-      step: say`Keep the series as it is, or split it. After a split, its values are read in the same way as in a newly added source.`,
-      action: 'answer',
-    };
-
-  if (code === 'unclear-quality' && kind === 'folder')
-    return { step: say`Import one of the files by hand, say which codes are good, and save a preset.`, action: null };
   if (code === 'unclear-quality' && machine !== undefined && origin.startsWith('spBv1.0/'))
     return {
       step: say`Ask the plant's administrator what the code means. If the readings are right, keep the series as it is.`,
@@ -130,11 +115,11 @@ function remedyFor({ kind, address, machine }: StoredSource, { code, isStored }:
 }
 
 export function questionError({ code, series, why, example, isStored, step }: ProblemView): AppError {
-  const unstored = holdsFileBack(code)
-    ? say`This file is not read until you decide. All other files are read.`
-    : say`These readings are not stored. All others are.`;
+  let consequence = say`These readings are not stored. All others are.`;
+  if (isStored) consequence = say`The readings are stored, but may be wrong or incomplete.`;
+  else if (holdsFileBack(code)) consequence = say`This file is not read until you decide. All other files are read.`;
+  else if (keepsMessage(code)) consequence = say`These messages are kept, and stored after your answer. All others are stored now.`;
   const what = series === null ? why : say`Check "${series}". ${sentenceOf(why)}`;
-  const consequence = isStored ? say`The readings are stored, but may be wrong or incomplete.` : unstored;
   return new AppError('SOURCE_QUESTION', { what, consequence, remedy: step }, { data: { problem: code, series, example } });
 }
 

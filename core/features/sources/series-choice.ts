@@ -21,7 +21,7 @@ import { type Answer, NUMBERS_EPOCH, type SoldSeries } from './journal/series-re
 import type { ProblemView } from './operations/sources.ts';
 import { type StoredSource, soldOf } from './stored-sources.ts';
 
-export type SoldColumn = Omit<SoldSeries, 'statedUnit' | 'isLegacy' | 'origin'>;
+export type SoldColumn = Omit<SoldSeries, 'statedUnit' | 'origin'>;
 
 /**
  * Records which series a feed sells. Each column keeps the unit that the journal first had for its series.
@@ -36,14 +36,12 @@ export function withUse(
   feedName?: string,
 ): StoredSource {
   const before = source.uses.find((use) => use.feed === feed);
-  const isLegacyFeed = before !== undefined && before.sold === undefined;
   const earlier = new Map(before?.sold?.map((column) => [column.series, column]));
   const units = new Map(contents.series.map(({ name, unit }) => [name, unit]));
   const sold = columns.map(({ series, title, kind, unit }) => {
     const statedUnit = earlier.get(series)?.statedUnit ?? units.get(series) ?? null;
-    const isLegacy = earlier.get(series)?.isLegacy ?? (units.has(series) ? contents.legacy.has(series) : isLegacyFeed);
     const origin = contents.origins.get(series) ?? earlier.get(series)?.origin;
-    return { series, title, kind, unit, statedUnit, isLegacy, ...(origin !== undefined && { origin }) };
+    return { series, title, kind, unit, statedUnit, ...(origin !== undefined && { origin }) };
   });
   const use = { feed, ...(feedName !== undefined && { name: feedName }), cursor, sold };
   return isDeepStrictEqual(use, before) ? source : { ...source, uses: [...source.uses.filter((each) => each !== before), use] };

@@ -58,7 +58,7 @@ export async function newSource(documents: Documents, request: RequestOf<'source
   const machine = found.explore ? await mergeMachineSettings({ kind, address, access: {} }, address, choice, connections) : undefined;
   const { token, tokenHash } = await newToken(kind);
   const id = randomBytes(8).toString('hex');
-  const source: StoredSource = { name, id, key: randomKey(), kind, address, tokenHash, keepDays, keepBytes, uses: [], revision: 1 };
+  const source: StoredSource = { name, id, key: randomKey(), kind, address, tokenHash, keepDays, keepBytes, uses: [] };
   if (tls) source.tls = tls;
   if (machine) source.machine = machine;
   if (preset !== undefined) source.preset = preset;

@@ -312,7 +312,6 @@ export class Sources implements Feature<OperationNames> {
     const series = {
       isMachine: machine !== undefined,
       isFolder: source.kind === 'folder',
-      isOlder: !source.revision,
       sold: soldOf(source),
       resets,
       continued,

@@ -48,17 +48,17 @@ export type StoredMachine = z.infer<typeof storedMachine>;
  * A series (one sensor's readings) that a feed sells or shares with other members. journal/series-register.ts explains this, and
  * the fields `resets`, `continued` and `answers` below.
  */
-const soldSeries = z.strictObject({
+const soldSeries = z.object({
   series: z.string(),
   title: z.string(),
   kind: z.enum(['number', 'text']),
   unit: z.string(),
   statedUnit: z.string().nullable(),
-  isLegacy: z.boolean(),
   origin: z.string().optional(),
 });
 
-const storedSource = z.strictObject({
+/** This schema and `soldSeries` are not strict, because stored sources may have fields that nothing reads. */
+const storedSource = z.object({
   name: z.string(),
   /** The name of the journal's folder. */
   id: z.string().regex(/^[0-9a-f]{16}$/),
@@ -69,8 +69,6 @@ const storedSource = z.strictObject({
   machine: storedMachine.optional(),
   /** The rules for reading incoming data, if this source listens on a port. Brokers and servers have theirs in `machine`. */
   rules: z.array(rule).optional(),
-  /** Missing if Vouchsafe 0.2.0 or earlier made the source. */
-  revision: z.literal(1).optional(),
   tokenHash: z.string().nullable(),
   preset: z.string().optional(),
   /** Null if the readings have no age limit. */

@@ -29,7 +29,7 @@ const documentPath = 'network\\.json|documents/[a-z0-9][a-z0-9-]{0,99}';
  */
 const folderFile = '(?:dataset\\.json|original|column-(?:0|[1-9][0-9]{0,3})|table\\.json|table)';
 /** Matches a source's readings, their summaries, and the files in which the source notes its progress. */
-const journalPath = 'journals/[0-9a-f]{16}/(?:[0-9]{1,10}\\.(?:readings|summary)|files|variables|spool)';
+const journalPath = 'journals/[0-9a-f]{16}/(?:[0-9]{1,10}\\.(?:readings|summary)|files|variables|spool|kept)';
 const ciphertextPath = 'ciphertexts/[0-9a-f]{64}';
 /**
  * The backup of an app profile's delegate, which is a second home without the recovery phrase.

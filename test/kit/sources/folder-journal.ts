@@ -39,7 +39,8 @@ export function folderJournal(given: readonly Preset[] = []) {
   };
   const markOf = (name: string, text: string) => {
     const { size, mtimeMs } = statSync(join(address, name));
-    return { version: `${size} ${mtimeMs}`, length: size, sha256: hash('sha256', text), line: text.split('\n').length - 1 };
+    const lines = Buffer.from(text.slice(0, text.lastIndexOf('\n') + 1));
+    return { version: `${size} ${mtimeMs}`, length: lines.length, sha256: hash('sha256', lines), line: text.split('\n').length - 1 };
   };
   /** Appends to the files, and starts the source again for two looks. An archive needs both. */
   const add = async (files: Parameters<typeof append>[0] = {}) => {
@@ -71,6 +72,12 @@ export function folderJournal(given: readonly Preset[] = []) {
   };
   return {
     add,
+    /** Like `add`, but the files have just changed, so they are not finished. */
+    addNow(files: Parameters<typeof append>[0]) {
+      append(files);
+      for (const name of Object.keys(files)) utimesSync(join(address, name), new Date(), new Date());
+      return add();
+    },
     remove: (name: string) => rmSync(join(address, name)),
     /** Starts the source once while its folder is an empty mount point. */
     async startUnmounted() {

@@ -10,6 +10,7 @@ import type { ChangeSink, Message, Rule } from '../machine-readings.ts';
 import type { SeriesName } from '../readings.ts';
 import { bodyOf, isNoise } from './devices.ts';
 import { contextOf, type Memory, MessageReadings } from './found.ts';
+import { Ids } from './ids.ts';
 import { Interleaving } from './interleaving.ts';
 import { type Job, JsonValues } from './json.ts';
 import { Levels } from './levels.ts';
@@ -43,6 +44,7 @@ export interface DecoderOptions extends SensorOptions {
   readonly timeField?: string | null | undefined;
   readonly rules?: readonly Rule[] | undefined;
   readonly sparkplug?: SparkplugNodes;
+  readonly ids?: Ids;
 }
 
 interface Topic extends Pick<Job, 'rule' | 'isByArrival'> {
@@ -66,6 +68,7 @@ export class MessageDecoder {
   readonly #isBrowsing: boolean;
   readonly #timeField: string | undefined;
   readonly #sparkplug: SparkplugNodes;
+  readonly #ids: Ids;
   /** How many messages each topic has had in the millisecond `#arrivalMs`. */
   readonly #arrivals = new Map<string, number>();
   #arrivalMs = 0;
@@ -74,6 +77,7 @@ export class MessageDecoder {
     this.#timeField = options.timeField ?? undefined;
     this.#rules = options.rules ?? [];
     this.#sparkplug = options.sparkplug ?? new SparkplugNodes();
+    this.#ids = options.ids ?? new Ids();
     this.#memory = { sensors: new Sensors(options), texts: new Texts(), levels: new Levels(), interleaving: new Interleaving() };
     this.#pickedLists = new Set(options.picks?.flatMap(listsAbove));
     this.#pickedStarts = new Set(options.picks?.flatMap((pick) => startsOf(pick, /[. ]|$/g)));
@@ -81,11 +85,11 @@ export class MessageDecoder {
   }
 
   /** Passes the message's readings to the sink. A message or value that cannot be read is reported through `sink.setAside`. */
-  decode(message: Message, sink: ChangeSink): void {
+  decode(message: Message, sink: ChangeSink, arrival = this.arrivalOf(message)): void {
     try {
-      if (isSparkplug(message.topic)) this.#sparkplug.decode(message, this.#arrivalOf(message), sink);
+      if (isSparkplug(message.topic)) this.#sparkplug.decode(message, arrival, sink);
       // Ignore an empty message, which in MQTT only deletes a retained message.
-      else if (message.payload.length > 0) this.#read(message, sink)?.giveTo(sink, this.#memory);
+      else if (message.payload.length > 0) this.#read(message, arrival, sink)?.giveTo(sink, this.#memory);
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       sink.setAside(error.reason, { series: message.topic, example: utf8.decode(message.payload.subarray(0, EXAMPLE_LENGTH_MAX)) });
@@ -130,7 +134,7 @@ export class MessageDecoder {
     }
   }
 
-  #read(message: Message, sink: ChangeSink): MessageReadings | null {
+  #read(message: Message, arrival: When, sink: ChangeSink): MessageReadings | null {
     const { topic, arrivalMs } = message;
     const { series, rule, isByArrival, isNoise, isHex } = this.#topics.get(topic) ?? this.#topics.set(topic, this.#topicOf(topic));
     if (isNoise) return null;
@@ -145,10 +149,11 @@ export class MessageDecoder {
       isByArrival,
       names: this.#names,
       sensors: this.#memory.sensors,
+      ids: this.#ids,
+      isBrowsing: this.#isBrowsing,
       qualities: this.#qualities,
       needOf,
     };
-    const arrival = this.#arrivalOf(message);
     const json = JSON_START.test(text) ? parseJson(text) : text;
     if (typeof json === 'string') {
       if (CONTROL_CHARACTER.test(json)) throw new Refusal('bad-message');
@@ -165,7 +170,8 @@ export class MessageDecoder {
   #needOf(list: string, length: number, sink: ChangeSink): ReturnType<Job['needOf']> {
     if (this.#isBrowsing) return length <= BROWSED_POSITIONS_MAX ? 'stored' : undefined;
     if (this.#pickedLists.has(list)) return 'picked';
-    return this.#pickedStarts.size === 0 || this.#pickedStarts.has(list) ? sink.positionsOf?.(list) : 'nothing';
+    if (this.#pickedStarts.size > 0 && !this.#pickedStarts.has(list)) return 'nothing';
+    return sink.hasSoldPosition?.(list) ? 'sold' : undefined;
   }
 
   #topicOf(topic: string): Topic {
@@ -183,7 +189,7 @@ export class MessageDecoder {
    * Returns a message's arrival time. Messages that arrive on one topic in the same millisecond are placed a microsecond apart, because
    * only the last reading for each time would be kept.
    */
-  #arrivalOf({ topic, arrivalMs, isRetained, isLate }: Message): When {
+  arrivalOf({ topic, arrivalMs, isRetained, isLate }: Message): When {
     if (isRetained) return 'retained';
     if (isLate) return 'late';
     const ms = Math.floor(arrivalMs);

@@ -19,7 +19,7 @@ const SAMPLES_MAX = 200_000;
 const REPLACEMENT_CHARACTER = '\ufffd';
 
 interface Doubt {
-  readonly reason: 'unclear-time' | 'unclear-sensor';
+  readonly reason: 'unclear-time' | 'unclear-sensor' | 'unclear-id';
   readonly example: string;
 }
 
@@ -35,7 +35,7 @@ export interface Context {
   slot: Slot | null;
   /**
    * Set for a value in a list entry that has its own time. Such entries normally share one series.
-   * But an earlier version of Vouchsafe may have stored a series for each list position, and this field lets us continue it.
+   * But a journal may already have a series for each list position, and this field lets us continue it.
    */
   row: Slot | null;
   doubts: readonly Doubt[];
@@ -170,37 +170,25 @@ export class MessageReadings {
   #attribute(reading: Reading, sink: ReadingSink, sensors: Sensors): boolean {
     const { slot, row, identity, doubts } = reading.context;
     const positional = row === null ? null : moved(reading.series, row.list, row.entry);
-    const plain = positional !== null && sink.keeps?.(positional.name) ? positional : reading.series;
+    const plain = positional !== null && sink.isUnclaimed?.(positional.name) ? positional : reading.series;
     const { series, question } = sensors.attribute(plain, slot, identity, reading.time, sink);
     reading.series = series;
-    if (question !== null && !this.#isKept('unclear-sensor', series, question, sink)) return false;
-    for (const { reason, example } of doubts) if (!this.#isKept(reason, series, example, sink)) return false;
-    return true;
+    const problems: readonly Doubt[] = question === null ? doubts : [{ reason: 'unclear-sensor', example: question }];
+    for (const { reason, example } of problems) this.#note(reason, series, example);
+    return problems.length === 0;
   }
 
   #convert(reading: Reading, sink: ReadingSink, texts: Texts): boolean {
     if (reading.kind === undefined) return true;
     const text = reading.value as string;
     const { series, value, isUnclear } = texts.read(reading.series, text, reading.kind, sink);
-    if (isUnclear && !this.#isKept('unclear-number', series, text, sink)) return false;
-    if (value === null || (typeof value === 'number' && !Number.isFinite(value))) {
-      this.#note('no-value', series, text);
+    if (isUnclear || value === null || (typeof value === 'number' && !Number.isFinite(value))) {
+      this.#note(isUnclear ? 'unclear-number' : 'no-value', series, text);
       return false;
     }
     reading.series = series;
     reading.value = value;
     return true;
-  }
-
-  /**
-   * Reports a doubtful reading to the owner, and returns whether to store it anyway. It is stored only if an earlier version of Vouchsafe
-   * began its series, so that an update does not interrupt that series before the owner answers. Any other doubtful reading is set aside.
-   */
-  #isKept(reason: SetAside, series: SeriesName, example: string, sink: ReadingSink): boolean {
-    const isKept = sink.keeps?.(series.name) === true;
-    if (isKept) sink.doubt?.(reason, { series: series.name, example });
-    else this.#note(reason, series, example);
-    return isKept;
   }
 
   /** Sets aside values that disagree about one series and time. They may belong to different sensors, so none of them wins. */

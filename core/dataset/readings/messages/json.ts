@@ -9,6 +9,7 @@ import type { SeriesName } from '../readings.ts';
 import type { Body } from './devices.ts';
 import { Fields } from './fields.ts';
 import { addDoubt, type Context, contextOf, type MessageReadings, setTime } from './found.ts';
+import type { Ids } from './ids.ts';
 import { hasReadingId, hasTaggedValues, isLabelValue, type Label, labelOf, labelsIn, namesSensor, type Placement } from './labels.ts';
 import { type Around, entriesOf, isLong, rateOf, timeOfSample } from './lists.ts';
 import { detailsIn, isAboveDoubt, type QualityContext, readQuality } from './marks.ts';
@@ -45,9 +46,12 @@ export interface Job extends QualityContext {
   readonly isByArrival: boolean;
   readonly names: Names;
   readonly sensors: Sensors;
+  readonly ids: Ids;
+  /** While the owner browses, values are shown although their id is unclear. */
+  readonly isBrowsing: boolean;
   /**
    * Returns how the elements of a long list are already used as series, regardless of the rule. `picked`: the owner chose to record one.
-   * `sold`: the owner sells one. `stored`: they are already stored or shown. `nothing`: the owner chose only other series.
+   * `sold`: the owner sells one. `stored`: they are shown. `nothing`: the owner chose only other series.
    */
   needOf(list: string, length: number): 'nothing' | 'picked' | 'sold' | 'stored' | undefined;
 }
@@ -335,9 +339,14 @@ export class JsonValues {
       this.#checksum ??= checksumOf(this.#job.text);
       return this.#checksum;
     };
-    for (const label of labels) {
-      if (label.strength !== 'counter' || !this.#job.sensors.takesTurns(series.origin + context.identity.key, label, checksum)) continue;
-      addDoubt(context, 'unclear-sensor', exampleOf(label.path, label.value));
+    const sensor = series.origin + context.identity.key;
+    for (const label of labels.filter(({ strength }) => strength === 'counter')) {
+      const { ids, sensors, arrivalMs, isBrowsing } = this.#job;
+      const verdict = ids.judge(`${sensor}\n${label.path}`, label.value, arrivalMs, checksum);
+      // The first id becomes part of the series' claim, so its sensor keeps that series if a rule names the field.
+      if (verdict === 'first') context.identity = sensors.identityAt(series, [...context.identity.labels, label], outer.isChosen);
+      else if (verdict === 'suspect') addDoubt(context, 'unclear-sensor', exampleOf(label.path, label.value));
+      else if (verdict === 'unclear' && !isBrowsing) addDoubt(context, 'unclear-id', exampleOf(label.path, label.value));
     }
     return added;
   }

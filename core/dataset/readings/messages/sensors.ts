@@ -18,8 +18,6 @@ import { NAME_LENGTH_MAX, seriesBelow, shortened } from './values.ts';
  */
 export const SEPARATOR = '\t';
 const POSITIONS_MAX = 64;
-/** An id field with more different values than this is taken for a message counter. */
-const IDS_MAX = 200;
 
 /** The labels that apply to a value. */
 export interface Identity {
@@ -74,20 +72,12 @@ interface Claim {
   isShared: boolean;
 }
 
-interface Ids {
-  /** The checksum of the first message with each id. Null once the field has turned out to be a message counter. */
-  seen: Map<string, number> | null;
-  latest: string;
-  isNoCounter: boolean;
-}
-
 export class Sensors {
   readonly #picks: ReadonlySet<string>;
   readonly #isBrowsing: boolean;
   readonly #claims = new BoundedMap<Claim>(32);
   readonly #settled = new BoundedMap<Map<string, Attribution>>(16);
   readonly #identities = new BoundedMap<Identity>(4);
-  readonly #ids = new BoundedMap<Ids>(16);
   readonly #successions = new BoundedMap<Succession>(4);
 
   constructor({ picks, isBrowsing = false }: SensorOptions) {
@@ -107,25 +97,6 @@ export class Sensors {
     const identity = identityOf(labels, isChosen);
     this.#identities.grow(2 * identity.key.length);
     return this.#identities.set(origin, identity);
-  }
-
-  /**
-   * Returns whether an id that looked like a message counter may name several alternating sensors instead.
-   * The signs are that the id jumps, or that it returns with different content.
-   */
-  takesTurns(origin: string, { path, value }: Label, checksum: () => number): boolean {
-    const key = `${origin}\n${path}`;
-    const ids = this.#ids.get(key) ?? this.#ids.set(key, { seen: new Map(), latest: value, isNoCounter: false });
-    if (ids.seen === null) return false;
-    const earlier = ids.seen.get(value);
-    if (earlier === undefined) {
-      ids.isNoCounter ||= ids.seen.size === 1 && isJump(Number(ids.seen.keys().next().value), Number(value));
-      ids.seen.set(value, checksum());
-      this.#ids.grow(50 + value.length);
-    } else ids.isNoCounter ||= value !== ids.latest && earlier !== checksum();
-    ids.latest = value;
-    if (ids.seen.size > IDS_MAX) ids.seen = null;
-    return ids.isNoCounter && ids.seen !== null && ids.seen.size > 1;
   }
 
   /** Returns the series in which to store a value, given its plain name and its labels. */
@@ -166,13 +137,9 @@ export class Sensors {
   #decide(plain: SeriesName, slot: Slot | null, { labels, isChosen }: Identity, sink: ReadingSink): Attribution {
     const claim = this.#claimOn(plain, sink);
     if (isChosen && labels.length === 0) return { series: { ...plain, origin: claim?.origin ?? plain.origin }, question: null };
-    if (!isChosen && sink.keeps?.(plain.name)) {
-      if (claim === undefined) this.#remember(plain, plain.origin, []);
-      return this.#join(plain, labels, sink);
-    }
     const isSplit = sink.isSplit?.(plain.name) === true;
     const certain = labels.filter(isSure);
-    const sure = isSplit && certain.length === 0 ? labels : certain;
+    const sure = isSplit && certain.length === 0 ? labels.filter(({ strength }) => strength !== 'counter') : certain;
     const claimed = claim?.labels.filter(isSure) ?? [];
     if (sure.length === 0) return claimed.length > 0 ? missingLabelQuestion(plain, claimed, sure) : this.#join(plain, labels, sink);
 
@@ -214,7 +181,7 @@ export class Sensors {
     const claim = this.#claims.get(series.origin);
     if (claim !== undefined) return claim;
     const [path, stored] = (sink.known?.(series.name)?.origin ?? sink.soldOrigin?.(series.name))?.split(SEPARATOR) ?? [];
-    if (path !== series.origin) return undefined;
+    if (path !== series.origin || sink.isUnclaimed?.(series.name)) return undefined;
     const entries: [string, string, Label['strength']][] = stored ? JSON.parse(stored) : [];
     const labels = entries.map(([path, value, strength]) => ({ path, value, strength }));
     return this.#remember(series, originOf(series, labels), labels);
@@ -229,14 +196,6 @@ export class Sensors {
 /** Returns the series as it would be named below `parent` instead of `entry`. */
 export function moved({ name, unit, origin }: SeriesName, entry: SeriesName, parent: SeriesName): SeriesName {
   return { name: parent.name + name.slice(entry.name.length), unit, origin: parent.origin + origin.slice(entry.origin.length) };
-}
-
-/**
- * Returns whether two ids are too far apart for a counter. A counter may skip or swap a few numbers.
- * Very large ids are exempt, because they are often times.
- */
-function isJump(first: number, second: number): boolean {
-  return Math.max(first, second) < 1e9 && Math.abs(second - first) > 10;
 }
 
 function seriesWithLabels(plain: SeriesName, slot: Slot | null, labels: readonly Label[]): SeriesName {

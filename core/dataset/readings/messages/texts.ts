@@ -53,7 +53,7 @@ export class Texts {
     }
     if (isDigits && (hasCodes || kind === 'hex')) return { series, value: text, isUnclear: false };
     if (!PADDED.test(text)) return { series, value: valueOfText(text), isUnclear: isAmbiguous };
-    const isNumber = (!isDigits || (kind === 'value' && text.length === 2)) && !sink.keeps?.(given.name);
+    const isNumber = !isDigits || (kind === 'value' && text.length === 2);
     return { series, value: isNumber ? unpadded(text) : text, isUnclear: false };
   }
 }

@@ -2,20 +2,15 @@
  * Keeps a source's undecoded input in an encrypted file while the source waits for the date (date-wait.ts), so that the sender can get its
  * acknowledgement. When the wait ends, the input is replayed into the journal, and the file is deleted.
  *
- * The file is a list of records, each with a length of 4 bytes. A record has the time of its boot by the clock that stamped it. The last
+ * The file is a list of records. A record has the time of its boot by the clock that stamped it. The last
  * record of each boot has the best known time of that boot, and the difference corrects the earlier records.
  */
-import { closeSync, fdatasyncSync, ftruncateSync, openSync, writeSync } from 'node:fs';
-import { readFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import { deserialize } from 'node:v8';
-import type { Hex } from '../../../base/bytes.ts';
 import { UPTIME_ERROR_MS } from '../../../base/clock-jump.ts';
-import { unlessMissing, writeFailure, writeFileAtomically, writing } from '../../../platform/system/atomic-file.ts';
-import { decodeCbor, encodeCbor } from '../../../platform/system/cbor.ts';
-import { openBytes, sealBytes } from '../../../platform/system/keyed-file.ts';
+import { decodeCbor } from '../../../platform/system/cbor.ts';
 import type { JournalLocation } from '../journal/segment.ts';
 import type { DateWait } from './date-wait.ts';
+import { RecordFile } from './record-file.ts';
 
 interface SpoolRecord<Item> {
   readonly bootId: string;
@@ -30,16 +25,13 @@ type Replay<Item> = (items: readonly Spooled<Item>[]) => Promise<unknown>;
 
 /** After a restart, an item's `Buffer` comes back as a `Uint8Array`. */
 export class Spool<Item> {
-  readonly #path: string;
-  readonly #key: Hex;
+  readonly #file: RecordFile;
   readonly #wait: DateWait;
   readonly #records: SpoolRecord<Item>[] = [];
   #unsaved: Item[] = [];
-  #size = 0;
 
-  constructor({ folder, key }: JournalLocation, wait: DateWait) {
-    this.#path = join(folder, 'spool');
-    this.#key = key;
+  constructor(location: JournalLocation, wait: DateWait) {
+    this.#file = new RecordFile(location, 'spool');
     this.#wait = wait;
   }
 
@@ -49,10 +41,11 @@ export class Spool<Item> {
    * @throws AppError `DISK_*`, and the errors of `replay` if there is no wait
    */
   async open(replay: Replay<Item>): Promise<void> {
-    const bytes = await writing(this.#path, () => readFile(this.#path).catch(unlessMissing));
-    if (bytes !== undefined) this.#load(bytes);
-    else if (this.#wait.isWaiting()) await writeFileAtomically(this.#path, new Uint8Array());
-    else return;
+    const records = await this.#file.load();
+    if (records === undefined && !this.#wait.isWaiting()) return;
+    if (records === undefined) await this.#file.replace([]);
+    for (const plain of records ?? []) this.#records.push(decodeRecord(plain) as SpoolRecord<Item>);
+    this.#wait.countHeld(this.#file.size);
     if (this.#wait.isWaiting()) this.#wait.onEnd(() => void this.#release(replay));
     else await this.#release(replay);
   }
@@ -82,40 +75,15 @@ export class Spool<Item> {
       return record.items.map((item) => [item, stepMs] as const);
     });
     await replay(items);
-    await writing(this.#path, () => rm(this.#path));
-  }
-
-  /** Stops at a record that a power cut has torn. That record was never acknowledged. */
-  #load(bytes: Buffer): void {
-    while (this.#size + 4 < bytes.length) {
-      const start = this.#size + 4;
-      const end = start + bytes.readUInt32LE(this.#size);
-      const plain = end > start && end <= bytes.length ? openBytes(this.#key, bytes.subarray(start, end)) : undefined;
-      if (plain === undefined) break;
-      this.#records.push(decodeRecord(plain) as SpoolRecord<Item>);
-      this.#size = end;
-    }
-    this.#wait.countHeld(this.#size);
+    await this.#file.remove();
   }
 
   #append(bootMs: number, items: readonly Item[]): void {
     const record = { bootId: this.#wait.bootId, bootMs, items };
-    const bytes = Buffer.concat([Buffer.alloc(4), sealBytes(this.#key, encodeCbor(record))]);
-    bytes.writeUInt32LE(bytes.length - 4);
-    let file: number | undefined;
-    try {
-      file = openSync(this.#path, 'r+');
-      ftruncateSync(file, this.#size);
-      for (let at = 0; at < bytes.length;) at += writeSync(file, bytes, at, bytes.length - at, this.#size + at);
-      fdatasyncSync(file);
-    } catch (error) {
-      throw writeFailure(this.#path, error);
-    } finally {
-      if (file !== undefined) closeSync(file);
-    }
+    const { size } = this.#file;
+    this.#file.append(record);
     this.#records.push(record);
-    this.#size += bytes.length;
-    this.#wait.countHeld(bytes.length);
+    this.#wait.countHeld(this.#file.size - size);
   }
 }
 

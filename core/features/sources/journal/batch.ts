@@ -101,6 +101,11 @@ export class Batch implements HoldSink {
     this.#note(reason, about.series, true, () => about.example);
   }
 
+  /** Reports a reading that waits in a kept message. It does not count as set aside. */
+  keepBack(reason: SetAside, about: About): void {
+    this.#note(reason, about.series, false, () => about.example);
+  }
+
   /**
    * Records a question for the owner about a file.
    * The file's readings are either stored or wait for the answer, so they do not count as set aside.
@@ -124,16 +129,16 @@ export class Batch implements HoldSink {
     return this.#register.get(name);
   }
 
-  keeps(name: string): boolean {
-    return this.#register.keeps(name);
+  isUnclaimed(name: string): boolean {
+    return this.#register.isUnclaimed(name);
   }
 
   soldOrigin(name: string): string | undefined {
     return this.#register.soldOrigin(name);
   }
 
-  positionsOf(list: string): 'sold' | 'stored' | undefined {
-    return this.#register.positionsOf(list);
+  hasSoldPosition(list: string): boolean {
+    return this.#register.hasSoldPosition(list);
   }
 
   isSplit(name: string): boolean {
@@ -161,11 +166,9 @@ export class Batch implements HoldSink {
     // Two values for one time conflict only if the source is a direct connection to a machine.
     // In files and the InfluxDB write API, a later value for the same time overwrites the earlier one.
     const seen = known.times.note(ms, ns, this.#register.isMachine ? digestOf(value) : 0);
-    const isConflict = seen === 'conflict' && this.#register.isMachine;
-    if (isConflict) {
-      const isStored = this.keeps(known.series.name);
-      this.#noteReading('same-time', isStored, given, ms, value);
-      if (!isStored) return false;
+    if (seen === 'conflict' && this.#register.isMachine) {
+      this.#noteReading('same-time', false, given, ms, value);
+      return false;
     }
     if (ms > this.#doubtedFromMs) this.#noteReading('future', true, given, ms, value);
     // The importer has already asked about the values of a folder's files.
@@ -174,7 +177,7 @@ export class Batch implements HoldSink {
     this.#write(this.#placeOf(known), ms, ns, value, seen === 'new' ? 0 : REPEATED);
     known.readings++;
     this.readings++;
-    return !isConflict;
+    return true;
   }
 
   /** Records that a series kept one value over a span of time, or withdraws such a record. */

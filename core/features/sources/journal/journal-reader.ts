@@ -60,8 +60,6 @@ export interface JournalContents {
   readonly setAside: SetAsideCounts;
   readonly problems: readonly Problem[];
   readonly gaps: readonly CountedGap[];
-  /** The series that were created by a version of Vouchsafe that did not record epochs yet. */
-  readonly legacy: ReadonlySet<string>;
   readonly origins: ReadonlyMap<string, string>;
   readonly paces: ReadonlyMap<string, Pace | undefined>;
 }
@@ -133,7 +131,6 @@ export class Journal implements JournalReader {
         .map(({ origin: _origin, epoch: _epoch, newest: _newest, pace: _pace, ...each }) => each)
         .sort((a, b) => (a.name < b.name ? -1 : 1));
       const origins = new Map(filled.map(({ name, origin }) => [name, origin]));
-      const legacy = new Set(filled.filter(({ epoch }) => epoch === undefined).map(({ name }) => name));
       return {
         series,
         bytes,
@@ -141,7 +138,6 @@ export class Journal implements JournalReader {
         setAside: all.setAside,
         problems: all.problems.list(),
         gaps: all.gaps,
-        legacy,
         origins,
         paces: new Map(filled.map(({ name, pace }) => [name, pace])),
       };

@@ -9,6 +9,7 @@
 import { visibleLine } from '../../../base/visible-text.ts';
 import type { PlausibilityCheck } from '../../../dataset/fields/plausibility.ts';
 import { listsAbove } from '../../../dataset/readings/messages/lists.ts';
+import { SEPARATOR } from '../../../dataset/readings/messages/sensors.ts';
 import type { Series, SeriesKind, SeriesName, SetAside } from '../../../dataset/readings/readings.ts';
 import { RecentTimes } from '../../../dataset/readings/recent-times.ts';
 import { canMean, isOneUnit } from '../../../dataset/readings/series-units.ts';
@@ -24,10 +25,7 @@ const EARLY_TEXTS_MAX = 100;
 export const NUMBERS_EPOCH = 1;
 
 export interface StoredSeries extends Series, SeriesName {
-  /**
-   * Only the readings of a series' highest epoch are read. Early versions of Vouchsafe stored no epoch.
-   * Their series are called "legacy", and count as epoch 0.
-   */
+  /** Only the readings of a series' highest epoch are read. A missing epoch counts as 0. */
   readonly epoch?: number | undefined;
 }
 
@@ -39,7 +37,6 @@ export interface SoldSeries {
   readonly unit: string;
   /** The unit in the journal. The owner may have given the column another one. */
   readonly statedUnit: string | null;
-  readonly isLegacy: boolean;
   /** The series' origin in the journal. If an MQTT topic has several sensors, it says which of them has this name. */
   readonly origin?: string | undefined;
 }
@@ -57,11 +54,6 @@ export interface Answer {
 export interface SeriesSettings {
   readonly isMachine?: boolean;
   readonly isFolder?: boolean;
-  /**
-   * Whether Vouchsafe 0.2.0 or earlier made the source.
-   * Those releases did not ask the owner about long lists in messages, or about the quality codes that a listening source receives.
-   */
-  readonly isOlder?: boolean;
   readonly sold?: readonly SoldSeries[];
   readonly resets?: readonly { readonly series: string; readonly epoch: number }[] | undefined;
   readonly continued?: readonly { readonly series: string; readonly from: string }[] | undefined;
@@ -82,13 +74,11 @@ export interface KnownSeries {
 export class SeriesRegister {
   isMachine = false;
   isFolder = false;
-  isOlder = false;
   /**
    * The series that are named after a position in a list within a message.
    * They have their own limit, so one long list cannot use up the room for other devices.
    */
   readonly #positional = new Set<string>();
-  #storedLists: ReadonlySet<string> | undefined;
   #soldLists = new Set<string>();
   readonly #known = new Map<string, KnownSeries>();
   #sold = new Map<string, SoldSeries[]>();
@@ -97,19 +87,10 @@ export class SeriesRegister {
   #continued = new Set<string>();
   #answers = new Map<string | null, Answer[]>();
 
-  configure({
-    isMachine = false,
-    isFolder = false,
-    isOlder = false,
-    sold = [],
-    resets = [],
-    continued = [],
-    answers = [],
-  }: SeriesSettings): void {
+  configure({ isMachine = false, isFolder = false, sold = [], resets = [], continued = [], answers = [] }: SeriesSettings): void {
     this.isMachine = isMachine;
     this.isFolder = isFolder;
     this.#sold = Map.groupBy(sold, ({ series }) => series);
-    this.isOlder = isOlder;
     this.#soldLists = new Set([...this.#sold.keys(), ...continued.map(({ from }) => from)].flatMap(listsAbove));
     this.#epochs = new Map(resets.map(({ series, epoch }) => [series, epoch]));
     this.#targets = new Map(continued.map(({ series, from }) => [from, series]));
@@ -133,21 +114,17 @@ export class SeriesRegister {
     return this.#targets.size === 0 ? name : (this.#targets.get(name) ?? name);
   }
 
-  /**
-   * Whether doubtful readings of this series are stored anyway.
-   * That applies only to a legacy series that the owner has neither continued nor split.
-   */
-  keeps(name: string): boolean {
+  /** Whether the series was stored without a record of its sensor. The first sensor that continues it then claims it. */
+  isUnclaimed(name: string): boolean {
     const series = this.get(name);
-    if (!(series === undefined ? this.#isSoldLegacy(name) : series.epoch === undefined) || this.#continued.has(name)) return false;
-    return !this.isSplit(name);
+    return series !== undefined && isUnclaimed(series);
   }
 
   /** Returns the origin of each series that is stored or sold. */
   origins(): Map<string, string> {
     const origins = new Map<string, string>();
     for (const name of this.#sold.keys()) {
-      const origin = this.soldOrigin(name) ?? (this.#isSoldLegacy(name) ? '' : undefined);
+      const origin = this.soldOrigin(name);
       if (origin !== undefined) origins.set(name, origin);
     }
     for (const [name, { series }] of this.#known) origins.set(name, series.origin);
@@ -162,14 +139,9 @@ export class SeriesRegister {
     return this.#sold.has(name);
   }
 
-  /**
-   * Whether the positions of this list in a message already have series: `sold` if a feed sells or a series continues one, and `stored` if
-   * an older source (see `isOlder`) has stored one.
-   */
-  positionsOf(list: string): 'sold' | 'stored' | undefined {
-    if (this.#soldLists.has(list)) return 'sold';
-    this.#storedLists ??= new Set(this.isOlder ? [...this.#positional].flatMap(listsAbove) : []);
-    return this.#storedLists.has(list) ? 'stored' : undefined;
+  /** Whether a feed sells, or a series continues, a position of this list in a message. */
+  hasSoldPosition(list: string): boolean {
+    return this.#soldLists.has(list);
   }
 
   get answers(): Answer[] {
@@ -197,7 +169,11 @@ export class SeriesRegister {
     const name = this.targetOf(given.name);
     const known = this.#known.get(name);
     const sender = name === given.name ? known : this.#known.get(given.name);
-    if (sender !== undefined && sender.series.origin !== given.origin) return 'other-series';
+    if (sender !== undefined && sender.series.origin !== given.origin) {
+      const { series } = sender;
+      if (!isUnclaimed(series) || !(series.origin === '' || given.origin.startsWith(series.origin + SEPARATOR))) return 'other-series';
+      sender.series = structuredClone({ ...series, origin: given.origin, epoch: series.epoch ?? 0 });
+    }
     if (known?.series.kind === kind && known.series.unit === given.unit) return known;
     if ((given.unit ?? '').length > UNIT_LENGTH_MAX) return 'name';
     if (known !== undefined) return known.series.kind === kind && isOneUnit(known.series.unit, given.unit) ? known : 'other-kind';
@@ -206,8 +182,8 @@ export class SeriesRegister {
     if (!this.#fitsFeeds(name, kind, given.unit)) return 'other-kind';
     // Another sensor must not take over a sold series' name.
     // A direct connection to a machine has checked this already, before the reading gets here.
-    if (!this.isMachine && name === given.name && (this.soldOrigin(name) ?? given.origin) !== given.origin) return 'other-series';
-    const epoch = this.#epochs.get(name) ?? (this.#isSoldLegacy(name) ? undefined : 0);
+    if (!this.isMachine && name === given.name && (this.soldOrigin(name) || given.origin) !== given.origin) return 'other-series';
+    const epoch = this.#epochs.get(name) ?? 0;
     // Copy the strings, because the name is a slice that would keep the request's whole text in memory.
     return this.#begin(structuredClone({ name, kind, unit: given.unit, origin: given.origin, epoch }));
   }
@@ -233,7 +209,7 @@ export class SeriesRegister {
       const ahead = (series.epoch ?? 0) - (known?.series.epoch ?? this.#epochs.get(series.name) ?? 0);
       if (ahead < 0) return undefined;
       if (known === undefined || ahead > 0) known = this.#begin(series);
-      else if (known.series.unit === null) known.series = series;
+      else if (known.series.unit === null || (isUnclaimed(known.series) && !isUnclaimed(series))) known.series = series;
     }
     known.segment = segment;
     return known;
@@ -260,10 +236,6 @@ export class SeriesRegister {
     return known;
   }
 
-  #isSoldLegacy(name: string): boolean {
-    return this.#sold.get(name)?.some(({ isLegacy }) => isLegacy) ?? false;
-  }
-
   #fitsFeeds(name: string, kind: SeriesKind, unit: string | null): boolean {
     return (this.#sold.get(name) ?? []).every((column) => {
       if (column.kind !== kind) return false;
@@ -271,4 +243,8 @@ export class SeriesRegister {
       return unit === null || column.unit === '' || canMean(unit, column);
     });
   }
+}
+
+export function isUnclaimed({ epoch, origin }: StoredSeries): boolean {
+  return epoch === undefined || origin === '';
 }

@@ -114,6 +114,17 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
     step: say`Name the field that tells the sensors apart.`,
     action: 'rule',
   },
+  'unclear-id': {
+    why: say`The messages have an id that may count them, or may name several sensors. They are kept until further messages show which.`,
+    step: say`To store them at once, name the field that tells the sensors apart, or say that the topic has one sensor.`,
+    action: 'rule',
+    isQuiet: true,
+  },
+  'kept-too-long': {
+    why: say`Too many messages were waiting for an answer about their sensors, so the oldest are lost.`,
+    step: say`Name the field that tells the sensors apart.`,
+    action: 'rule',
+  },
   interleaved: {
     why: say`This series may mix the readings of several sensors, because its values jump between separate levels whenever another field changes.`,
     step: say`If there are several sensors, name the field that identifies the sensor. Each sensor then gets its own series. If a feed uses the old series, continue that series with the readings of the right sensor.`,
@@ -144,9 +155,13 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
     step: say`If the column names machines or sensors, split the series into one for each. If the column is ordinary data, keep the series.`,
     action: 'answer',
   },
-  'unclear-file': {
-    why: say`The files may be misread, because their names, units or times raise a question that no preset answers.`,
-    step: say`Import one of the files by hand, answer its questions, and save a preset. If the readings are right, keep the series as it is.`,
+  'changed-file': {
+    why: say`A file would give this series another name, scale or time than its stored readings have. The example shows what is stored, and what the file gives now.`,
+    step: say`To read the files as before, import one by hand with the right options, and keep the settings. To accept the change, answer "keep". If a series gets another name, then continue the old series with the new one.`,
+  },
+  'changed-row': {
+    why: say`The last row of this file was stored, and has changed since. Its last value may have been incomplete.`,
+    step: say`The source replaces the values when the row is complete. If a feed has already delivered that time, tell everybody who received it.`,
   },
   'stored-bad': {
     why: say`The source has already stored values that the file marks as bad. From now on, it skips such values, which leaves gaps.`,

@@ -12,7 +12,7 @@ import { openBytes, sealBytes } from '../../../platform/system/keyed-file.ts';
 import { type Frame, millisecondsOf, type SetAsideCounts } from './batch.ts';
 import { addGap, type CountedGap, Problems } from './problems.ts';
 import { HEADER_BYTES } from './segment.ts';
-import type { StoredSeries } from './series-register.ts';
+import { isUnclaimed, type StoredSeries } from './series-register.ts';
 
 export const HOUR_MS = 3_600_000;
 const HOURS_MAX = 2000;
@@ -145,6 +145,7 @@ export class Summary {
     const known = this.series.get(name);
     if (known !== undefined && (known.epoch ?? 0) === (epoch ?? 0)) {
       known.unit ??= unit;
+      if (isUnclaimed(known)) Object.assign(known, { origin, epoch });
       return known;
     }
     const tally = { name, kind, unit, origin, epoch, readings: 0, firstMs: Number.MAX_SAFE_INTEGER, lastMs: 0, last: '' };

@@ -35,15 +35,13 @@ interface SeriesClaim extends Claim {
 
 export class Claims {
   readonly #register: SeriesRegister;
-  readonly #origins: Map<string, string>;
   readonly #byName = new Map<string, SeriesClaim>();
   readonly #byIdentity = new Map<string, SeriesClaim[]>();
   readonly #keyLists = new Map<string, readonly string[]>();
 
   constructor(register: SeriesRegister) {
     this.#register = register;
-    this.#origins = register.origins();
-    for (const [name, origin] of this.#origins) {
+    for (const [name, origin] of register.origins()) {
       if (origin === '') continue;
       const held: SeriesClaim = { ...JSON.parse(origin), name, origin };
       this.#byName.set(name, held);
@@ -53,28 +51,10 @@ export class Claims {
     }
   }
 
-  /**
-   * Whether Vouchsafe 0.2.0 or earlier created the series.
-   * Such a series has no claim, so it is unknown which machine its readings come from.
-   */
-  isInherited(name: string): boolean {
-    return this.#origins.get(name) === '';
-  }
-
-  get hasInherited(): boolean {
-    return this.#origins.size > this.#byName.size;
-  }
-
   /** Whether a label has told machines apart in an earlier file with one of these columns. */
   isKey(label: string, columns: readonly string[]): boolean {
     const claims = [...this.#byName.values()].filter(({ column }) => columns.includes(column));
     return claims.some(({ keys }) => keys.includes(label)) && new Set(claims.map(({ labels }) => labels[label])).size > 1;
-  }
-
-  /** Whether an earlier file with one of these columns has told its sensors apart without this label. */
-  lacksKey(label: string, columns: readonly string[]): boolean {
-    const isOwn = ({ column, keys }: Claim) => columns.includes(column) && keys.some((key) => columns.includes(key));
-    return [...this.#byName.values()].some((claim) => isOwn(claim) && !claim.keys.includes(label));
   }
 
   /** Returns the value that a label had in a series' first row. */
@@ -110,16 +90,8 @@ export class Claims {
       // Skip the column that identifies the machine if its value has become part of the series' name.
       if (keys.includes(column) && name !== each.series.name) return [];
       taken.add(name);
-      return { ...each, series: { ...each.series, name, origin: this.#origins.get(name) ?? JSON.stringify(claim) } };
+      return { ...each, series: { ...each.series, name, origin: this.#byName.get(name)?.origin ?? JSON.stringify(claim) } };
     });
-  }
-
-  /**
-   * Names the columns of a file that continues series without claims (see {@link isInherited}).
-   * The columns keep the names that a manual import gives them. New series in such a file get no claim either.
-   */
-  inherited(columns: readonly Column[]): Column[] {
-    return columns.map((each) => ({ ...each, series: { ...each.series, origin: this.#origins.get(each.series.name) ?? '' } }));
   }
 
   #heldBy(claim: Claim, taken: ReadonlySet<string>): SeriesClaim | undefined {
@@ -133,7 +105,7 @@ export class Claims {
   }
 
   #freeName(claim: Claim, plain: string, taken: ReadonlySet<string>): string {
-    const isFree = (name: string) => !taken.has(name) && !this.isInherited(name) && !contradicts(claim, this.#byName.get(name));
+    const isFree = (name: string) => !taken.has(name) && !contradicts(claim, this.#byName.get(name));
     if (!claim.keys.includes(FILE) && isFree(plain)) return plain;
     const labelValues = claim.keys.map((key) =>
       /^\d+$/.test(claim.labels[key] ?? '') ? `${key} ${claim.labels[key]}` : claim.labels[key],

@@ -25,8 +25,8 @@ export interface Column {
   /** The sensor whose rows have this column's values. Null if all rows have them. */
   readonly sensor: string | null;
   readonly position: number;
-  /** The other units, or null for none, with which an earlier version of Vouchsafe may have begun this series. */
-  readonly earlierUnits: readonly (string | null)[];
+  /** Whether the unit is only implied, as in `Ecell/V`. */
+  readonly isUnitInferred: boolean;
   /** The lines up to this one are in the journal. */
   readonly afterLine: number;
   readonly valueIn: (cells: readonly string[]) => ReadingValue | null;
@@ -37,7 +37,7 @@ export interface Column {
  * `preset` holds saved import settings, and may select columns.
  * @throws AppError `DATASET_NO_COLUMN`
  */
-export function columnsOf({ plan, series, columns }: Recipe, preset: Preset | undefined, register: SeriesRegister): Column[] {
+export function columnsOf({ plan, series, columns }: Recipe, preset: Preset | undefined): Column[] {
   const hasSensorPerRow = series.size > 0 && plan.series !== null;
   const all: (readonly [string | null, ColumnRecipe])[] = hasSensorPerRow ? [...series] : columns.map((column) => [null, column]);
   // A sensor may have no row yet, but a missing column means that the file is of another kind.
@@ -50,36 +50,25 @@ export function columnsOf({ plan, series, columns }: Recipe, preset: Preset | un
       const cells = new ColumnCells(recipe, plan);
       const { title, decimals } = cells.describe();
       const name = (recipe.id === recipe.name ? title : `${title} (${recipe.id})`).replace(/\s+/g, ' ');
-      // The importer reads Excel durations as numbers, but their series may already be stored as text.
-      // We then keep them as text, because the series may be on sale, and would reject numbers.
-      const staysText = plan.isWorkbook && /^(s|min|h|d)$/i.test(recipe.unit ?? '') && register.get(name)?.kind === 'text';
-      const isText = cells.kind === 'text' || staysText;
+      const isText = cells.kind === 'text';
       // Use the unit as the file records it.
       // The unit that the importer chooses depends on the size of the values, so it can change as the file grows.
-      const unitOf = (spelling: string | null | undefined) => {
-        const code = !isText && spelling ? readUnit(withoutFraction(spelling).unit, recipe.name).recorded : '';
-        return code === '' ? null : unambiguousSpelling(code, title);
-      };
-      const unit = unitOf(recipe.unit);
-      const earlierUnits = recipe.earlierUnits === undefined || recipe.isUnitChosen ? [] : [unitOf(recipe.earlierUnits[0])];
-      if (recipe.isUnitInferred) earlierUnits.push(null);
-      const { position } = recipe;
+      const code = !isText && recipe.unit ? readUnit(withoutFraction(recipe.unit).unit, recipe.name).recorded : '';
+      const unit = code === '' ? null : unambiguousSpelling(code, title);
+      const { position, isUnitInferred = false } = recipe;
       const valueIn = (whole: readonly string[]) => {
         const row = plan.series?.values === undefined ? whole : ['', whole[position] ?? ''];
         return isText ? cells.text(row) || null : numberOf(cells.integer(row), decimals);
       };
       const kind = isText ? 'text' : 'number';
-      return { sensor, position, kind, earlierUnits, series: { name, unit, origin: '' }, afterLine: 0, valueIn };
+      return { sensor, position, kind, isUnitInferred, series: { name, unit, origin: '' }, afterLine: 0, valueIn };
     });
 }
 
-/**
- * Keeps the unit of an existing series if an earlier version of Vouchsafe read the same column in that unit.
- * Otherwise the journal would reject the readings for their different unit.
- */
+/** Leaves out a unit that is only implied if the series has none. Otherwise the journal would reject the readings. */
 export function matchStoredUnit(column: Column, register: SeriesRegister): Column {
-  const unit = register.unitOf(register.targetOf(column.series.name));
-  return unit !== undefined && column.earlierUnits.includes(unit) ? { ...column, series: { ...column.series, unit } } : column;
+  const hasNoUnit = register.unitOf(register.targetOf(column.series.name)) === null;
+  return hasNoUnit && column.isUnitInferred ? { ...column, series: { ...column.series, unit: null } } : column;
 }
 
 /** Converts a scaled integer to a reading's value. Up to 15 digits fit into a double, and longer numbers keep their digits as a bigint. */

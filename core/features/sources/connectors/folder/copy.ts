@@ -1,27 +1,33 @@
 /**
  * Takes a snapshot of a data file to which another program may still be appending.
- * The snapshot is an encrypted temporary file, and contains only complete lines.
+ * The snapshot is an encrypted temporary file, and contains only complete rows.
  */
 
-import { createHash } from 'node:crypto';
+import { createHash, hash as hashOf } from 'node:crypto';
 import { type FileHandle, open } from 'node:fs/promises';
 import { noRows, unreadable } from '../../../../dataset/import/refusals.ts';
 import type { KeyedFile } from '../../../../platform/system/keyed-file.ts';
+import { isCompleteRow, linesIn } from './last-row.ts';
 import type { FileMark } from './marks.ts';
 
 const PIECE_BYTES = 1 << 20;
+/** A last row is compared with the lines in this many bytes before it. */
+const RECENT_BYTES = 1 << 16;
+
+/** How much of a file to copy: `all` of it, its `lines` up to the last line break, or its `rows`, which may include a last line without one. */
+export type Extent = 'all' | 'lines' | 'rows';
 
 /**
- * Copies the file up to its last line break, or entirely if `isWhole`. `mark` has the length and hash of the part that was read last time.
- * In the result, `hasGrown` is true if the file still begins with that part.
+ * Copies the file. `mark` has the length and hash of the part that was read last time.
+ * In the result, `hasGrown` is true if the file still begins with that part, and `hasRowChanged` if the mark's `lastRow` is different now.
  */
-export async function copyLines(path: string, isWhole: boolean, mark: FileMark | undefined, target: KeyedFile) {
+export async function copyLines(path: string, extent: Extent, mark: FileMark | undefined, target: KeyedFile) {
   const file = await open(path).catch((error: unknown) => {
     throw unreadable(path, error);
   });
   try {
     const { size } = await file.stat();
-    const length = isWhole ? size : await endOfLines(file, size);
+    const length = extent === 'all' ? size : await endOfLines(file, size);
     const hash = createHash('sha256');
     let hasGrown = false;
     for (let at = 0; at < length;) {
@@ -34,11 +40,25 @@ export async function copyLines(path: string, isWhole: boolean, mark: FileMark |
       at += piece.length;
       if (at === mark?.length) hasGrown = hash.copy().digest('hex') === mark.sha256;
     }
+    const rowAt = async (at: number) => linesIn(await bytesAt(file, at, Math.min(size - at, PIECE_BYTES)))[0] ?? '';
+    const hasRowChanged = hasGrown && mark?.lastRow ? digestOf(await rowAt(mark.length)) !== mark.lastRow : false;
+    const rest = await bytesAt(file, length, Math.min(size - length, PIECE_BYTES));
+    const [row = ''] = linesIn(rest);
+    const from = Math.max(0, length - RECENT_BYTES);
+    const isStored = hasGrown && length === mark?.length && digestOf(row) === mark.lastRow;
+    const isTaken =
+      row !== '' && (isStored || (extent === 'rows' && isCompleteRow(row, linesIn(await bytesAt(file, from, length - from)))));
+    if (isTaken) await target.append(rest);
     target.finishTemporary();
-    return { length, sha256: hash.digest('hex'), hasGrown };
+    const lastRow = rest.length > 0 && (isTaken || row === '') ? digestOf(row) : undefined;
+    return { length, sha256: hash.digest('hex'), lastRow, hasGrown, hasRowChanged };
   } finally {
     await file.close();
   }
+}
+
+function digestOf(row: string): string {
+  return row && hashOf('sha256', row, 'base64');
 }
 
 async function endOfLines(file: FileHandle, size: number): Promise<number> {

@@ -6,6 +6,7 @@
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { AppError, isAppError } from '../../../../base/app-error.ts';
+import { release } from '../../../../base/release.ts';
 import { say } from '../../../../base/sentence.ts';
 import { isNamedAsArchive } from '../../../../dataset/import/formats/file-names.ts';
 import { partialSuffix } from '../../../../platform/system/atomic-file.ts';
@@ -13,20 +14,19 @@ import { KeyedFile, randomKey } from '../../../../platform/system/keyed-file.ts'
 import { unpacked } from '../../../../platform/tables/import/archives.ts';
 import type { InputFile } from '../../../../platform/tables/import/input-file.ts';
 import { readHeader } from '../../../../platform/tables/import/inspect.ts';
-import { copyLines } from './copy.ts';
+import { copyLines, type Extent } from './copy.ts';
 import type { Folder } from './history.ts';
 import type { FileMark } from './marks.ts';
-import { ingestTable } from './table.ts';
+import { ingestTable, warnOfStored } from './table.ts';
 
 /**
  * A file to read. `version` is its size and modification time, and `splits` is a checksum of the owner's decisions to separate machines.
- * `isWhole` is set for formats that can be read only when complete, such as Excel.
  */
 interface FolderFile {
   readonly path: string;
   readonly version: string;
   readonly splits: number;
-  readonly isWhole: boolean;
+  readonly extent: Extent;
 }
 
 /** Why a file, or a file in an archive, was not read. `error` is null if the file waits for a decision of the owner, or has no rows yet. */
@@ -36,7 +36,7 @@ export interface Refusal {
 }
 
 /** Stores the file's new readings, and returns the reasons for anything that was not read. @throws AppError `JOURNAL_*`, `DISK_*` */
-export async function ingestFile(folder: Folder, { path, version, splits, isWhole }: FolderFile): Promise<Refusal[]> {
+export async function ingestFile(folder: Folder, { path, version, splits, extent }: FolderFile): Promise<Refusal[]> {
   const { context, marks } = folder;
   const name = basename(path);
   // The importer reads a file several times, while a machine may still append to it.
@@ -45,9 +45,15 @@ export async function ingestFile(folder: Folder, { path, version, splits, isWhol
   try {
     await rm(copy.path, { force: true });
     const target = await KeyedFile.create(copy.path, copy.key);
-    const { hasGrown, ...copied } = await copyLines(path, isWhole, marks.get(name), target).finally(() => target.close());
+    const mark = marks.get(name);
+    const { hasGrown, hasRowChanged, ...copied } = await copyLines(path, extent, mark, target).finally(() => target.close());
+    if (hasRowChanged && mark !== undefined) {
+      const affects = mark.stretch?.series.filter((series) => context.journal.series.isSold(series)) ?? [];
+      await warnOfStored(context.journal, 'changed-row', name, 1, affects);
+      marks.set(name, { ...mark, line: mark.line - 1, lastRow: undefined });
+    }
     if (copied.length === 0) return await refuseFile(folder, path);
-    const after = { ...copied, version, splits };
+    const after = { ...copied, version, splits, release };
     if (!isNamedAsArchive(name)) return await ingestIfChanged(folder, name, copy, after, hasGrown);
     const refusals: Refusal[] = [];
     for (const member of (await unpacked(copy)).files)
@@ -82,7 +88,7 @@ async function ingestIfChanged(
 ): Promise<Refusal[]> {
   const mark = folder.marks.get(name);
   const isSame = mark?.sha256 === after.sha256;
-  if (isSame && mark.version !== '' && mark.splits === after.splits) {
+  if (isSame && mark.version !== '' && mark.splits === after.splits && mark.release === release && mark.lastRow === after.lastRow) {
     folder.marks.set(name, { ...mark, ...after });
     return [];
   }

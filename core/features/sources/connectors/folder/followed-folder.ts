@@ -6,8 +6,9 @@
 
 import { join } from 'node:path';
 import { isAppError } from '../../../../base/app-error.ts';
+import { release } from '../../../../base/release.ts';
 import { listed, say, sentenceOf } from '../../../../base/sentence.ts';
-import { isNamedAsData } from '../../../../dataset/import/formats/file-names.ts';
+import { subjectOf } from '../../../../dataset/import/formats/file-names.ts';
 import { checksumOf } from '../../../../dataset/readings/messages/values.ts';
 import { isReadable } from '../../../../platform/tables/import/folder-listing.ts';
 import { Journal } from '../../journal/journal-reader.ts';
@@ -15,16 +16,15 @@ import type { SourceContext } from '../source-kind.ts';
 import { Claims } from './claims.ts';
 import { ingestFile, type Refusal, refuseFile } from './file.ts';
 import { type Folder, hasFixedKind } from './history.ts';
+import { hasWaitingRow, isFinished } from './last-row.ts';
 import { dataFilesIn } from './listing.ts';
 import { Marks } from './marks.ts';
 
 const RETRY_MS = 600_000;
-/**
- * Vouchsafe 0.2.0 and earlier did not check whether a file mixes several machines.
- * We make up for that check, but only for this many of the newest files.
- */
-const CHECKED_MAX = 20;
+/** After an update, the newest file of this many subjects is compared with its stored rows (continuity.ts). */
+const COMPARED_MAX = 100;
 const NAMED_MAX = 3;
+const ASSUMPTIONS_MAX = 10;
 /** These formats can be read only when they are complete. */
 const wholeFormats = /\.(json|xlsx|xlsm|parquet|zip|gz)$/i;
 
@@ -35,6 +35,10 @@ export class FollowedFolder {
    * when its series is reset, and after ten minutes.
    */
   readonly #refused = new Map<string, { readonly version: string; readonly refusals: readonly Refusal[]; untilMs: number }>();
+  /** When a poll last saw each file change. A share's clock may be behind, so the time of a file is not enough. */
+  readonly #changedMs = new Map<string, number>();
+  /** The versions of the finished files whose last row is incomplete. */
+  readonly #cutOff = new Map<string, string>();
   #seen = new Map<string, string>();
   #choices = '';
   #hasNews = true;
@@ -76,39 +80,54 @@ export class FollowedFolder {
     // A share that is not mounted yet looks like an empty folder. Its files must not be read again when they appear.
     this.#hasSeenFiles ||= this.#seen.size > 0;
     if (this.#hasSeenFiles) await this.#forgetRemoved();
-    for (const [name, version] of this.#due(splits)) {
+    for (const [name, version] of this.#seen) if (earlier.size > 0 && earlier.get(name) !== version) this.#changedMs.set(name, Date.now());
+    for (const [name, version] of this.#due(splits, earlier)) {
       const refused = this.#refused.get(name);
       const isWhole = wholeFormats.test(name);
       if ((refused?.version === version && performance.now() < refused.untilMs) || (isWhole && earlier.get(name) !== version)) continue;
       context.journal.requireRoom();
       const path = join(address, name);
+      const extent = isWhole ? 'all' : this.#isLastRowDue(name, earlier) ? 'rows' : 'lines';
       const refusals = await (isReadable(name)
-        ? ingestFile(this.#folder, { path, version, splits, isWhole })
+        ? ingestFile(this.#folder, { path, version, splits, extent })
         : refuseFile(this.#folder, path));
+      if (refusals.length === 0 && extent === 'rows') this.#cutOff.set(name, version);
       if (refusals.length === 0) this.#refused.delete(name);
       else this.#refused.set(name, { version, refusals, untilMs: performance.now() + RETRY_MS });
       this.#hasNews = true;
     }
   }
 
-  /**
-   * Returns the files to read, in order. First come the unchecked files (see {@link CHECKED_MAX}), newest first, because newer values have
-   * replaced older ones. Changed files follow. New files come last, because they are compared with the others.
-   */
-  #due(splits: number): [name: string, version: string][] {
+  /** Returns the files to read, in order. New files come last, because they are compared with the others. */
+  #due(splits: number, earlier: ReadonlyMap<string, string>): [name: string, version: string][] {
     const { marks } = this.#folder;
     const files = [...this.#seen];
-    const isRead = (name: string, version: string) => marks.get(name)?.version === version && (marks.get(name)?.splits ?? 0) === splits;
-    const unchecked = files.slice(-CHECKED_MAX).filter(([name, version]) => isRead(name, version) && marks.get(name)?.splits === undefined);
-    const changed = files.filter(([name, version]) => !isRead(name, version));
-    const { known = [], fresh = [] } = Object.groupBy(changed, ([name]) => (marks.get(name)?.line ? 'known' : 'fresh'));
-    return [...unchecked.reverse(), ...known, ...fresh];
+    const stored = files.filter(([name]) => marks.get(name)?.line);
+    const newestBySubject = new Map(stored.map(([name]) => [subjectOf(name), name]));
+    const newest = new Set([...newestBySubject.values()].slice(-COMPARED_MAX));
+    const due = files.filter(([name, version]) => {
+      const mark = marks.get(name);
+      if (mark?.version !== version || (mark.splits ?? 0) !== splits) return true;
+      return (mark.release !== release && (newest.has(name) || mark.difference !== undefined)) || this.#isLastRowDue(name, earlier);
+    });
+    const { known = [], fresh = [] } = Object.groupBy(due, ([name]) => (marks.get(name)?.line ? 'known' : 'fresh'));
+    return [...known, ...fresh];
+  }
+
+  #isLastRowDue(name: string, earlier: ReadonlyMap<string, string>): boolean {
+    const { marks } = this.#folder;
+    const mark = marks.get(name);
+    if (mark === undefined || !hasWaitingRow(mark) || this.#cutOff.get(name) === mark.version) return false;
+    if (this.#seen.get(name) !== mark.version || earlier.get(name) !== mark.version) return false;
+    const changedMs = Math.max(Number(mark.version.split(' ')[1]), this.#changedMs.get(name) ?? 0);
+    return isFinished(mark, Date.now() - changedMs, marks);
   }
 
   async #forgetRemoved(): Promise<void> {
     const { context, marks } = this.#folder;
     const batch = context.journal.batch();
     marks.keepOnly(this.#seen);
+    for (const notes of [this.#changedMs, this.#cutOff]) for (const name of notes.keys()) if (!this.#seen.has(name)) notes.delete(name);
     for (const [file, { refusals }] of this.#refused) {
       if (this.#seen.has(file)) continue;
       for (const { name } of refusals) batch.resolve('same-stretch', name);
@@ -118,26 +137,29 @@ export class FollowedFolder {
     await context.journal.store(batch);
   }
 
-  /**
-   * Reports the first refused file as the folder's error, and others as notes. Vouchsafe 0.2.0 and earlier ignored archives and the files
-   * of measurement programs. If the folder was set up with such a version (`isOlder`), these files cause only notes, and no error.
-   */
+  /** Reports the first refused file as the folder's error. Other refusals, waiting rows and assumptions are notes. */
   #report(): void {
-    const { context } = this.#folder;
+    const { context, marks } = this.#folder;
     const { series } = context.journal;
-    const errorsOf = (isAlarm: boolean) =>
-      [...this.#refused]
-        .filter(([name]) => (!series.isOlder || isNamedAsData(name)) === isAlarm)
-        .flatMap(([, { refusals }]) => refusals.flatMap(({ error }) => error ?? []));
-    const [first = null, ...more] = errorsOf(true);
+    const [first = null, ...more] = [...this.#refused.values()].flatMap(({ refusals }) => refusals.flatMap(({ error }) => error ?? []));
     context.report(first);
     if (!this.#hasNews) return;
     this.#hasNews = false;
-    const unread = [...more, ...errorsOf(false)].filter((error) => isAppError(error)).slice(0, NAMED_MAX);
+    const unread = more.filter((error) => isAppError(error)).slice(0, NAMED_MAX);
     const owners = [...Map.groupBy(new Claims(series).unnamed(), ({ owner }) => owner)].map(([owner, own]) => {
       const names = own.slice(0, NAMED_MAX).map((each) => each.series);
       return say`These series belong to "${owner}": ${names.join(', ') + (own.length > NAMED_MAX ? ', …' : '')}`;
     });
-    context.inform?.([...unread.map(({ sentences }) => listed([sentences.what, sentences.remedy].map(sentenceOf), ' ')), ...owners]);
+    const waiting = marks.all.filter(([name, mark]) => this.#seen.has(name) && hasWaitingRow(mark)).slice(-NAMED_MAX);
+    const lastRows = waiting.map(([name, { version }]) =>
+      this.#cutOff.get(name) === version
+        ? say`The last row of ${name} seems to be cut off, so it is not stored. If the row is complete, add a line break after it.`
+        : say`The last row of ${name} has no line break yet. It waits until the file is finished.`,
+    );
+    const assumed = marks.all.flatMap(([name, { assumptions = [] }]) =>
+      assumptions.slice(0, ASSUMPTIONS_MAX).map((about) => say`The file ${name} was read with an assumption. ${sentenceOf(about)}`),
+    );
+    const refused = unread.map(({ sentences }) => listed([sentences.what, sentences.remedy].map(sentenceOf), ' '));
+    context.inform?.([...refused, ...lastRows, ...assumed, ...owners]);
   }
 }

@@ -9,10 +9,8 @@ import { AppError } from '../../../../base/app-error.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import { describesOneMachine } from '../../../../dataset/fields/states.ts';
 import { optionName } from '../../../../dataset/import/decisions.ts';
-import { fragmentOf } from '../../../../dataset/import/formats/bracketed-names.ts';
 import type { Recipe } from '../../../../dataset/import/recipe.ts';
 import type { JournalReader, ReadingValue, SeriesKind } from '../../../../dataset/readings/readings.ts';
-import { firstOf, type Notation } from '../../../../platform/tables/import/notation.ts';
 import type { SeriesRegister } from '../../journal/series-register.ts';
 import type { SourceContext } from '../source-kind.ts';
 import type { Claims } from './claims.ts';
@@ -21,6 +19,7 @@ import type { FileQuestion, Inspection } from './inspection.ts';
 import { isSuspect, measuredIn } from './labels.ts';
 import type { FileMark, Marks, Stretch } from './marks.ts';
 import { isOtherLevel } from './newcomers.ts';
+import type { Notation } from './notation.ts';
 
 /** The level of a series, which is the range of its recent values, is computed from about this many rows. */
 const LEVEL_ROWS = 1000;
@@ -39,9 +38,8 @@ export function earlierNotation(marks: Pick<Marks, 'latest'>, before: FileMark |
   const own = new Set(columns.filter(({ kind }) => kind === 'number').map(({ series }) => series.name));
   const latestWith = (field: keyof Notation) =>
     marks.latest(({ notation, series }) => notation?.[field] !== undefined && series.some((name) => own.has(name)))?.notation;
-  const last = before?.stretch ?? marks.latest(({ series }) => series.some((name) => own.has(name)));
-  const timeRules = last !== undefined || before?.line ? (last?.notation?.timeRules ?? 'earlier') : undefined;
-  return firstOf([before?.stretch?.notation, { order: latestWith('order')?.order, decimals: latestWith('decimals')?.decimals, timeRules }]);
+  const stored = before?.stretch?.notation;
+  return { order: stored?.order ?? latestWith('order')?.order, decimals: stored?.decimals ?? latestWith('decimals')?.decimals };
 }
 
 /**
@@ -138,27 +136,6 @@ export function requireSameFactors({ context, marks }: Folder, { series: names, 
   const what = say`Its factors would give "${series}" another scale than the stored readings have.`;
   const remedy = 'If the change is intended, reset the series of this file, or add the folder as a new source.';
   throw new AppError('SOURCE_SERIES_CHANGED', { what, consequence: 'Nothing was read.', remedy }, { data: { series } });
-}
-
-/**
- * Vouchsafe 0.4.0 split a name such as `Zone[1,1]` in two, and stored the later columns under the wrong names.
- * The right values must not continue those series. @throws AppError `IMPORT_NEEDS_OWNER`
- */
-export function requireUnshiftedNames(register: SeriesRegister, { reading, preset, columns }: Inspection): void {
-  const { plan, source } = reading.recipe;
-  const hasSeries = columns.some(({ series }) => hasFixedKind(register, series.name));
-  const name = plan.layout.names.find((each) => {
-    const fragment = fragmentOf(each, source.delimiter);
-    if (fragment === null || hasFixedKind(register, each)) return false;
-    const isStored = [...register.origins().keys()].some((series) => series.replace(/ \(\(column \d+\)\)$/, '').endsWith(fragment));
-    return isStored || (hasSeries && preset?.header.includes(fragment));
-  });
-  if (name === undefined) return;
-  throw new AppError('IMPORT_NEEDS_OWNER', {
-    what: say`An earlier version read "${name}" as two names, so the series after it hold the values of other columns.`,
-    consequence: 'Nothing was read.',
-    remedy: 'Import one file by hand, and keep the settings. Then add the folder as a new source.',
-  });
 }
 
 /** Whether the type and unit of a series cannot change, because it still has stored readings or is being sold. */

@@ -6,16 +6,15 @@
  */
 
 import { AppError } from '../../../../base/app-error.ts';
+import type { LocalizedText } from '../../../../base/sentence.ts';
 import { CLASSIC_BAD } from '../../../../dataset/fields/quality.ts';
 import { optionName } from '../../../../dataset/import/decisions.ts';
-import { acceptedBy, requireSettled } from '../../../../dataset/import/doubts.ts';
+import { requireSettled } from '../../../../dataset/import/doubts.ts';
 import { subjectOf } from '../../../../dataset/import/formats/file-names.ts';
-import { headerTopics } from '../../../../dataset/import/layout/header-checks.ts';
 import { type ImportOptions, withExpectedUnits, withOptions } from '../../../../dataset/import/options.ts';
-import type { Question } from '../../../../dataset/import/plan.ts';
 import { fitsWider, optionsOfPreset, type Preset, presetFor } from '../../../../dataset/import/preset.ts';
 import type { Reading, Recipe } from '../../../../dataset/import/recipe.ts';
-import { CHECKED, DETECTION_2, isAccepted, type Topic } from '../../../../dataset/import/topics.ts';
+import { isAccepted, type Topic } from '../../../../dataset/import/topics.ts';
 import type { About, SetAside } from '../../../../dataset/readings/readings.ts';
 import type { InputFile } from '../../../../platform/tables/import/input-file.ts';
 import { inspectTable, readHeader } from '../../../../platform/tables/import/inspect.ts';
@@ -38,29 +37,18 @@ export interface Inspection {
   /** The names of the file's series before any split. An answer of the owner applies to all files that share one of these names. */
   readonly names: readonly string[];
   readonly labels: FileLabels;
-  /**
-   * Whether the file continues series that Vouchsafe 0.2.0 or earlier created. Those versions did not record which machine a series belongs
-   * to. Such a file is read in spite of open questions, and is not split by machine.
-   */
-  readonly isInherited: boolean;
   /** Whether the file's name identifies the sensor. */
   readonly isByFile: boolean;
   /** Whether the preset says which columns tell machines apart. */
   readonly isChosen: boolean;
-  /** Whether doubts about the header were ignored, because the file continues series that Vouchsafe 0.4.0 or earlier read the same way. */
-  readonly isHeaderWaived: boolean;
-  /** Whether the source began after Vouchsafe 0.5.0. */
-  readonly isChecked: boolean;
-  /** Whether the source keeps the detection of Vouchsafe 0.6.0. */
-  readonly isLegacy: boolean;
-  /** A doubt that does not hold the file back, because the source or its preset is from Vouchsafe 0.5.0 or earlier. */
-  readonly warning: AppError | null;
+  /** What the importer has assumed without an answer, such as a mark that is a gap. */
+  readonly assumptions: readonly LocalizedText[];
   readonly questions: readonly FileQuestion[];
   readonly settled: readonly FileQuestion[];
 }
 
 /**
- * Works out the file's series and open questions. A file without a preset is read only if the importer has no doubt at all.
+ * Works out the file's series and open questions. A doubt that needs an answer (doubts.ts) holds the whole file back.
  * @throws AppError `IMPORT_NEEDS_OWNER`, `DATASET_*`, `SOURCE_*`
  */
 export async function inspect(context: SourceContext, file: InputFile, claims: Claims, marks: Marks): Promise<Inspection> {
@@ -69,53 +57,33 @@ export async function inspect(context: SourceContext, file: InputFile, claims: C
   const register = context.journal.series;
   // Ignore the preset's renamed columns (`names`).
   // A series is sold by its name, so a rename in a later import would stop the deliveries to its buyers.
-  const saved = withExpectedUnits({ ...optionsOfPreset(preset), names: {}, defaultsToUtc: false }, Object.entries(preset?.units ?? {}));
-  // Series such as `(column 3)` show that these files were read as plain tables, even if they look like the logs of an MTConnect adapter.
-  const isPlain = marks.latest(
-    ({ subject, series }) => subject === subjectOf(file.name) && series.every((name) => /\(column \d+\)$/.test(name)),
-  );
-  const isLegacy = saved.legacyDetection === true || claims.hasInherited || marks.latest(({ detection }) => !detection) !== undefined;
-  const options = { ...saved, ...(isPlain && { legacySeries: true }), legacyDetection: isLegacy };
-  const first = await withDetectionOfPreset(new Attempt(file, preset, options, await inspectTable(file, {}, options)));
-  const found = await withKnownCodes(await withKnownNumbers(first, claims), marks, subjectOf(file.name));
+  const options = withExpectedUnits({ ...optionsOfPreset(preset), names: {}, defaultsToUtc: false }, Object.entries(preset?.units ?? {}));
+  const first = new Attempt(file, preset, options, await inspectTable(file, {}, options));
+  const found = await withKnownCodes(first, marks, subjectOf(file.name));
   if (found.reading.time === null)
     throw new AppError('SOURCE_FILE_WITHOUT_TIME', {
       what: 'No column holds the times of the rows.',
       consequence: 'Nothing was read.',
       remedy: 'Import it by hand, and keep the settings. They then apply to later files too.',
     });
-  const unsplit = claims.hasInherited && found.keys.length > 0 ? await found.with({ split: [] }) : found;
-  const names = namesIn(unsplit.reading.recipe, register);
+  const names = namesIn(found.reading.recipe);
 
   const splits = register.answers.filter(({ answer, affects }) => answer === 'split' && affects?.some((name) => names.includes(name)));
-  if (splits.length === 0 && names.some((name) => claims.isInherited(name)))
-    return { ...(await inspectInherited(found, unsplit, register)), names, preset, isHeaderWaived: options.factors === undefined };
   const steps = knownCounterColumns(found, marks);
   const attempt = await withKnownKeys(found, claims, steps, register);
   const { recipe } = attempt.reading;
   const labels = await labelsIn(recipe, steps);
-  const earlier = marks.latest(({ subject, series }) => subject === subjectOf(file.name) || series.some((name) => names.includes(name)));
-  const isHeaderWaived =
-    attempt.reading.questions.some(({ topic }) => headerTopics.includes(topic[0])) &&
-    preset?.answers.factors === undefined &&
-    earlier !== undefined &&
-    earlier.factors === undefined;
-  const isChecked = !claims.hasInherited && marks.latest((stretch) => !stretch.isChecked) === undefined;
-  const warning = attempt.requireSettled(isHeaderWaived ? headerTopics : [], isChecked);
+  attempt.requireSettled();
   return {
     reading: attempt.reading,
-    columns: columnsOf(recipe, preset, register),
+    columns: columnsOf(recipe, preset),
     names,
     preset,
     labels,
-    isInherited: false,
-    isHeaderWaived,
-    isChecked,
-    isLegacy,
-    warning,
+    assumptions: attempt.assumptions,
     isByFile: options.overlap === 'sensors' || splits.some(({ code }) => code === 'same-stretch'),
     isChosen: found.isChosen,
-    questions: found.isChosen ? [] : columnQuestions(attempt.openSubjects('split').flat(), labels, register),
+    questions: found.isChosen ? [] : columnQuestions(attempt.doubtfulKeys, labels, register),
     settled: [...attempt.keys, ...labels.cleared].map((series) => ({ code: 'unclear-column', series })),
   };
 }
@@ -124,8 +92,8 @@ export async function inspect(context: SourceContext, file: InputFile, claims: C
  * Returns the series names by which we recognise files of one kind.
  * Different kinds may share a column such as `machine` or `status`, so such columns count only if there is no other.
  */
-function namesIn(recipe: Recipe, register: SeriesRegister): string[] {
-  const all = columnsOf(recipe, undefined, register);
+function namesIn(recipe: Recipe): string[] {
+  const all = columnsOf(recipe, undefined);
   const metadataColumns = new Set([...recipe.plan.labels, ...recipe.plan.qualities].map(({ column }) => column));
   const measured = all.filter(({ position }) => !metadataColumns.has(position));
   return (measured.length > 0 ? measured : all).map(({ series }) => series.name);
@@ -170,45 +138,32 @@ class Attempt {
     return new Attempt(this.#file, this.preset, options, await inspectTable(this.#file, {}, options));
   }
 
-  openSubjects(kind: 'split' | 'quality-code'): string[][] {
+  get assumptions(): LocalizedText[] {
+    const { questions, losses } = this.reading;
+    const doubts = [...questions, ...losses.map(({ topic, needsAnswer, ...about }) => ({ topic, needsAnswer, about }))];
+    return doubts.filter(({ topic, needsAnswer }) => !needsAnswer && topic[0] !== 'split').map(({ about }) => about);
+  }
+
+  /** The columns that may tell machines apart, and about which the preset says nothing. */
+  get doubtfulKeys(): string[] {
     const topics = this.reading.questions.map(({ topic }) => topic);
-    return topics.filter((topic) => topic[0] === kind && !isAccepted(topic, this.#accepted)).map((topic) => topic.slice(1));
+    return topics.filter((topic) => topic[0] === 'split' && !isAccepted(topic, this.#accepted)).flatMap((topic) => topic.slice(1));
   }
 
   /**
    * Throws if the importer has a doubt that the preset does not accept. We ignore a doubt about splitting, because it becomes a question
    * for the owner. We also ignore a lack of numbers in a file that has only bad values so far.
    */
-  requireSettled(ignored: readonly Topic[0][], isChecked: boolean): AppError | null {
+  requireSettled(): void {
     const { questions, losses, recipe } = this.reading;
-    const isMoot = (kind: Topic[0]) => kind === 'split' || ignored.includes(kind) || (kind === 'no-numbers' && recipe.badValues > 0);
-    const accepted = this.#accepted.filter((key) => isChecked || key !== CHECKED);
-    requireSettled({ questions: questions.filter(({ topic }) => !isMoot(topic[0])), losses }, { accepted, needsZone: true });
-    return null;
+    const isMoot = (kind: Topic[0]) => kind === 'split' || (kind === 'no-numbers' && recipe.badValues > 0);
+    const open = questions.filter(({ topic }) => !isMoot(topic[0]));
+    requireSettled({ questions: open, losses }, { accepted: this.#accepted, needsZone: true });
   }
 
   get #accepted(): readonly string[] {
-    return this.preset === undefined ? [CHECKED] : acceptedBy(this.preset);
+    return this.preset?.accepted ?? [];
   }
-}
-
-/**
- * An older source may hold a file back with a question that today's detection does not ask, so the owner cannot answer it.
- * Such a file is read with today's detection, once the owner has saved a preset with it.
- */
-async function withDetectionOfPreset(attempt: Attempt): Promise<Attempt> {
-  const accepted = attempt.preset?.accepted ?? [];
-  const isOpen = ({ topic }: Question) => topic[0] !== 'split' && !isAccepted(topic, accepted);
-  const isStuck = attempt.options.legacyDetection && accepted.includes(DETECTION_2) && attempt.reading.questions.some(isOpen);
-  return isStuck ? attempt.with({ legacyDetection: false }) : attempt;
-}
-
-/** Keeps the numbers of sensors as their names, if the source already has series that are named so. */
-async function withKnownNumbers(attempt: Attempt, claims: Claims): Promise<Attempt> {
-  const { series, layout } = attempt.reading.recipe.plan;
-  const column = series?.namedBy;
-  const isNumbered = column !== undefined && (claims.hasInherited || claims.lacksKey(attempt.nameOf({ column }), layout.names));
-  return isNumbered ? attempt.with({ legacySeries: true }) : attempt;
 }
 
 /**
@@ -226,10 +181,7 @@ async function withKnownCodes(attempt: Attempt, marks: Marks, ownSubject: string
   return attempt.with({ codes: { ...codes, ...attempt.options.codes } });
 }
 
-/**
- * Returns the labels that count samples or phases, in this file or an earlier one.
- * They must not become keys, even though Vouchsafe 0.3.0 treated them as keys and may have recorded them so.
- */
+/** Returns the labels that count samples or phases, in this file or an earlier one. They must not become keys. */
 function knownCounterColumns({ reading, nameOf }: Attempt, marks: Marks): string[] {
   const { plan } = reading.recipe;
   const wasStep = (name: string) => marks.latest(({ steps = [] }) => steps.includes(name)) !== undefined;
@@ -251,44 +203,12 @@ async function withKnownKeys(attempt: Attempt, claims: Claims, steps: readonly s
   const { labels, layout } = plan;
   const answerTo = (name: string) => register.answers.find(({ code, series }) => code === 'unclear-column' && series === name)?.answer;
   const isKnown = (name: string) => answerTo(name) === 'split' || (claims.isKey(name, layout.names) && !steps.includes(name));
-  const open = attempt.openSubjects('split').flat();
+  const open = attempt.doubtfulKeys;
   if (attempt.isChosen || open.some((name) => answerTo(name) === undefined && !isKnown(name))) return attempt;
   const possible = [...labels, ...faintIn(plan).map((column) => ({ column }))].map(attempt.nameOf);
   const added = possible.filter((name) => !attempt.keys.includes(name) && isKnown(name));
   const kept = attempt.keys.filter((name) => answerTo(name) !== 'keep' || !open.includes(name));
   return added.length + open.length === 0 ? attempt : attempt.with({ split: [...kept, ...added] });
-}
-
-async function inspectInherited(
-  found: Attempt,
-  unsplit: Attempt,
-  register: SeriesRegister,
-): Promise<Omit<Inspection, 'names' | 'preset' | 'isHeaderWaived'>> {
-  // Unknown quality codes do not block this file, because the importer's default answers keep every plausible value.
-  const unknown = [...new Set(unsplit.openSubjects('quality-code').map(([code = '']) => code))];
-  const warning = unsplit.requireSettled(['quality-code', ...headerTopics], false);
-  const { reading } = unsplit;
-  const { recipe } = reading;
-  const labels = await labelsIn(recipe);
-  const mixed = found.keys.filter((name) => !unsplit.keys.includes(name));
-  const questions = found.isChosen && mixed.length === 0 ? [] : columnQuestions(mixed, labels, register);
-  const series = recipe.plan.qualities.map(unsplit.nameOf)[0] ?? '';
-  const quality: FileQuestion = { code: 'unclear-quality', series, example: unknown.join(', ') };
-  if (unknown.length > 0) questions.push(quality);
-  const settled = unknown.length === 0 && found.preset?.answers.codes !== undefined ? [quality] : [];
-  return {
-    reading,
-    columns: columnsOf(recipe, found.preset, register),
-    labels,
-    isInherited: true,
-    isChecked: false,
-    isLegacy: true,
-    warning,
-    isByFile: false,
-    isChosen: found.isChosen,
-    questions,
-    settled,
-  };
 }
 
 /**

@@ -6,14 +6,18 @@
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { LocalizedText } from '../../../../base/sentence.ts';
 import type { ImportOptions } from '../../../../dataset/import/options.ts';
+import type { About } from '../../../../dataset/readings/readings.ts';
 import { writeFileAtomically } from '../../../../platform/system/atomic-file.ts';
 import { openBytes, sealBytes } from '../../../../platform/system/keyed-file.ts';
-import type { Notation } from '../../../../platform/tables/import/notation.ts';
 import type { JournalLocation } from '../../journal/segment.ts';
+import type { Notation } from './notation.ts';
 
 /** We keep the marks of this many files that were removed from the folder, so that new files can still be compared with them. */
 const GONE_MAX = 1000;
+/** Only this many of the latest files keep their `assumptions`. */
+const ASSUMING_MAX = 3;
 
 /**
  * A summary of a file's content: its time range, its series, and how it was parsed. `subject` is the file's name without ending and dates.
@@ -28,25 +32,20 @@ export interface Stretch {
   readonly series: readonly string[];
   /** The columns with quality codes of OPC Classic. */
   readonly classic: readonly string[];
-  /**
-   * The file's date order and decimal marks.
-   * This field and `bad`, the number of bad values, are missing if Vouchsafe 0.3.0 or earlier read the file.
-   */
+  /** The file's date order and decimal marks. */
   readonly notation?: Notation;
+  /** The number of bad values. */
   readonly bad?: number;
   /** The columns that looked like machine names, but proved to count samples or phases. */
   readonly steps?: readonly string[];
-  /** How a row of factors applies. Missing if the file's header was not checked, as in Vouchsafe 0.4.0 and earlier. */
+  /** How a row of factors applies. */
   readonly factors?: ImportOptions['factors'];
-  /** Missing if the source began with Vouchsafe 0.5.0 or earlier, so that newer questions about its files are only warnings. */
-  readonly isChecked?: true | undefined;
-  /** Missing if the source began with Vouchsafe 0.6.0 or earlier, or with a preset of that age (option `legacyDetection`). */
-  readonly detection?: 2 | undefined;
 }
 
 /**
  * How far one file has been read. The rows up to `line` are in the journal.
- * They are part of the file's first `length` bytes, whose hash is `sha256`.
+ * They are part of the file's first `length` bytes, whose hash is `sha256`, or they are its `lastRow`.
+ * Marks stay on disk as they were written, so an optional field may be missing from any of them.
  */
 export interface FileMark {
   /** The size and time of the file when it was read to its end. Empty if the reading was interrupted. */
@@ -54,9 +53,17 @@ export interface FileMark {
   readonly length: number;
   readonly sha256: string;
   readonly line: number;
+  /** The hash of the line after these bytes, if it was read without its line break. Empty if that line is blank. */
+  readonly lastRow?: string | undefined;
+  /** The release of Vouchsafe whose reading of the file agrees with the stored rows (continuity.ts). */
+  readonly release?: string;
+  /** Set while today's reading of the file disagrees with the stored rows. */
+  readonly difference?: About | undefined;
+  /** What the importer has assumed without an answer. */
+  readonly assumptions?: readonly LocalizedText[] | undefined;
   /**
    * The owner can decide to split a series by machine, and the file must then be read again.
-   * This is a checksum of those decisions when the file was read. Missing if Vouchsafe 0.2.0 or earlier read the file.
+   * This is a checksum of those decisions when the file was read.
    */
   readonly splits?: number;
   readonly stretch?: Stretch;
@@ -109,6 +116,11 @@ export class Marks {
     this.#isChanged = false;
   }
 
+  /** All marks, including those of removed files. The most recently added comes last. */
+  get all(): [name: string, mark: FileMark][] {
+    return [...this.#marks];
+  }
+
   get(name: string): FileMark | undefined {
     const mark = this.#marks.get(name);
     return mark?.isGone ? undefined : mark;
@@ -117,6 +129,8 @@ export class Marks {
   set(name: string, mark: FileMark): void {
     const { stretch } = mark;
     this.#marks.set(name, stretch === undefined ? mark : { ...mark, stretch: { ...stretch, series: this.#shared(stretch.series) } });
+    const others = mark.assumptions?.length ? this.all.filter(([other, { assumptions }]) => other !== name && assumptions?.length) : [];
+    for (const [other, its] of others.slice(0, 1 - ASSUMING_MAX)) this.#marks.set(other, { ...its, assumptions: undefined });
     this.#isChanged = true;
   }
 

@@ -22,8 +22,6 @@ interface Compared {
   readonly recipe: Recipe;
   readonly columns: readonly Column[];
   readonly stretch: Stretch;
-  /** Whether an earlier version of Vouchsafe has already stored this file's values. */
-  readonly isStored: boolean;
 }
 
 export function overlaps(own: Stretch, other: Stretch): boolean {
@@ -50,7 +48,7 @@ function stepOf(other: Stretch, own: Stretch): number {
  */
 export async function compare(
   journal: Pick<JournalReader, 'read'>,
-  { recipe, columns, stretch, isStored }: Compared,
+  { recipe, columns, stretch }: Compared,
   rivals: readonly Stretch[],
 ): Promise<'differs' | 'repeats' | 'fits'> {
   const theirs = new Set([...new Set(rivals.map(({ series }) => series))].flat());
@@ -75,11 +73,7 @@ export async function compare(
       else counts[classifyReading(readings, BigInt(time.seconds) * 1_000_000_000n + BigInt(time.nanos), value, dueNs)]++;
     },
   });
-  // If both files are already stored, a conflict shows as more readings in the journal than this file has for that time.
-  const isWithin = (ns: bigint) => ns >= stretch.fromMs * 1e6 && ns <= stretch.toMs * 1e6;
   const isOtherSubject = rivals.some(({ subject }) => subject !== stretch.subject);
-  if (isStored && isOtherSubject && read.reduce((sum, { timesNs }) => sum + timesNs.filter(isWithin).length, 0) > counts.same)
-    return 'differs';
   // Among files with one subject, tolerate a few rows between the stored ones.
   // They are late rows of the day before, and not another sensor.
   const betweenMax = isOtherSubject ? 0 : counts.outside;

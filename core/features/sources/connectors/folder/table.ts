@@ -2,34 +2,23 @@
  * Vouchsafe can watch a folder into which machines write data files. This file stores the new rows of one table (a file, or a file inside
  * an archive) in the journal, which keeps the readings as one series per sensor. If it is unclear which machine the rows belong to, the
  * data's owner is asked first. A table's *mark* records how far it has been read, and its *stretch* summarises its series and time range.
- * Vouchsafe 0.2.0 and earlier asked no such questions.
- * Series from those versions are called *inherited*, and keep receiving rows while a question is open.
  */
 
-import { english } from '../../../../base/sentence.ts';
 import { optionName } from '../../../../dataset/import/decisions.ts';
 import { subjectOf, withoutEnding } from '../../../../dataset/import/formats/file-names.ts';
 import type { Recipe } from '../../../../dataset/import/recipe.ts';
 import type { Moment } from '../../../../dataset/import/time/times.ts';
-import type { JournalReader } from '../../../../dataset/readings/readings.ts';
+import type { About, JournalReader, SetAside } from '../../../../dataset/readings/readings.ts';
 import type { InputFile } from '../../../../platform/tables/import/input-file.ts';
-import { isOtherNotation, notationOf, requireNotation } from '../../../../platform/tables/import/notation.ts';
 import type { JournalWriter } from '../../journal/journal-writer.ts';
 import { Claims } from './claims.ts';
 import { type Column, eachValue, matchStoredUnit, msOf } from './columns.ts';
-import {
-  countBad,
-  earlierNotation,
-  type Folder,
-  fromStart,
-  otherMachineIn,
-  requireSameFactors,
-  requireSameKinds,
-  requireUnshiftedNames,
-} from './history.ts';
+import { differenceFromEarlierFiles, differenceInStoredRows } from './continuity.ts';
+import { countBad, earlierNotation, type Folder, otherMachineIn, requireSameFactors, requireSameKinds } from './history.ts';
 import { type FileQuestion, type Inspection, inspect } from './inspection.ts';
 import { stepsIn } from './labels.ts';
 import type { FileMark, Stretch } from './marks.ts';
+import { isOtherNotation, notationOf, requireNotation } from './notation.ts';
 import { compare, overlaps } from './overlap.ts';
 
 const BATCH_BYTES = 1 << 18;
@@ -55,8 +44,7 @@ export async function ingestTable(folder: Folder, table: Table): Promise<boolean
   const { name, before, after } = table;
   const claims = new Claims(journal.series);
   const inspection = await inspect(context, table.file, claims, marks);
-  requireUnshiftedNames(journal.series, inspection);
-  const { reading, isInherited } = inspection;
+  const { reading, assumptions } = inspection;
   const { recipe } = reading;
   const assignAs = (subject: string) => assignSeries(folder, table, inspection, claims, subject);
   let assignment = await assignAs(marks.get(name)?.stretch?.subject ?? subjectOf(table.file.name));
@@ -66,59 +54,73 @@ export async function ingestTable(folder: Folder, table: Table): Promise<boolean
     assignment = await assignAs(withoutEnding(table.file.name));
   const { columns, stretch, outcome, rival, newlyBad } = assignment;
   const questions = [...inspection.questions];
-  if (questions.length === 0 && !before?.line && !isInherited && !inspection.isChosen)
+  if (questions.length === 0 && !before?.line && !inspection.isChosen)
     questions.push(...(await otherMachineIn({ ...inspection, columns }, claims, folder)));
-  // Earlier versions ignored archives, so a conflicting table in an archive waits for the owner even if its series are inherited.
-  const isStored = isInherited && !(outcome === 'differs' && name.includes('/'));
-  const answer = answerAbout(journal, name);
-  if (outcome === 'differs' && answer !== 'replace' && !(isStored && answer === 'keep'))
+  if (outcome === 'differs' && answerAbout(journal, name) !== 'replace')
     questions.push({ code: 'same-stretch', series: name, example: rival && `${name} ≠ ${rival}` });
-  await recordQuestions(journal, table, { ...inspection, columns }, questions, isStored);
-  if (questions.length > 0 && !isStored) return false;
+  const difference = questions.length === 0 ? await differenceOf(folder, table, { ...inspection, columns }, stretch) : undefined;
+  if (difference !== undefined) questions.push({ code: 'changed-file', ...difference });
+  await recordQuestions(journal, table, { ...inspection, columns }, questions);
+  if (questions.length > 0) return false;
   await requireSameKinds(journal.series, recipe, columns);
-  if (newlyBad > 0) await warnOfStoredBad(journal, name, newlyBad, affectedBy(journal, { ...inspection, columns }));
+  // A journal cannot remove stored values that have proved to be bad, such as placeholders that only later rows reveal.
+  if (newlyBad > 0) await warnOfStored(journal, 'stored-bad', name, newlyBad, affectedBy(journal, { ...inspection, columns }));
   let line = before?.line ?? 0;
   if (outcome !== 'repeats')
     await storeRows(journal, recipe, columns, (reached) => {
       line = reached;
       marks.set(name, { ...after, version: '', line, stretch });
     });
-  marks.set(name, { ...after, line, stretch });
+  marks.set(name, { ...after, line, stretch, assumptions });
   return true;
+}
+
+/** Whether another release has read the table's stored rows, and the owner has not asked for other series since. */
+function isUnconfirmed({ before, after }: Table): boolean {
+  return Boolean(before?.line) && before?.release !== after.release && (before?.splits ?? 0) === after.splits;
+}
+
+/** Returns how the table departs from its series, unless the owner has accepted that. Its mark notes a difference for later files. */
+async function differenceOf(folder: Folder, table: Table, { reading, columns, isByFile }: Inspection, stretch: Stretch) {
+  const { name, before } = table;
+  const read = { name, recipe: reading.recipe, columns, stretch };
+  let difference: About | undefined;
+  if (!before?.line) difference = differenceFromEarlierFiles(folder, read, isByFile);
+  else if (isUnconfirmed(table)) {
+    difference = await differenceInStoredRows(folder, read, before);
+    folder.marks.set(name, { ...before, difference });
+  }
+  const { series: register } = folder.context.journal;
+  return difference && register.isAccepted('changed-file', difference.series) ? undefined : difference;
 }
 
 /** Names the table's series, and compares them with those of other files. @throws AppError `IMPORT_NEEDS_OWNER` */
 async function assignSeries({ context, marks, reader }: Folder, table: Table, inspection: Inspection, claims: Claims, subject: string) {
-  const { reading, labels, isInherited, isByFile } = inspection;
+  const { reading, labels, isByFile } = inspection;
   const { recipe } = reading;
   const { name, before, after } = table;
-  const named = isInherited
-    ? claims.inherited(inspection.columns)
-    : claims.named(recipe.plan, inspection.columns, labels, subject, isByFile);
+  const named = claims.named(recipe.plan, inspection.columns, labels, subject, isByFile);
   const all = named.map((column) => matchStoredUnit(column, context.journal.series));
-  const hasNewRows = before?.sha256 !== after.sha256;
+  const hasNewRows = before?.sha256 !== after.sha256 || before.lastRow !== after.lastRow;
   if (hasNewRows)
     await requireNotation(recipe, earlierNotation(marks, before, all), inspection.preset?.answers ?? {}, Boolean(before?.line));
   const { bad, added } = await countBad(recipe, all, hasNewRows ? before : undefined);
   const stretch = { ...stretchOf(inspection, all, subject), bad };
   if (hasNewRows) requireSameFactors({ context, marks, reader }, stretch);
   // Rows that are already stored are read again if they now parse to other values, or have fewer bad values.
-  const isReadAgain = hasNewRows && (added < 0 || isOtherNotation(recipe, before?.stretch?.notation ?? {}));
+  const isReadAgain = hasNewRows && !isUnconfirmed(table) && (added < 0 || isOtherNotation(recipe, before?.stretch?.notation ?? {}));
   // Decide at which line each series resumes. A series that is new after a split by machine starts at the first row.
   // So does a changed file whose tables the importer has joined, because the joined lines are not in the order of the file.
-  const read = new Set(before?.stretch?.series ?? (isInherited || after.splits === 0 ? stretch.series : []));
+  const read = new Set(isUnconfirmed(table) ? stretch.series : before?.stretch?.series);
   const line = recipe.source.tables === undefined || before?.version === after.version ? (before?.line ?? 0) : 0;
   const columns = all.map((column) => ({ ...column, afterLine: read.has(column.series.name) && !isReadAgain ? line : 0 }));
-  // For inherited series, ignore conflicts in a shared column such as `status` that no feed sells.
-  // Resolving them by a split would end the inherited series.
-  const matters = (series: string) => !isInherited || inspection.names.includes(series) || context.journal.series.isSold(series);
-  const own = new Set(stretch.series.filter(matters));
+  const own = new Set(stretch.series);
   const overlappingFiles = marks
     .filesWith((other) => overlaps(stretch, other) && other.series.some((series) => own.has(series)))
     .filter((other) => other.name !== name && !(before !== undefined && answerAbout(context.journal, other.name) === 'replace'));
-  // Vouchsafe 0.2.0 and earlier did not record the time ranges of the files that they read.
-  // For inherited series, we therefore compare a table from an archive with the journal over the table's whole range.
-  const others = isInherited && name.includes('/') ? [...overlappingFiles, stretch] : overlappingFiles;
+  // A mark without a stretch does not say which times its file has brought, so a new table is compared over its whole range.
+  const mayRepeat = before === undefined && marks.all.some(([, mark]) => mark.line > 0 && mark.stretch === undefined);
+  const others = mayRepeat ? [...overlappingFiles, stretch] : overlappingFiles;
   const journal: Pick<JournalReader, 'read'> = {
     read: (series, fromMs, toMs) =>
       reader.read(
@@ -127,21 +129,11 @@ async function assignSeries({ context, marks, reader }: Folder, table: Table, in
         toMs,
       ),
   };
-  const compared = { recipe, columns: isUnchecked(table) ? all : columns, stretch, isStored: isInherited && isUnchecked(table) };
-  const outcome = others.length === 0 ? 'fits' : await compare(journal, compared, others);
+  const outcome = others.length === 0 ? 'fits' : await compare(journal, { recipe, columns, stretch }, others);
   return { columns, stretch, outcome, rival: overlappingFiles[0]?.name, newlyBad: added };
 }
 
-/** Whether Vouchsafe 0.2.0 or earlier has read rows of the table, without today's checks. */
-function isUnchecked({ before }: Table): boolean {
-  return before !== undefined && before.splits === undefined;
-}
-
-function stretchOf(
-  { reading: { recipe }, preset, isHeaderWaived, isChecked, isLegacy }: Inspection,
-  columns: readonly Column[],
-  subject: string,
-): Stretch {
+function stretchOf({ reading: { recipe }, preset }: Inspection, columns: readonly Column[], subject: string): Stretch {
   const { times, plan } = recipe;
   const fromMs = msOf(times.earliest as Moment);
   const toMs = msOf(times.latest as Moment);
@@ -155,9 +147,7 @@ function stretchOf(
     classic: plan.qualities.filter(({ scheme }) => scheme === 'classic').map(({ column }) => optionName(plan.layout, column)),
     notation: notationOf(recipe),
     steps: stepsIn(plan),
-    factors: isHeaderWaived ? undefined : (preset?.answers.factors ?? 'ignore'),
-    isChecked: isChecked || undefined,
-    detection: isLegacy ? undefined : 2,
+    factors: preset?.answers.factors ?? 'ignore',
   };
 }
 
@@ -170,31 +160,18 @@ function answerAbout(journal: JournalWriter, name: string) {
     ?.answer;
 }
 
-async function recordQuestions(
-  journal: JournalWriter,
-  table: Table,
-  inspection: Inspection,
-  questions: readonly FileQuestion[],
-  isStored: boolean,
-) {
-  const { reading, columns, settled, warning } = inspection;
+async function recordQuestions(journal: JournalWriter, table: Table, inspection: Inspection, questions: readonly FileQuestion[]) {
+  const { reading, columns, settled } = inspection;
   const { recipe } = reading;
   const batch = journal.batch();
   const affects = affectedBy(journal, inspection);
   for (const { code, series } of settled) batch.resolve(code, series);
-  if (!isStored) batch.resolve('same-stretch', table.name);
-  const series = subjectOf(table.file.name) || table.name;
-  if (warning === null) batch.resolve('unclear-file', series);
-  else batch.askAboutFile('unclear-file', { series, example: english(warning.sentences.what) }, true, 1, affects);
+  batch.resolve('same-stretch', table.name);
+  if (table.before?.difference) batch.resolve('changed-file', table.before.difference.series);
   if (questions.length > 0) {
     let count = 0;
-    await eachValue(recipe, isUnchecked(table) ? fromStart(columns) : columns, { onValue: () => count++ });
-    for (const { code, ...about } of questions) batch.askAboutFile(code, about, isStored, count, affects);
-  }
-  if (isStored && isUnchecked(table) && recipe.badValues > 0) {
-    let count = recipe.badValues;
-    await eachValue(recipe, columns, { onValue: () => undefined, onBad: () => count-- });
-    batch.askAboutFile('stored-bad', { series: table.name }, true, count, affects);
+    await eachValue(recipe, columns, { onValue: () => count++ });
+    for (const { code, ...about } of questions) batch.askAboutFile(code, about, false, Math.max(1, count), affects);
   }
   await journal.store(batch);
 }
@@ -204,13 +181,10 @@ function affectedBy({ series: register }: JournalWriter, { columns, names }: Ins
   return [...new Set([...sold, ...names.slice(0, AFFECTED_MAX)])];
 }
 
-/**
- * Warns the owner that stored values have proved to be bad, for example placeholders that only later rows revealed.
- * A journal cannot remove them.
- */
-async function warnOfStoredBad(journal: JournalWriter, name: string, count: number, affects: string[]): Promise<void> {
+/** Warns the owner about values of a file that are stored already. */
+export async function warnOfStored(journal: JournalWriter, code: SetAside, name: string, count: number, affects: string[]): Promise<void> {
   const batch = journal.batch();
-  batch.askAboutFile('stored-bad', { series: name }, true, count, affects);
+  batch.askAboutFile(code, { series: name }, true, count, affects);
   await journal.store(batch);
 }
 

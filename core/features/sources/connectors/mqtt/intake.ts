@@ -6,12 +6,15 @@
 
 import type { ChangeSink, Message } from '../../../../dataset/readings/machine-readings.ts';
 import { MessageDecoder } from '../../../../dataset/readings/messages/decoder.ts';
+import { Ids } from '../../../../dataset/readings/messages/ids.ts';
 import { SparkplugNodes } from '../../../../dataset/readings/messages/sparkplug.ts';
+import { keepsMessage, type SetAside } from '../../../../dataset/readings/readings.ts';
 import { ValueHolder } from '../../../../dataset/readings/value-holder.ts';
 import type { Batch } from '../../journal/batch.ts';
 import type { JournalWriter } from '../../journal/journal-writer.ts';
 import type { MachineSettings } from '../source-kind.ts';
 import { inflate } from './inflate.ts';
+import { type KeptMessage, KeptMessages } from './kept-messages.ts';
 import { Picks } from './picks.ts';
 
 const BATCH_BYTES = 2 ** 20;
@@ -24,6 +27,10 @@ export class Intake {
   readonly #sparkplug = new SparkplugNodes(inflate);
   readonly #decoder: MessageDecoder;
   readonly #holding = new ValueHolder();
+  readonly #kept: KeptMessages;
+  /** The problems for which the message that is being decoded must be kept. */
+  #unclear: [SetAside, string][] = [];
+  #hasNewCounter = false;
   #open: { readonly batch: Batch; readonly sink: ChangeSink } | null = null;
   /**
    * Resolves when all batches so far are on disk.
@@ -35,11 +42,16 @@ export class Intake {
   /** Where the next gap begins. Null for a new source. */
   #offlineSinceMs: number | null;
 
-  constructor(machine: MachineSettings, journal: IntakeJournal) {
+  constructor(machine: MachineSettings, journal: IntakeJournal, kept = new KeptMessages()) {
+    this.#kept = kept;
     this.#journal = journal;
     this.#picks = new Picks(machine);
     const { timeField, rules, picks } = machine;
-    this.#decoder = new MessageDecoder({ timeField, rules, picks, sparkplug: this.#sparkplug });
+    const ids = new Ids(kept.ids, (id) => {
+      kept.learn(id);
+      this.#hasNewCounter ||= id[1] === null;
+    });
+    this.#decoder = new MessageDecoder({ timeField, rules, picks, ids, sparkplug: this.#sparkplug });
     this.#offlineSinceMs = journal.lastArrivalMs;
   }
 
@@ -55,8 +67,50 @@ export class Intake {
 
   take(message: Message): void {
     const { batch, sink } = this.#opened();
-    this.#decoder.decode(message, sink);
+    const arrival = this.#decoder.arrivalOf(message);
+    this.#unclear = [];
+    this.#decoder.decode(message, sink, arrival);
+    if (this.#unclear.length > 0) {
+      // The payload is copied, because it is a slice of a larger buffer.
+      const kept = { message: { ...message, payload: new Uint8Array(message.payload) }, arrival, problems: this.#unclear };
+      for (const dropped of this.#kept.add(kept)) batch.setAside('kept-too-long', { series: dropped.message.topic });
+    }
     if (batch.size >= BATCH_BYTES) this.#store();
+    if (this.#hasNewCounter) this.release(message.topic);
+  }
+
+  /** Stores the kept messages whose sensor is clear by now, of one topic or of all. */
+  release(topic?: string): void {
+    do {
+      this.#hasNewCounter = false;
+      const tried = this.#kept.messages.filter(({ message }) => topic === undefined || message.topic === topic);
+      const unclear = new Set(tried.filter((kept) => !this.#retry(kept)));
+      const open = new Set([...unclear].flatMap(({ problems }) => problems.map(([, series]) => series)));
+      for (const [reason, series] of tried.flatMap(({ problems }) => problems))
+        if (!open.has(series)) this.#opened().batch.resolve(reason, series);
+    } while (this.#hasNewCounter);
+  }
+
+  /** Stores a kept message and returns true, unless it is still unclear. Then it changes nothing, because it has been reported. */
+  #retry(kept: KeptMessage): boolean {
+    const { batch, sink } = this.#opened();
+    const steps: (() => void)[] = [];
+    let isClear = true;
+    const trial = this.#picks.into({
+      ...sink,
+      add: (...reading) => void steps.push(() => sink.add(...reading)),
+      doubt: (reason, about) => void steps.push(() => sink.doubt?.(reason, about)),
+      setAside: (reason, about) => {
+        isClear &&= !keepsMessage(reason);
+        steps.push(() => sink.setAside(reason, about));
+      },
+    });
+    this.#decoder.decode(kept.message, trial, kept.arrival);
+    if (!isClear) return false;
+    for (const step of steps) step();
+    this.#kept.remove(kept);
+    if (batch.size >= BATCH_BYTES) this.#store();
+    return true;
   }
 
   aliveAt(ms: number): void {
@@ -111,7 +165,12 @@ export class Intake {
   #opened() {
     if (this.#open === null) {
       const batch = this.#journal.batch();
-      this.#open = { batch, sink: this.#picks.into(this.#holding.into(batch)) };
+      const setAside: ChangeSink['setAside'] = (reason, about) => {
+        if (about === undefined || !keepsMessage(reason)) return batch.setAside(reason, about);
+        batch.keepBack(reason, about);
+        this.#unclear.push([reason, about.series]);
+      };
+      this.#open = { batch, sink: this.#picks.into({ ...this.#holding.into(batch), setAside }) };
     }
     return this.#open;
   }
@@ -121,7 +180,7 @@ export class Intake {
     this.#open = null;
     if (batch === undefined) return;
     const stored = (async () => this.#journal.store(batch))();
-    this.#stored = Promise.all([this.#stored, stored]).then(() => undefined);
+    this.#stored = Promise.all([this.#stored, stored]).then(this.#kept.takeChanges());
     this.#stored.catch(() => undefined); // the next call of `settle` throws the error
   }
 }

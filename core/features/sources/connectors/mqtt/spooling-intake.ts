@@ -11,6 +11,7 @@ import type { MachineSettings, SourceContext } from '../source-kind.ts';
 import { Spool, type Spooled } from '../spool.ts';
 import type { Receiver } from './connection.ts';
 import { Intake, type IntakeJournal } from './intake.ts';
+import { KeptMessages } from './kept-messages.ts';
 
 type ConnectionEvent =
   | { readonly kind: 'login'; readonly ms: number; readonly isResumed: boolean }
@@ -27,19 +28,21 @@ export class SpoolingIntake implements Receiver {
   /** Decodes during the wait without storing, so that a missing Sparkplug birth is requested at once. */
   #rehearsal: Intake | undefined;
 
-  private constructor(machine: MachineSettings, { location, journal, dateWait }: Context) {
+  private constructor(machine: MachineSettings, { location, journal, dateWait }: Context, kept: KeptMessages) {
     this.#wait = dateWait;
     this.#spool = new Spool(location, dateWait);
-    this.#intake = new Intake(machine, journal);
+    this.#intake = new Intake(machine, journal, kept);
     if (dateWait.isWaiting()) this.#rehearsal = new Intake(machine, discardingJournal());
   }
 
   /** @throws AppError `JOURNAL_FULL`, `DISK_*` */
   static async open(machine: MachineSettings, context: Context): Promise<SpoolingIntake> {
-    const intake = new SpoolingIntake(machine, context);
+    const intake = new SpoolingIntake(machine, context, await KeptMessages.open(context.location));
+    context.dateWait.onEnd(() => intake.#intake.release());
     await intake.#spool.open((events) => intake.#replay(events));
     // The spool may end with a connection of a process that was killed.
     await intake.end();
+    await intake.#intake.settle();
     return intake;
   }
 

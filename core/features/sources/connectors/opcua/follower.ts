@@ -341,7 +341,7 @@ function recordChange(
   const { fault } = mark.time;
   if (fault !== undefined) {
     const mayBeOurClock = isDateUnset && fault === 'time-ahead';
-    if (!mayBeOurClock && (!sink.keeps?.(series.name) || !isPlausible(reading))) {
+    if (!mayBeOurClock) {
       sink.setAside(fault, about());
       sink.lose(series);
       return null;

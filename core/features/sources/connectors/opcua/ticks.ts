@@ -120,7 +120,7 @@ export class Ticks {
       const occupant = occupied.get(tick);
       if (locations.some(({ id }) => id === pin.id)) ids.set(tick, pin.id);
       else if (first && !second && pin.isUnique && namespaceOf(first.id) === namespaceOf(pin.id)) ids.set(tick, first.id);
-      else if (!first && occupant && !isNumbered(occupant) && pin.path.length === 0 && journal.keeps(nameOf(pin))) {
+      else if (!first && occupant && !isNumbered(occupant) && pin.path.length === 0 && journal.isUnclaimed(nameOf(pin))) {
         found.set(tick, occupant);
         renamed.add(tick);
       }

@@ -60,16 +60,12 @@ test.each(['shaft.x.7', 'shaft.sampleRate'])('asks nothing if only %s is picked'
   expect(await journal.read()).toMatchObject({ values: { [pick]: [expect.any(Number)] }, questions: [] });
 });
 
-test('an older source keeps a series per list position, warns, blocks no device, and keeps sold ones after the answer', async () => {
-  const journal = messageJournal({ rules: [{ match: '#', lists: 'positions' }] });
-  await journal.send('shaft', burst);
-  journal.restart({ isOlder: true });
+test('a sold position of a list goes on, also after the answer', async () => {
+  const sold = [{ series: 'shaft.x.7', title: 'x', kind: 'number' as const, unit: '', statedUnit: null }];
+  const journal = messageJournal({ sold });
   await journal.send('shaft', { timestamp: minuteMs(1), x: hundred, y: hundred });
-  await journal.send('oven', { heat: 180 });
-  const sold = [{ series: 'shaft.x.7', title: 'x', kind: 'number' as const, unit: '', statedUnit: null, isLegacy: false }];
-  journal.restart({ isOlder: true, sold, rules: [{ match: '#', lists: 'samples' }] });
+  journal.restart({ sold, rules: [{ match: '#', lists: 'samples' }] });
   await journal.send('shaft', { timestamp: minuteMs(2), fs: 100, x: hundred, y: hundred });
-  const { values, problems } = await journal.read();
-  expect([values['shaft.x.7'], values['shaft.y.7'], values['shaft.y'], values['oven.heat']]).toEqual([[7, 7, 7], [7, 7], hundred, [180]]);
-  expect(problems).toContainEqual(expect.objectContaining({ code: 'long-list', isStored: true, count: 1 }));
+  const { values, questions } = await journal.read();
+  expect([values['shaft.x.7'], values['shaft.y.7'], values['shaft.y'], questions]).toEqual([[7, 7], undefined, hundred, ['long-list']]);
 });

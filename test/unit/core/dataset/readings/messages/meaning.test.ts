@@ -44,7 +44,7 @@ describe('sensors', () => {
     const series = 'm.fields.power';
     const origin = (await stored(telegraf(1, 0, 410.5))).origins.get(series);
     const restored = messageJournal({
-      sold: [{ series, title: 'power', kind: 'number', unit: '', statedUnit: null, isLegacy: false, origin }],
+      sold: [{ series, title: 'power', kind: 'number', unit: '', statedUnit: null, origin }],
     });
     await restored.send('m', telegraf(2, 1, 13.5), telegraf(1, 1, 411.5));
     expect((await restored.read()).values[series]).toEqual([411.5]);
@@ -100,7 +100,6 @@ describe('sensors', () => {
   });
 
   test.each([
-    ['id', [1, 2, 3]],
     ['messageId', ['a1', 'a2', 'a1']],
     ['state', ['busy', 'idle', 'busy']],
     ['batch_id', [7, 8, 9]],
@@ -188,19 +187,6 @@ describe('sensors', () => {
   test('probes that report alternately get separate series, with a warning about their first readings', async () => {
     const result = await stored(...[1, 2, 1, 2].map((probeNr, at) => ({ ts: S(at), probeNr, heat: probeNr + 0.5 })));
     expect(result).toMatchObject({ values: { 'm.heat': [1.5, 2.5, 1.5], 'm.heat 2': [2.5] }, questions: ['unclear-sensor'] });
-  });
-
-  test('a series of an earlier version goes on with a warning until it is split', async () => {
-    const series = 'm.fields.power';
-    const journal = messageJournal({ sold: [{ series, title: 'power', kind: 'number', unit: '', statedUnit: null, isLegacy: true }] });
-    await journal.send('m', telegraf(1, 0, 400), telegraf(1, 1, 401));
-    expect((await journal.read()).problems).toEqual([]);
-    await journal.send('m', telegraf(2, 2, 13));
-    expect((await journal.read()).problems).toMatchObject([{ code: 'unclear-sensor', series, isStored: true }]);
-    journal.restart({ answers: [{ code: 'unclear-sensor', series, answer: 'split' }] });
-    await journal.send('m', telegraf(1, 3, 402), telegraf(2, 3, 15));
-    const values = { [series]: [400, 401, 13], [`${series} modbus gw 1`]: [402], [`${series} modbus gw 2`]: [15] };
-    expect((await journal.read()).values).toMatchObject(values);
   });
 });
 

@@ -20,7 +20,7 @@ afterAll(() => rmSync(root, { recursive: true }));
 const T = Date.UTC(2026, 0, 5);
 const MINUTE = 60_000;
 const DAY = 86_400_000;
-const column: SoldSeries = { series: 'a', title: 'a', kind: 'number', unit: '', statedUnit: null, isLegacy: false };
+const column: SoldSeries = { series: 'a', title: 'a', kind: 'number', unit: '', statedUnit: null };
 
 function scene(settings: SeriesSettings = {}) {
   const location = { folder: join(mkdtempSync(join(root, 'home')), 'journal'), key: randomKey() };
@@ -70,16 +70,8 @@ test('a second value for one time is set aside, also after a restart, and a dupl
   expect(await problems()).toMatchObject([{ code: 'same-time', series: 'a', example, count: 3, isStored: false, isOpen: true }]);
 });
 
-test('a series of an earlier version keeps storing, with a warning', async () => {
-  const { add, values, problems, restart } = scene({ sold: [{ ...column, isLegacy: true }] });
-  await add(1, 400);
-  restart({ sold: [] });
-  await add(1, 13);
-  expect([await values(), await problems()]).toMatchObject([[13], [{ code: 'same-time', isStored: true, isOpen: true }]]);
-});
-
 test.each([true, false])('a stuck series does not hold its period open (machine: %s)', async (isMachine) => {
-  const { add, reader, clock } = scene({ isMachine, sold: [{ ...column, isLegacy: true }] });
+  const { add, reader, clock } = scene({ isMachine, sold: [column] });
   const cadence = { periodSeconds: 900, zone: null, every: null };
   const feed = {
     columns: [column],

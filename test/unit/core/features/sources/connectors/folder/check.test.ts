@@ -1,32 +1,73 @@
-/** Tests that the questions of the import's check hold back the files of a new source, but stop no source of Vouchsafe 0.5.0 or earlier. */
-import { expect, test } from 'vitest';
-import { CHECKED } from '../../../../../../../core/dataset/import/topics.ts';
+/** Tests that a folder source follows the import's rule for doubts, and never stores a half-written row. */
+import { describe, expect, test } from 'vitest';
 import { folderJournal } from '../../../../../../kit/sources/folder-journal.ts';
 
-const name = 'wear [min]';
 const ms = (minute: number) => Date.UTC(2025, 2, 16, 8, minute);
-const log = (minute: number) => `time;${name}\n${new Date(ms(minute)).toISOString()};${minute}\n`;
-const preset = (accepted: string[]) => ({ name: 'a', header: ['time', name], answers: {}, units: {}, columns: null, accepted });
-const warning = { code: 'unclear-file', isStored: true, example: expect.stringContaining('the unit min') };
+const rows = (first: number, ...cells: string[]) => cells.map((row, at) => `${new Date(ms(first + at)).toISOString()},${row}`).join('\n');
+const quiet = { open: [], error: null };
+const waits = { code: 'IMPORT_NEEDS_OWNER' };
 
-test.each([[[]], [[preset([CHECKED])]]])('a new source with the presets %j waits for an answer', async (presets) => {
-  const folder = folderJournal(presets);
-  expect(await folder.add({ 'log-1.csv': log(1) })).toMatchObject({ count: 0, error: { code: 'IMPORT_NEEDS_OWNER' } });
-  expect(await folder.savePreset(preset([CHECKED, '["missed-unit","min"]']))).toMatchObject({ count: 1, open: [], error: null });
+describe('doubts', () => {
+  const full = `time,heat,pressure,flow\n${rows(0, ...Array.from({ length: 20 }, (_, at) => `6${at % 7}.5,4.${at % 5},30${at % 6}`))}\n`;
+
+  test('nothing of a file with short rows is stored', async () => {
+    const read = await folderJournal().add({ 'a.csv': `${full}${rows(20, '62.5,306', '63.5,300')}\n` });
+    expect(read).toMatchObject({ count: 0, error: waits });
+  });
+
+  test('short rows that arrive one by one are never stored', async () => {
+    const folder = folderJournal();
+    await folder.add({ 'a.csv': full });
+    for (const minute of [20, 21, 22])
+      expect(await folder.add({ 'a.csv': `${rows(minute, '62.5,306')}\n` })).toMatchObject({ count: 60, error: waits });
+  });
+
+  test('times without a zone wait', async () => {
+    const read = await folderJournal().add({ 'a.csv': 'time,heat\n2025-03-16 08:00:00,70\n' });
+    expect(read).toMatchObject({ count: 0, error: { message: expect.stringContaining('zone') } });
+  });
+
+  test('a mark that is taken for a gap holds no file back, and is shown', async () => {
+    const cells = Array.from({ length: 30 }, (_, at) => (at % 10 === 5 ? '-9999' : `6${at % 7}.5`));
+    const folder = folderJournal();
+    await folder.add({ 'a.csv': `time,heat\n${rows(0, ...cells)}\n` });
+    expect(await folder.add()).toMatchObject({ ...quiet, count: 27, facts: [expect.stringMatching(/a\.csv.*-9999/)] });
+  });
 });
 
-test('an earlier preset goes on with a warning, until a preset answers the question', async () => {
-  const folder = folderJournal([preset([])]);
-  expect(await folder.add({ 'log.csv': log(1) })).toMatchObject({ count: 1, open: [warning], error: null });
-  await folder.savePreset(preset([CHECKED, '["missed-unit","min"]']));
-  expect(await folder.add({ 'log.csv': `${new Date(ms(2)).toISOString()};2\n` })).toMatchObject({ count: 2, open: [] });
-});
+describe('a last row without a line break', () => {
+  const log = (...cells: string[]) => `time,heat,kw\n${rows(0, '70.5,306', '71.5,307', ...cells)}`;
 
-test('an earlier source goes on with a warning, also after its first files are gone, and the owner can dismiss it', async () => {
-  const folder = folderJournal();
-  await folder.readEarlier('log-2025-03-14.csv', log(1), [[name, { column: name, keys: [], labels: {} }, ms(1), 1]]);
-  expect(await folder.add({ 'log-2025-03-15.csv': log(2) })).toMatchObject({ values: { [name]: [1, 2] }, open: [warning], error: null });
-  folder.remove('log-2025-03-14.csv');
-  await folder.answer('keep');
-  expect(await folder.add({ 'log-2025-03-16.csv': log(3) })).toMatchObject({ values: { [name]: [1, 2, 3] }, open: [], error: null });
+  test('waits while its file is new, and is stored once when a later file continues it', async () => {
+    const folder = folderJournal();
+    expect(await folder.addNow({ 'a.csv': log('72.5,308') })).toMatchObject({ count: 4, facts: [expect.stringContaining('It waits')] });
+    const read = await folder.add({ 'b.csv': `time,heat,kw\n${rows(3, '73.5,309')}\n` });
+    expect(read).toMatchObject({ ...quiet, count: 8, values: { kw: [306, 307, 308, 309] }, facts: [] });
+  });
+
+  test.each(['utf8', 'utf16le'] as const)('is stored once after a quiet time, also if the file in %s goes on', async (encoding) => {
+    const folder = folderJournal();
+    const add = (text: string) => folder.add({ 'a.csv': Buffer.from(text, encoding) });
+    expect(await add(`\ufeff${log('72.5,308')}`)).toMatchObject({ ...quiet, count: 6 });
+    expect(await add(`\r\n${rows(3, '73.5,309')}`)).toMatchObject({ ...quiet, count: 8 });
+    expect(await add('\r\n')).toMatchObject({ ...quiet, count: 8, values: { kw: [306, 307, 308, 309] } });
+  });
+
+  test.each(['72.5,30', '72.5,', '72.', '72.5,308.', '72.5,-'])('is not stored if it ends in %s', async (cells) => {
+    const read = await folderJournal().add({ 'a.csv': log(cells) });
+    expect(read).toMatchObject({ ...quiet, count: 4, facts: [expect.stringContaining('cut off')] });
+  });
+
+  test('is replaced, with a warning, if it grows after all', async () => {
+    const folder = folderJournal();
+    await folder.add({ 'a.csv': log('72.5,308') });
+    expect((await folder.addNow({ 'a.csv': '.' })).open).toMatchObject([{ code: 'changed-row', series: 'a.csv' }]);
+    expect(await folder.add({ 'a.csv': '5\n' })).toMatchObject({ values: { kw: [306, 307, 308.5] }, open: [{ code: 'changed-row' }] });
+  });
+
+  test('is stored late for a file that an earlier release has read', async () => {
+    const folder = folderJournal();
+    await folder.inherit({ 'a.csv': `time,kw\n${rows(0, '306', '307')}` }, [['kw', ms(0), 306]]);
+    expect(await folder.add()).toMatchObject({ ...quiet, count: 2, values: { kw: [306, 307] } });
+  });
 });

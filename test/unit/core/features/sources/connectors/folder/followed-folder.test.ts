@@ -3,7 +3,7 @@ import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { english } from '../../../../../../../core/base/sentence.ts';
 import { folderJournal } from '../../../../../../kit/sources/folder-journal.ts';
-import { workbookOf, zipOf } from '../../../../../../kit/tables/zip.ts';
+import { zipOf } from '../../../../../../kit/tables/zip.ts';
 
 const ms = (minute: number) => Date.UTC(2025, 2, 16, 8) + minute * 60_000;
 /** Each entry is one minute, and spaces separate its rows. */
@@ -172,58 +172,31 @@ describe('daily files', () => {
   });
 });
 
-describe('a source of an earlier version', () => {
-  test('warns of series that mix machines, names the affected feed, and keeps storing until the owner answers', async () => {
+describe('a source whose series have no claims', () => {
+  test('goes on, stores no row twice, and gives a second machine its own series', async () => {
     const folder = folderJournal();
-    const files = { 'a.csv': table('machine,heat', 0, 'A,70 B,20'), 'saw.csv': table('machine,rpm', 0, 'C,900') };
-    await folder.inherit(files, [
-      ['heat', ms(0), 20],
-      ['rpm', ms(0), 900],
-      ['machine', ms(0), 'C'],
+    await folder.inherit({ 'a.csv': table('machine,heat', 0, 'A,70') }, [
+      ['heat', ms(0), 70],
+      ['machine', ms(0), 'A'],
     ]);
     await folder.sell('Press', 'heat');
-    const { open, count } = await folder.add();
-    expect([count, open]).toMatchObject([3, [{ code: 'unclear-column', series: 'machine', isStored: true }]]);
+    expect(await folder.add({ 'a.csv': rows(1, 'A,71') })).toMatchObject({ ...quiet, count: 4 });
+    const read = await folder.add({ 'b.csv': table('machine,heat', 9, 'B,20') });
+    expect(read).toMatchObject({ ...quiet, values: { heat: [70, 71], 'B heat': [20] } });
+  });
+
+  test('waits if its series mix machines, and names the affected feed', async () => {
+    const folder = folderJournal();
+    await folder.inherit({ 'a.csv': table('machine,heat', 0, 'A,70 B,20') }, [
+      ['heat', ms(0), 20],
+      ['machine', ms(0), 'B'],
+    ]);
+    await folder.sell('Press', 'heat');
+    const { open, count } = await folder.add({ 'a.csv': rows(1, 'A,71 B,21') });
+    expect([count, open]).toMatchObject([2, [{ code: 'changed-file', series: 'heat', isStored: false }]]);
     expect(english(open[0]?.step ?? '')).toContain('Affected feeds: Press.');
-    expect((await folder.add({ 'a.csv': rows(1, 'A,71 B,21') })).values.heat).toEqual([20, 21]);
-    expect(await folder.answer('split')).toMatchObject({ ...quiet, values: { 'A heat': [70, 71], 'B heat': [20, 21] } });
+    expect(await folder.answer('keep')).toMatchObject({ ...quiet, values: { heat: [20], 'A heat': [71], 'B heat': [21] } });
     await folder.continueFrom('heat', 'B heat');
-    const read = await folder.add({ 'a.csv': rows(2, 'B,22 A,72'), 'saw.csv': rows(2, 'C,901') });
-    expect(read).toMatchObject({ ...quiet, values: { heat: [20, 21, 22], rpm: [900, 901] } });
-  });
-
-  test.each([0, 0.5])('warns of files for each tag, %d minutes apart', async (offset) => {
-    const folder = folderJournal();
-    const files = { 'TI101.csv': table('Value', 0, 70, 71), 'PI102.csv': table('Value', offset, 2, 3) };
-    await folder.inherit(files, [
-      ['Value', ms(0), 70],
-      ['Value', ms(1), 71],
-      ['Value', ms(offset), 2],
-      ['Value', ms(1 + offset), 3],
-    ]);
-    expect((await folder.add()).open).toMatchObject([{ code: 'same-stretch', isStored: true }]);
-    expect((await folder.add({ 'TI101.csv': rows(2, 72) })).count).toBe(5);
-    expect(await folder.answer('split')).toMatchObject({ ...quiet, values: { TI101: [70, 71, 72], PI102: [2, 3] } });
-  });
-
-  test('warns of stored bad values, leaves out further ones, and stores an unknown code in doubt', async () => {
-    const folder = folderJournal();
-    await folder.inherit({ 'a.csv': table('heat,quality', 0, '70,192', '0,24') }, [
-      ['heat', ms(0), 70],
-      ['heat', ms(1), 0],
-    ]);
-    const read = await folder.add({ 'a.csv': rows(2, '0,24', '73,7') });
-    expect(read).toMatchObject({ values: { heat: [70, 0, 73] }, open: [{ code: 'stored-bad', count: 1 }, { code: 'unclear-quality' }] });
-    expect(await folder.answer('keep')).toMatchObject(quiet);
-  });
-
-  test('stores durations in seconds, but continues a series that holds them as text', async () => {
-    const folder = folderJournal();
-    await folder.inherit({}, [['Runtime', Date.UTC(2024, 0), '01:00:00']]);
-    const text = (value: string) => `<c t="inlineStr"><is><t>${value}</t></is></c>`;
-    const header = ['time', 'Runtime', 'Downtime'].map(text).join('');
-    const row = text('2024-01-20T08:00:00Z') + '<c s="3"><v>0.125</v></c>'.repeat(2);
-    const { values } = await folder.add({ 'shifts.xlsx': workbookOf({ Data: `<row>${header}</row><row>${row}</row>` }) });
-    expect(values).toEqual({ Runtime: ['01:00:00', '03:00:00'], Downtime: [10_800] });
+    expect(await folder.add({ 'a.csv': rows(2, 'B,22 A,72') })).toMatchObject({ ...quiet, values: { heat: [20, 22] } });
   });
 });

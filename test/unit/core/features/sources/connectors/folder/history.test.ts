@@ -159,21 +159,36 @@ describe('a second machine under any name', () => {
   });
 });
 
-test.each([
-  ['importKWh', null, 'kWh'],
-  ['density_kg_m3', 'm³', 'kg/m³'],
-  ['STROKE (MM)', 'MM', 'mm'],
-  ['Filter (in. w.c.)', null, 'inH2O'],
-  ['cost_per_kwh', 'kWh', null],
-])('the series %s of Vouchsafe 0.4.0 keeps the unit %s, and a new one gets %s', async (column, earlier, unit) => {
+test('a file in which a sold column has another name waits for one answer', async () => {
   const folder = folderJournal();
-  await folder.readEarlier('a.csv', table(column, 0, 3.5), [[column, { column, keys: [], labels: {} }, ms(0), 3.5, earlier]]);
-  const read = await folder.add({ 'a.csv': rows(1, 3.6) });
-  expect(read).toMatchObject({ ...quiet, values: { [column]: [3.5, 3.6] }, units: { [column]: earlier } });
-  expect(await folderJournal().add({ 'a.csv': table(column, 0, 3.5) })).toMatchObject({ ...quiet, units: { [column]: unit } });
+  await folder.add({ 'LOG1.csv': table('heat;kw', 0, '70;4') });
+  await folder.sell('Oven', 'heat');
+  const open = [{ code: 'changed-file', series: 'heat', example: 'LOG2.csv: heat → oven', feeds: ['Oven'] }];
+  expect(await folder.add({ 'LOG2.csv': table('oven;kw', 9, '71;5') })).toMatchObject({ count: 2, open });
+  expect(await folder.answer('keep')).toMatchObject({ ...quiet, values: { heat: [70], oven: [71], kw: [4, 5] } });
 });
 
-describe('a source of Vouchsafe 0.3.0', () => {
+describe('a source that another release has begun', () => {
+  const claim = { column: 'heat', keys: [], labels: {} };
+
+  test.each([
+    ['name', 'oven', ms(0), 3.5, 'oven → heat'],
+    ['scale', 'heat', ms(0), 35, '35 → 3.5'],
+    ['time', 'heat', ms(60), 3.5, '09:00:00.000Z → 2025-03-16T08:00'],
+  ])('holds back the files whose %s is now different, until one answer', async (_, series, at, value, words) => {
+    const folder = folderJournal();
+    await folder.readEarlier('2025-03-16.csv', table('heat', 0, 3.5), [[series, { ...claim, column: series }, at, value]]);
+    const open = [{ code: 'changed-file', series, example: expect.stringContaining(words) }];
+    expect(await folder.add({ '2025-03-17.csv': table('heat', 1440, 3.6) })).toMatchObject({ count: 1, open });
+    expect(await folder.answer('keep')).toMatchObject({ ...quiet, count: 2 });
+  });
+
+  test('holds back a file whose unit is now different', async () => {
+    const folder = folderJournal();
+    await folder.readEarlier('a.csv', table('heat', 0, '3.5 °C'), [['heat', claim, ms(0), 3.5, 'K']]);
+    expect(await folder.add({ 'a.csv': rows(1, '3.6 °C') })).toMatchObject({ count: 1, error: waits('numbers in K') });
+  });
+
   test('keeps a series whose unit is now found', async () => {
     const folder = folderJournal();
     await folder.readEarlier('a.csv', table('Ecell/V', 0, 3.5), [['Ecell/V', { column: 'Ecell/V', keys: [], labels: {} }, ms(0), 3.5]]);
@@ -190,20 +205,5 @@ describe('a source of Vouchsafe 0.3.0', () => {
     ]);
     const { values, open } = await folder.add({ 'a.csv': rows(2, 'Load;69.5', 'Total;7501.5') });
     expect([values, open]).toEqual([{ 'Load Object Value': [68.5, 69.5], 'Total Object Value': [7500.5, 7501.5] }, []]);
-  });
-
-  test('stops splitting by the number of a sample, and keeps those series', async () => {
-    const folder = folderJournal();
-    const claim = (sample: string) => ({ column: 'Dichte', keys: ['ProbeNr'], labels: { ProbeNr: sample } });
-    await folder.readEarlier('a.csv', table('ProbeNr;Dichte', 0, '1;998,5', '1;999,5', '2;997,5', '2;996,5'), [
-      ['ProbeNr 1 Dichte', claim('1'), ms(0), 998.5],
-      ['ProbeNr 2 Dichte', claim('2'), ms(3), 996.5],
-    ]);
-    await folder.add({ 'a.csv': rows(4, '3;995,5', '3;994,5') });
-    const read = await folder.add({ 'b.csv': table('ProbeNr;Dichte', 9, '4;993,5') });
-    expect(read).toMatchObject({
-      ...quiet,
-      values: { 'ProbeNr 1 Dichte': [998.5], Dichte: [998.5, 999.5, 997.5, 996.5, 995.5, 994.5, 993.5] },
-    });
   });
 });
