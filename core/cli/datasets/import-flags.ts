@@ -16,6 +16,7 @@ export type ImportFlags = Readonly<Partial<Record<TextFlag, string> & Record<Lis
 type FlagName = Exclude<
   keyof ImportOptions,
   | 'defaultsToUtc'
+  | 'decided'
   | 'badUnknowns'
   | 'earlierRules'
   | 'knownSentinels'

@@ -66,7 +66,7 @@ export function beyondSentences({ files = [], sheets, columns, lines, isExcerpt,
   ];
 }
 
-/** These options may change values, but neither the titles nor the times of a table. */
+/** These options and decisions may change values, but neither the titles nor the times of a table. */
 const aboutValues = new Set<string>([
   'units',
   'kinds',
@@ -74,23 +74,21 @@ const aboutValues = new Set<string>([
   'readings',
   'missing',
   'decimalMark',
+  'otherMarkIn',
+  'thousandsIn',
   'cellValues',
   'factors',
   'defaultsToUtc',
   'codes',
-  'badUnknowns',
-  'earlierRules',
-  'knownSentinels',
+  'columns',
   'explicit',
-  'acceptsNewTimes',
 ]);
 
 /**
- * Returns a key for comparing import options. Options with the same key give the same column titles and times.
- * Older rules gave some files other titles or times. Keys of 0.4.0 lack `legacySeries`, and those of 0.6.0 lack `legacyDetection`.
+ * Returns a key for comparing two imports of one file. Imports with the same key have the same column titles and times.
+ * Different keys let an exclusive sale bind both. So raise `rules` if a change of the import gives a file other titles or times.
  */
-export function readingKey({ legacyDetection, ...importOptions }: ImportOptions): string {
-  const rules = { legacySeries: false, ...(!legacyDetection && { legacyDetection: false }) };
-  const decisive = Object.entries({ ...rules, ...importOptions }).filter(([name]) => !aboutValues.has(name));
+export function readingKey({ decided, ...chosen }: ImportOptions): string {
+  const decisive = Object.entries({ rules: 3, ...decided, ...chosen }).filter(([name]) => !aboutValues.has(name));
   return JSON.stringify(decisive.sort(([left], [right]) => (left < right ? -1 : 1)));
 }

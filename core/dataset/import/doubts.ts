@@ -43,9 +43,9 @@ function doubtsOf({ questions, losses }: Doubtful): Question[] {
   return [...questions, ...losses.map(asQuestion)];
 }
 
-/** Returns the topics that the owner accepts by importing the file as it was read. */
+/** Returns the topics that the owner accepts for later files too, by importing the file as it was read. */
 export function topicsOf(reading: Doubtful): string[] {
-  return doubtsOf(reading).flatMap(({ topic }) => (topic[0] === 'zone' ? [] : keyOf(topic)));
+  return doubtsOf(reading).flatMap(({ topic }) => (topic[0] === 'zone' || topic[0] === 'misfit' ? [] : keyOf(topic)));
 }
 
 export function acceptedBy({ accepted = [] }: Pick<Preset, 'accepted'>): readonly string[] {

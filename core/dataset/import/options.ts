@@ -147,7 +147,7 @@ const chosenOptions = z.strictObject({
   zone: text.refine((zone) => Zone.named(zone) !== null).exactOptional(),
   /**
    * If true, times are read as UTC when neither `zone` nor the file specifies a zone.
-   * An import sets this option, because stored times need a zone.
+   * Only the migration sets it, for presets and datasets that have always read their times in this way.
    */
   defaultsToUtc: z.boolean().exactOptional(),
   /**
@@ -165,7 +165,7 @@ const chosenOptions = z.strictObject({
 });
 
 /** The options that an import can decide by itself, and that then hold for later files of the same kind. */
-export const decidableOptions = chosenOptions.pick({
+const decidableOptions = chosenOptions.pick({
   encoding: true,
   delimiter: true,
   sheet: true,
@@ -189,11 +189,12 @@ export const decidableOptions = chosenOptions.pick({
 
 /** What the import of an earlier file decided (preset-options.ts). A field is missing if that file did not show it. */
 export const decidedShape = decidableOptions.extend({
-  /** The columns that also had numbers with the other decimal mark, or with separators of thousands. */
+  /** The columns that use the other decimal mark, and those that separate thousands. */
   otherMarkIn: z.array(z.string()).readonly().exactOptional(),
-  /** The columns or sensors, with the titles and units that a table gives them. An empty column has no kind. */
+  thousandsIn: z.array(z.string()).readonly().exactOptional(),
+  /** The columns or sensors, without the times. A unit has the code that a table records. An empty column has no kind. */
   columns: z
-    .array(z.strictObject({ title: z.string(), unit: z.string(), kind: z.enum(['time', 'number', 'text']).exactOptional() }))
+    .array(z.strictObject({ title: z.string(), unit: z.string(), kind: z.enum(['number', 'text']).exactOptional() }))
     .readonly()
     .exactOptional(),
 });

@@ -1,22 +1,166 @@
-/** Turns the way in which a file was read into the options that a preset stores. */
-import { isAmong } from './columns/renaming.ts';
+/** Turns the way in which a file was read into the options that a preset stores (docs/spec/import.md, "Presets"). */
+import { english } from '../../base/sentence.ts';
+import { readUnit } from '../units/spelling.ts';
+import { withoutFraction } from '../units/titles.ts';
+import { cutTo, TITLE_BYTES_MAX } from './columns/cut-text.ts';
+import { markOf, otherThan } from './columns/decimal-marks.ts';
+import { choosableOf, isAmong } from './columns/renaming.ts';
+import { toNumber } from './columns/summary.ts';
 import { fileUnitOf } from './columns/units.ts';
-import type { ImportOptions } from './options.ts';
-import type { Reading } from './recipe.ts';
+import { optionName } from './decisions.ts';
+import { type Decided, decidedShape, type ImportOptions, withOptions } from './options.ts';
+import type { Plan } from './plan.ts';
+import type { ColumnRecipe, Reading, Recipe } from './recipe.ts';
+import { isElapsed } from './time/columns.ts';
+import { TimeScanner } from './time/times.ts';
+
+export type DecidedColumn = NonNullable<Decided['columns']>[number];
+type Shown = { readonly [Name in keyof Decided]: Decided[Name] | undefined };
 
 /** Returns the import options to save as a preset. Each chosen unit then applies only to files that state the same unit as this file. */
-export function optionsForPreset({ recipe }: Reading, given: ImportOptions): ImportOptions {
+export function optionsForPreset(reading: Reading, given: ImportOptions): ImportOptions {
   // Do not save the choice of a burst (one recording within a file), because later files would lose their other bursts.
-  const { burst: _, explicit: _explicit, knownSentinels: _sentinels, legacyDetection: _legacy, earlierRules: _earlier, ...others } = given;
-  // Save an assumed correction of the times, because a later file may be too short to show that it needs one.
-  const { repair } = recipe.plan;
-  if (repair !== undefined) others.clock = repair.kind;
-  const columns = recipe.series.size > 0 ? [...recipe.series.values()] : recipe.columns;
-  const importOptions = others;
-  if (importOptions.units === undefined) return importOptions;
-  const units = Object.entries(importOptions.units).map(([key, option]) => {
-    const column = columns.find((each) => isAmong([key], each));
+  const { burst: _burst, explicit: _explicit, ...chosen } = given;
+  const options = { ...chosen, decided: decisionsOf(reading, given) };
+  if (chosen.units === undefined) return options;
+  const units = Object.entries(chosen.units).map(([key, option]) => {
+    const column = choosableOf(reading.recipe).find((each) => isAmong([key], each));
     return [key, { insteadOf: column === undefined ? '' : fileUnitOf(column), ...option }];
   });
-  return { ...importOptions, units: Object.fromEntries(units) };
+  return { ...options, units: Object.fromEntries(units) };
+}
+
+/** Returns what the import has decided, beyond the owner's choices in `given`. An earlier decision stays unless this file replaces it. */
+export function decisionsOf(reading: Reading, given: ImportOptions): Decided {
+  const { recipe, decided: earlier = {} } = reading;
+  const { sheet, table, sideBySide, cellValues, shiftNames, factors, codes } = suggestedOptions(reading);
+  const missing = [...new Set([...(earlier.missing ?? []), ...missingMarks(recipe)])];
+  const shown: Shown = {
+    ...layoutOf(reading, given),
+    ...(given.decimalMark === undefined && numberNotationOf(recipe)),
+    sheet,
+    table,
+    sideBySide,
+    cellValues,
+    shiftNames,
+    factors,
+    encoding: recipe.source.encoding,
+    dateOrder: orderedDate(recipe.plan) === undefined ? undefined : recipe.plan.time?.order,
+    // A later file may be too short to show that its times need the same correction.
+    clock: recipe.plan.repair?.kind,
+    codes: codes && { ...earlier.codes, ...codes },
+    missing: missing.length > 0 ? missing : undefined,
+    columns: columnsWith(reading, earlier.columns ?? []),
+  };
+  const isNew = (name: string) => ['codes', 'kinds', 'missing'].includes(name) || !(name in given);
+  // A value that no option can hold, such as a heading of over 1,000 characters, is detected again.
+  const entries = Object.entries(shown).filter(
+    ([name, value]) => value !== undefined && isNew(name) && decidedShape.safeParse({ [name]: value }).success,
+  );
+  return { ...earlier, ...Object.fromEntries(entries) };
+}
+
+/** Returns the options of the suggestions that the owner takes by importing the file as it was read. */
+function suggestedOptions({ questions }: Reading): ImportOptions {
+  return questions
+    .map(({ choices, suggested, answers }) => answers[choices.map(english).indexOf(english(suggested))] ?? {})
+    .reduce(withOptions, {});
+}
+
+/** Returns the delimiter and the roles of the columns. A role that no column has is left open, because a later file may show it. */
+function layoutOf({ recipe, columns, rows }: Reading, given: ImportOptions): Shown {
+  const { source, plan } = recipe;
+  const { layout, time, series, qualities } = plan;
+  // Options name the columns of the file, and rearranged rows have other columns.
+  if (source.isUnfolded || source.keys || source.tables || recipe.hasSides || given.interval || given.timePattern) return {};
+  const nameOf = (column: number) => optionName(layout, column);
+  const keys = series?.namedBy === undefined && !(given.sensor ?? given.split ?? given.value) ? series?.keys.map(nameOf) : undefined;
+  const isQualityCertain = qualities.length > 0 && qualities.every(({ scheme, suspects }) => scheme !== 'data' && suspects === undefined);
+  const isText = ({ kind }: ColumnRecipe, index: number) => kind === 'text' && (columns[index]?.missing ?? 0) < rows;
+  const texts = series === null ? recipe.columns.filter(isText) : [];
+  return {
+    delimiter: source.isText && source.header === undefined ? source.delimiter : undefined,
+    // A chosen column of elapsed time would take any date in the titles as its start.
+    time: time === null || isElapsed(time) ? undefined : time.parts.map(({ column }) => nameOf(column)),
+    sensor: series?.values === undefined ? keys : undefined,
+    value: series && keys && series.values === undefined ? nameOf(series.value) : undefined,
+    split: series?.values === undefined ? undefined : keys,
+    quality: isQualityCertain ? qualities.map(({ column }) => nameOf(column)) : undefined,
+    kinds: texts.length > 0 ? Object.fromEntries(texts.map(({ position }) => [nameOf(position), 'text'])) : undefined,
+  };
+}
+
+/** Returns a date whose meaning depends on the order of day and month, such as `04/03/2026`. `2026-03-04` and `03/03/2026` do not. */
+export function orderedDate({ time, layout }: Plan): string | undefined {
+  const column = time?.parts.find(({ part }) => part === 'date')?.column;
+  if (time === null || column === undefined) return undefined;
+  const scanner = new TimeScanner();
+  const otherOrder = time.order === 'day-first' ? 'month-first' : 'day-first';
+  const dependsOnOrder = (cell: string) => {
+    if (!scanner.date(cell, time.order) || !scanner.isOrdered) return false;
+    const { days } = scanner;
+    return !scanner.date(cell, otherOrder) || scanner.days !== days;
+  };
+  return layout.sample.map((cells) => cells[column]?.trim() ?? '').find(dependsOnOrder);
+}
+
+/** Describes how each column of the file writes its numbers. The list is empty if the file's format prescribes that. */
+export function numberColumnsOf(recipe: Recipe) {
+  const { plan, notations, source } = recipe;
+  const positions = new Set(choosableOf(recipe).flatMap(({ kind, position }) => (kind === 'number' ? position : [])));
+  return notations.flatMap((notation, position) =>
+    positions.has(position) && source.decimals === undefined
+      ? { name: optionName(plan.layout, position), mark: markOf(plan, position), notation }
+      : [],
+  );
+}
+
+function numberNotationOf(recipe: Recipe): Shown {
+  const { mark: decimalMark, mixedMarks } = recipe.plan;
+  const columns = numberColumnsOf(recipe);
+  const grouped = columns.filter(({ mark, notation }) => notation.hasGroups || notation.open[otherThan(mark)] !== undefined);
+  const hasDecimals = columns.some(({ mark, notation }) => notation.needs(mark) + notation.opens > 0);
+  if (mixedMarks?.size || (!hasDecimals && grouped.length === 0)) return {};
+  return {
+    decimalMark,
+    otherMarkIn: columns.filter(({ mark }) => mark !== decimalMark).map(({ name }) => name),
+    thousandsIn: grouped.map(({ name }) => name),
+  };
+}
+
+function missingMarks(recipe: Recipe): string[] {
+  const columns = choosableOf(recipe).filter(({ kind }) => kind === 'number');
+  const numbers = [...new Set(columns.flatMap(({ sentinels }) => [...sentinels]))];
+  // The option holds for all columns, so it must not name a number that is a reading in one of them.
+  const marks = numbers.filter((value) => !columns.some((column) => isNearReadings(value, column)));
+  return [...marks.map(String), ...columns.flatMap(({ words }) => [...words])];
+}
+
+/** Whether a value is no further from a column's readings than these are from each other. */
+export function isNearReadings(value: number, { numbers: { least, greatest } }: ColumnRecipe): boolean {
+  if (least === null || greatest === null) return false;
+  const low = toNumber(least);
+  const high = toNumber(greatest);
+  return value >= low - (high - low) && value <= high + (high - low);
+}
+
+/** Describes the columns or sensors beside the times, by their names in the file. */
+export function describeColumns({ recipe, rows, columns, series }: Reading): (DecidedColumn & { readonly recipe: ColumnRecipe })[] {
+  return choosableOf(recipe).flatMap((column, index) => {
+    const { name, kind, unit } = column;
+    if (kind === 'time') return [];
+    const title = cutTo(name, TITLE_BYTES_MAX);
+    const isEmpty = series.length > 0 ? series[index]?.missing === series[index]?.rows : columns[index]?.missing === rows;
+    if (isEmpty) return { title, unit: '', recipe: column };
+    if (kind !== 'number') return { title, unit: '', kind: 'text', recipe: column };
+    return { title, unit: unit ? readUnit(withoutFraction(unit).unit, name).recorded : '', kind, recipe: column };
+  });
+}
+
+/** Adds what earlier files have shown about the columns that are empty here, and about the sensors that have no row here. */
+function columnsWith(reading: Reading, earlier: readonly DecidedColumn[]): DecidedColumn[] {
+  const known = new Map(earlier.map((column) => [column.title, column]));
+  const own = describeColumns(reading).map(({ recipe: _, ...column }) => (column.kind ? column : (known.get(column.title) ?? column)));
+  const titles = new Set(own.map(({ title }) => title));
+  return reading.series.length > 0 ? [...own, ...earlier.filter(({ title }) => !titles.has(title))] : own;
 }

@@ -306,6 +306,7 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
     columns: kept,
     series: new Map(series.map(({ key, recipe }) => [key, recipe])),
     zone: zoneOf(plan, offset),
+    notations: pass.columns.map(({ notation }) => notation),
     badValues: gapCount(pass.notes.codes),
     skippedLines: pass.notes.between + pass.notes.footers.length,
     times,

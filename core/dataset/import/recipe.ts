@@ -4,11 +4,12 @@
  * Its `Recipe` has the settings with which the import then converts the cells. A `Pass` holds the statistics from which both are derived.
  */
 import type { LocalizedText } from '../../base/sentence.ts';
+import type { Notation } from './columns/decimal-marks.ts';
 import type { LabelSurvey } from './columns/label-survey.ts';
 import type { NumberSummary } from './columns/numbers.ts';
 import type { Sketch } from './columns/sketch.ts';
 import type { ColumnSummary, NumberTest, Word } from './columns/summary.ts';
-import type { ImportOptions } from './options.ts';
+import type { Decided, ImportOptions } from './options.ts';
 import type { Loss, Plan, Question, RowNotes, RowSource } from './plan.ts';
 import type { TimeOrder, TimeSummary } from './time/summary.ts';
 
@@ -55,6 +56,8 @@ export interface Reading {
   readonly troubles: readonly number[];
   /** The other files in an imported archive, which hold no data. They are not imported, but remain in the original archive. */
   readonly packedBeside?: readonly string[];
+  /** The earlier decisions by which the file was read (preset-fit.ts). */
+  readonly decided?: Decided;
   readonly recipe: Recipe;
 }
 
@@ -66,6 +69,8 @@ export interface Recipe {
   /** The recipe of each sensor, by the key that `sensorOf` returns. The map is empty unless the table has one row per sensor and time. */
   readonly series: ReadonlyMap<string, ColumnRecipe>;
   readonly times: TimeSummary;
+  /** What each column of the file shows about its decimal mark. */
+  readonly notations: readonly Notation[];
   /** Set if the rows were taken from tables side by side. */
   readonly hasSides?: true;
   /** The zone of the times. Null if it is UTC or unknown. */

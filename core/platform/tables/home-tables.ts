@@ -64,7 +64,6 @@ import { type FolderKeys, finishImport, HomeFolders, removeFiles } from './home-
 import { type HashedFiles, hashedFiles, hashOfInput } from './import/file-hashes.ts';
 import { type Inputs, listInputs, loadInputs, originalOf } from './import/input-file.ts';
 import { inspectTable, readHeader } from './import/inspect.ts';
-import { type Notation, notationOf, notationShape, requireNotation } from './import/notation.ts';
 import { fileIn, type KeyedFolder, readNote, writeInDataset, writeNote } from './keyed-folder.ts';
 import { holdsNotedPayload, notePayload } from './own-check.ts';
 import type { TableKey } from './payload-file.ts';
@@ -100,8 +99,6 @@ interface DatasetToEncrypt extends TableFacts {
   readonly seal?: Sealing | undefined;
 }
 
-const notationName = 'notation.json';
-const notedShape = notationShape.extend({ header: z.array(z.string()) });
 const LARGE_PAYLOAD_BYTES = 10_000_000;
 const proofsFolder = 'readings';
 /** JSON has no bigint, so we store a bigint as a string of digits followed by `n`. */
@@ -121,11 +118,6 @@ export interface ImportChoices extends Consent {
   readonly fileName?: string;
   /** The owner's import options for the file's format. */
   readonly answers?: ImportOptions;
-  /**
-   * The expected notation of dates and numbers.
-   * If set, the import is refused if it would use another notation that `answers` does not ask for.
-   */
-  readonly like?: Notation;
   /** Whether the home keeps the imported file. The default is true. */
   readonly original?: boolean;
 }
@@ -185,7 +177,7 @@ export class HomeTables extends HomeFolders {
   async importTable(
     source: Inputs,
     datasetId: Hex,
-    { units, fileName, picked, columns: names, answers = {}, like, original: keepsFile = true, ...consent }: ImportChoices,
+    { units, fileName, picked, columns: names, answers = {}, original: keepsFile = true, ...consent }: ImportChoices,
     { signal, onProgress }: TransferOptions,
   ): Promise<ImportedTable> {
     // We read the files twice: first to detect their format, then to import their cells.
@@ -203,7 +195,6 @@ export class HomeTables extends HomeFolders {
     isInspected = true;
     reportHalf(0, 1);
     requireSettled(reading, consent);
-    if (like !== undefined) await requireNotation(reading.recipe, like, answers);
     const found = choosableOf(reading.recipe);
     const chosen = picked ?? indexesOfColumns(reading, names);
     if (chosen?.some((index) => found[index] === undefined)) throw fileChanged();
@@ -219,18 +210,18 @@ export class HomeTables extends HomeFolders {
     };
     const document = await writeTableFolder(folder, fill, keepsFile ? named : null, signal);
     await confirmUnitsIn(folder);
-    await writeNote(folder, notationName, JSON.stringify({ header: reading.header, ...notationOf(reading.recipe) }));
     const { header, decisions, questions, losses } = reading;
     const pickedIds = found.filter((_, index) => picked?.includes(index) !== false).map(({ id }) => id);
     const report = { header, decisions, questions, losses, chosen: pickedIds.length < found.length ? pickedIds : (names ?? null) };
+    const forLater = namesForLater(reading, optionsForPreset(reading, answers));
     const origin = {
       ...(await hashedFiles(files, document.original ?? named, signal)),
-      reading: readingKey(answers),
+      reading: readingKey({ ...answers, ...forLater }),
       beyond: beyondTable(reading, answers, columnSelection.columns),
       period: (await withTable(folder, (table) => planCut(table, {}), signal)).period,
       ...(outliers.length > 0 && { outliers }),
     };
-    return { ...document, report: { ...report, answers: namesForLater(reading, optionsForPreset(reading, answers)), source: origin } };
+    return { ...document, report: { ...report, answers: forLater, source: origin } };
   }
 
   /** Imports the next version of the dataset `earlierId` like {@link importTable}, and compares the two tables. */
@@ -337,12 +328,6 @@ export class HomeTables extends HomeFolders {
 
   confirmGaps(datasetId: Hex): Promise<void> {
     return confirmGapsIn(this.ownFiles(datasetId));
-  }
-
-  /** Returns how the import read dates and numbers. The result is empty if that is unknown, or if the file had another header. */
-  async notation(datasetId: Hex, header: readonly string[]): Promise<Notation> {
-    const noted = notedShape.safeParse(tryParseJson(readNote(this.ownFiles(datasetId), notationName))).data;
-    return noted?.header.join('\n') === header.join('\n') ? { timeRules: 'earlier', ...noted } : {};
   }
 
   /** Saves the file from which a dataset was imported. @throws AppError `DATASET_WITHOUT_FILE`, `FILE_EXISTS`, `FILE_NOT_WRITABLE` */

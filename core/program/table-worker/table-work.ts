@@ -32,7 +32,6 @@ import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { folderName } from '../../platform/tables/home-folders.ts';
 import type { TableWorker } from '../../platform/tables/home-tables.ts';
-import { notationShape } from '../../platform/tables/import/notation.ts';
 import { columnMappingShape } from '../../proofs/conditions/column-mapping.ts';
 import { parseRequirement, REQUEST_SLOTS_MAX, type Requirement } from '../../proofs/conditions/requirement.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
@@ -80,8 +79,9 @@ const choices = z.object({
   picked: z.array(position).max(1024).exactOptional(),
   columns: z.array(z.string().max(1000)).max(1024).exactOptional(),
   answers: importOptionsSchema.exactOptional(),
-  accepted: z.array(z.string()).exactOptional(),
-  like: notationShape.exactOptional(),
+  accepted: z.array(z.string()).optional(),
+  acceptsAssumed: z.boolean().optional(),
+  needsZone: z.boolean().optional(),
   original: z.boolean().exactOptional(),
 });
 const names = z.array(z.string());
@@ -150,7 +150,6 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsO
   confirmUnits: { takes: [id] },
   removedReadings: { takes: [id, earlierImport] },
   confirmGaps: { takes: [id] },
-  notation: { takes: [id, names] },
   saveOwn: { takes: [id, path] },
   header: { takes: [inputs, importOptionsSchema] },
   document: { takes: [id] },

@@ -81,7 +81,6 @@ export interface WatchedFile {
   readonly datasetId: Hex | null;
   /** The name of an earlier dataset that has some rows of this file's dataset. */
   readonly repeats: string | null;
-  /** For an imported file, this is a warning. */
   readonly error: unknown;
   readonly progress: number | null;
 }
@@ -108,7 +107,6 @@ export class WatchedFolder {
   readonly #closing = new AbortController();
   readonly #pending = new Map<string, PendingFile>();
   readonly #cameUnwatched = new Set<string>();
-  readonly #warnings = new Map<string, AppError | null>();
   #stored: Stored;
   #error: AppError | null = null;
   #hasPolled = false;
@@ -318,8 +316,7 @@ export class WatchedFolder {
       this.#setPending(importing);
       const onProgress = (done: number, total: number) =>
         this.#setPending({ ...importing, progress: total === 0 ? null : Math.min(1, done / total) });
-      const { datasetId, warning } = await importWatched(openHome, this.#folderFile(folder, name), this.#publish, { signal, onProgress });
-      this.#warnings.set(name, warning);
+      const datasetId = await importWatched(openHome, this.#folderFile(folder, name), this.#publish, { signal, onProgress });
       await this.#saveKnown({ name, datasetId });
     } catch (error) {
       // If `close` aborted the import, the import does not count as failed. It runs again at the next start.
@@ -350,12 +347,10 @@ export class WatchedFolder {
   }
 
   #importedFile({ name, datasetId, repeats }: KnownFile): WatchedFile {
-    const error = this.#warnings.get(name) ?? null;
     return {
       ...newFile,
       name,
       state: 'imported',
-      error,
       datasetId,
       repeats: repeats ?? null,
       cameUnwatched: this.#cameUnwatched.has(name),

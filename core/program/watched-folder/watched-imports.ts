@@ -2,7 +2,7 @@
  * Imports a file from the watched folder (a folder that the program scans for new files) as a dataset, without asking the
  * owner. The import uses a *preset*, the settings that the owner has saved for files with the same columns. The dataset may be published
  * at once, so a doubtful file waits for the owner instead. That happens if no preset fits, the preset leaves a question open,
- * the file repeats rows of an earlier dataset, or it writes dates or numbers differently.
+ * the file repeats rows of an earlier dataset, or it does not fit the preset's decisions.
  */
 
 import { basename, parse } from 'node:path';
@@ -17,10 +17,9 @@ import type { Table } from '../../dataset/table/table.ts';
 import type { LocalHome, TradingHome } from '../../platform/member/home/ports.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { hashesOfFile } from '../../platform/tables/import/file-hashes.ts';
-import { firstOf, type Notation } from '../../platform/tables/import/notation.ts';
 import { withTable } from '../../platform/tables/table-folder.ts';
 import { removeDataset } from '../../trade/datasets/datasets.ts';
-import { importPresets } from '../../trade/datasets/import-presets.ts';
+import { extendPresets, importPresets } from '../../trade/datasets/import-presets.ts';
 import { lineageOf } from '../../trade/datasets/lineage.ts';
 import { overlapFinder } from '../../trade/datasets/overlaps.ts';
 import { type FileDataset, fileDatasets, saveSharedRows } from '../../trade/datasets/shared-rows.ts';
@@ -32,9 +31,6 @@ import { requireNoDeletedRows } from './deleted-rows.ts';
 
 /** The codes of the errors that make a file wait for the owner. */
 export const waitingCodes: readonly ErrorCode[] = ['PRESET_MISSING', 'IMPORT_NEEDS_OWNER', 'IMPORT_REPEATS_ROWS', 'IMPORT_WAS_DELETED'];
-
-/** How many of the newest datasets are consulted for the expected format of dates and numbers. */
-const COMPARED_MAX = 50;
 
 type Publish = (datasetId: Hex) => Promise<void>;
 
@@ -53,11 +49,11 @@ export async function importWatched(
   file: FolderFile,
   publish: Publish,
   { signal, onProgress }: TransferOptions,
-): Promise<{ readonly datasetId: Hex; readonly warning: AppError | null }> {
+): Promise<Hex> {
   const { path } = file;
   const { sha256, contained } = await findContainedDatasets(file, await fileDatasets(openHome), signal);
   const same = contained.find((dataset) => dataset.file.sha256 === sha256 && dataset.file.name === basename(path));
-  if (same !== undefined) return { datasetId: same.datasetId, warning: null };
+  if (same !== undefined) return same.datasetId;
   if (contained[0] !== undefined) throw repeatedRowsError(contained[0]);
   await requireNoDeletedRows(openHome, file, await fileDatasets(openHome), signal);
 
@@ -76,12 +72,11 @@ export async function importWatched(
     answers: optionsOfPreset(preset),
     needsZone: true,
     accepted: acceptedBy(preset),
-    like: await earlierNotation(openHome, header),
     units: new Map(Object.entries(preset.units)),
     ...(preset.columns === null ? {} : { columns: preset.columns }),
   };
   const watch = { ...(signal ? { signal } : {}), ...(onProgress ? { onTransfer: onProgress } : {}) };
-  const { work } = await importWithReport(openHome, path, choice, watch);
+  const { work, report } = await importWithReport(openHome, path, choice, watch);
   const { datasetId } = work;
 
   // An import reads its file several times. If the file grew meanwhile, the table may lack rows that the stored file has.
@@ -94,17 +89,8 @@ export async function importWatched(
     });
   }
   await checkAndPublish(openHome, file, datasetId, publish, signal);
-  return { datasetId, warning: null };
-}
-
-/**
- * Returns how the newest files with this header wrote dates and numbers.
- * Manual imports count too, so the owner can approve a new format by importing one file by hand.
- */
-async function earlierNotation(openHome: LocalHome, header: readonly string[]): Promise<Notation> {
-  const tables = await openHome.tables;
-  const newest = (await fileDatasets(openHome)).slice(0, COMPARED_MAX);
-  return firstOf(await Promise.all(newest.map(({ datasetId }) => tables.notation(datasetId, header))));
+  await extendPresets(openHome.documents, preset.answers, report);
+  return datasetId;
 }
 
 /** Finishes an import that began at `sinceMs` and was interrupted. Does nothing unless the import produced a dataset. */

@@ -1,16 +1,18 @@
 /** Stores presets, and exchanges them as files. A preset holds the user's import settings, for reuse on files with the same columns. */
 
 import { writeFile } from 'node:fs/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import { importOptionsSchema } from '../../dataset/import/options.ts';
-import { type Preset, withAcceptedCodes, withSeriesRules } from '../../dataset/import/preset.ts';
+import { type ImportOptions, importOptionsSchema, withOptions } from '../../dataset/import/options.ts';
+import type { Preset } from '../../dataset/import/preset.ts';
 import { line } from '../../platform/operations/shapes.ts';
 import { type Documents, singleDocument } from '../../platform/rules/documents/documents.ts';
 import { textFile } from '../../platform/system/text-file.ts';
 import { notWritten } from '../../platform/tables/copy-to-new-file.ts';
+import type { ImportReport } from '../../platform/tables/home-tables.ts';
 
 const presetName = z.string().min(1).max(200);
 
@@ -32,10 +34,6 @@ export function isPresetName(text: string): boolean {
 
 /** Lists all presets, oldest first. */
 export async function importPresets(documents: Documents): Promise<readonly Preset[]> {
-  return (await storedPresets(documents)).map((preset) => withSeriesRules(withAcceptedCodes(preset), true));
-}
-
-async function storedPresets(documents: Documents): Promise<readonly Preset[]> {
   return (await documents.load(presetsDocument))?.presets ?? [];
 }
 
@@ -50,7 +48,21 @@ export function requirePreset(presets: readonly Preset[], name: string): Preset 
 
 /** Saves a preset, replacing any preset with the same name. */
 export function savePreset(documents: Documents, preset: Preset): Promise<void> {
-  return replacePreset(documents, preset.name, [withSeriesRules(preset, false)]);
+  return replacePreset(documents, preset.name, [preset]);
+}
+
+/**
+ * Adds what a file has newly shown, such as its order of dates, to the presets that have read it with the options `given`.
+ * A file that did not fit, or that needed further options, changes no preset.
+ */
+export async function extendPresets(documents: Documents, given: ImportOptions, report: ImportReport): Promise<void> {
+  const { decided } = report.answers;
+  if (given.decided === undefined || decided === undefined || report.questions.some(({ topic }) => topic[0] === 'misfit')) return;
+  const hasRead = ({ header, answers }: Preset) =>
+    isDeepStrictEqual(header, report.header) && isDeepStrictEqual(withOptions(answers, {}), withOptions(given, {}));
+  const stored = await importPresets(documents);
+  const extended = stored.map((preset) => (hasRead(preset) ? { ...preset, answers: { ...preset.answers, decided } } : preset));
+  if (!isDeepStrictEqual(extended, stored)) await saveAll(documents, extended);
 }
 
 /** @throws AppError `PRESET_UNKNOWN` */
@@ -73,13 +85,17 @@ export async function loadPresetFile(documents: Documents, path: string): Promis
   if (!read.success)
     throw refusal(say`The file is not a valid preset.`, say`Ask for the file again. If a newer Vouchsafe has saved it, update Vouchsafe.`);
   const { format: _, version: __, ...preset } = read.data;
-  if ((await storedPresets(documents)).some(({ name }) => name === preset.name))
+  if ((await importPresets(documents)).some(({ name }) => name === preset.name))
     throw refusal(say`You already have a preset "${preset.name}".`, say`Remove that preset first, or change the name in the file.`);
   await savePreset(documents, preset);
   return preset.name;
 }
 
 async function replacePreset(documents: Documents, name: string, added: readonly Preset[]): Promise<void> {
-  const others = (await storedPresets(documents)).filter((preset) => preset.name !== name);
-  await documents.save(presetsDocument, { version: 1, presets: [...others, ...added] as z.infer<typeof presetSchema>[] });
+  const others = (await importPresets(documents)).filter((preset) => preset.name !== name);
+  await saveAll(documents, [...others, ...added]);
+}
+
+function saveAll(documents: Documents, presets: readonly Preset[]): Promise<void> {
+  return documents.save(presetsDocument, { version: 1, presets: presets as z.infer<typeof presetSchema>[] });
 }

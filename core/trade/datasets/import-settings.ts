@@ -3,8 +3,8 @@
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
 import { topicsOf } from '../../dataset/import/doubts.ts';
-import { keysForPreset, type Preset } from '../../dataset/import/preset.ts';
-import { DETECTION_2, keyOf } from '../../dataset/import/topics.ts';
+import type { Preset } from '../../dataset/import/preset.ts';
+import { keyOf } from '../../dataset/import/topics.ts';
 import { type Documents, documentFamily } from '../../platform/rules/documents/documents.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { ImportChoices, ImportReport } from '../../platform/tables/home-tables.ts';
@@ -26,16 +26,14 @@ export function unitsForLater({ units, answers = {} }: ImportChoices): Preset['u
 }
 
 export function settingsOf(choices: ImportChoices, report: ImportReport): z.input<typeof storedSchema>['settings'] {
-  const { knownSentinels = [], earlierRules = false } = choices.answers ?? {};
-  // The watched folder turns off `defaultsToUtc`, because nobody is there to ask.
-  const { defaultsToUtc: _, ...answers } = report.answers;
-  const sentinels = knownSentinels.map((value) => keyOf(['sentinel', value]));
+  // A new version may have other columns. The update compares them with the stored table.
+  const { columns: _, ...decided } = report.answers.decided ?? {};
   return {
     header: [...report.header],
-    answers: { ...answers, earlierRules },
+    answers: { ...report.answers, decided },
     units: unitsForLater(choices),
     columns: report.chosen && [...report.chosen],
-    accepted: keysForPreset([...sentinels, ...topicsOf(report)], choices.answers),
+    accepted: topicsOf(report),
   };
 }
 
@@ -54,10 +52,4 @@ export function withHiddenChanges(lineage: Lineage, { answers, accepted = [] }: 
   if (corrects && /\.zip$/i.test(lineage.file?.name ?? '')) beyond.isCorrected = true;
   if (Object.keys({ ...answers.names, ...answers.matches }).length > 0) beyond.isRenamed = true;
   return { ...lineage, beyond };
-}
-
-/** Returns the choices with the rules of detection by which a dataset was imported, so its original files keep their values. */
-export async function withDetectionOf(documents: Documents, datasetId: Hex, choices: ImportChoices): Promise<ImportChoices> {
-  const stored = await documents.load(importSettingsDocument(datasetId));
-  return { ...choices, answers: { ...choices.answers, legacyDetection: !stored?.settings.accepted?.includes(DETECTION_2) } };
 }

@@ -4,9 +4,7 @@
  * with the same columns.
  */
 
-import type { Hex } from '../../base/bytes.ts';
 import { acceptedBy, topicsOf } from '../../dataset/import/doubts.ts';
-import { keysForPreset } from '../../dataset/import/preset.ts';
 import { unambiguousSpelling } from '../../dataset/units/spelling.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
@@ -15,13 +13,14 @@ import type { ImportChoices, ImportedTable } from '../../platform/tables/home-ta
 import type { Inputs } from '../../platform/tables/import/input-file.ts';
 import type { Requirement } from '../../proofs/conditions/requirement.ts';
 import type { ImportRequest } from '../operations/datasets.ts';
+import { describeDoubts } from '../operations/doubts.ts';
 import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
 import { proposedMode } from '../rules/datasets/update-rules.ts';
-import { importPresets, savePreset } from './import-presets.ts';
-import { unitsForLater, withDetectionOf } from './import-settings.ts';
+import { extendPresets, importPresets, savePreset } from './import-presets.ts';
+import { unitsForLater } from './import-settings.ts';
 import { similarFinder } from './similar.ts';
 import { importWithReport } from './tables.ts';
-import { continuesHistory, type PendingVersion, requireNewest, updateDataset, updateRefusal, withNextVersion } from './updates.ts';
+import { continuesHistory, type PendingVersion, updateDataset, updateRefusal, withNextVersion } from './updates.ts';
 import { histories } from './versions.ts';
 
 type ImportResponse = Pick<ResponseOf<'dataset.import'>, 'report' | 'changes' | 'similar'>;
@@ -40,13 +39,14 @@ export async function importDataset(
 ): Promise<ImportResponse & { readonly work: DatasetWork }> {
   const { name, pseudonymIndex, update } = request;
   const files = filesOf(request);
-  const choices = await forUpdate(openHome, request, choicesOf(request, requirement));
+  const choices = choicesOf(request, requirement);
   const updated = update && (await updateDataset(openHome, { files, choices, update }, watch, beforeNewVersion));
   const imported = updated ?? (await importWithReport(openHome, files, { ...choices, ...(name && { name }), pseudonymIndex }, watch));
   const { work, report } = imported;
 
+  await extendPresets(openHome.documents, request.answers ?? {}, report);
   if (request.savePreset !== undefined) {
-    const { name, accepted } = request.savePreset;
+    const { name } = request.savePreset;
     const earlier = (await importPresets(openHome.documents)).find((preset) => preset.name === name);
     await savePreset(openHome.documents, {
       name,
@@ -54,7 +54,7 @@ export async function importDataset(
       answers: report.answers,
       units: unitsForLater(choices),
       columns: report.chosen,
-      accepted: keysForPreset(accepted ?? [...acceptedBy(earlier ?? {}), ...topicsOf(report)], choices.answers),
+      accepted: [...new Set([...acceptedBy(earlier ?? {}), ...topicsOf(report)])],
     });
   }
 
@@ -69,11 +69,11 @@ export async function previewImport(
   request: RequestOf<'dataset.previewUpdate'>,
   watch: Watch,
 ): Promise<Omit<ResponseOf<'dataset.previewUpdate'>, 'exclusiveSale'> & { readonly isCorrection: boolean }> {
-  const choices = await forUpdate(openHome, request, choicesOf({ ...request, acceptsAssumed: true }));
+  const choices = choicesOf({ ...request, acceptsAssumed: true });
   const next = { files: filesOf(request), choices, update: request.update };
   return withNextVersion(openHome, next, watch, async (imported, earlier) => {
     const isCorrection = !continuesHistory((await histories(openHome))(earlier.datasetId), imported);
-    return { changes: imported.changes, report: describeImport(imported), isCorrection };
+    return { changes: imported.changes, report: describeImport(imported), doubts: describeDoubts(imported.report), isCorrection };
   });
 }
 
@@ -93,13 +93,6 @@ export function proposeUpdate(
 }
 
 type FileChoices = Omit<ImportRequest, 'pseudonymIndex'>;
-
-/** Adding readings reads the dataset's stored files again, so its own rules of detection apply, even with another preset. */
-async function forUpdate(openHome: LocalHome, { update }: FileChoices, choices: ImportChoices): Promise<ImportChoices> {
-  if (update === undefined || update.mode === 'replace') return choices;
-  const { datasetId } = await requireNewest(openHome, update.datasetId as Hex);
-  return withDetectionOf(openHome.documents, datasetId, choices);
-}
 
 function filesOf({ path, morePaths = [] }: FileChoices): Inputs {
   return [path, ...morePaths];

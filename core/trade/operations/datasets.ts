@@ -33,6 +33,7 @@ import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
 import { TAG_LENGTH_MAX } from '../rules/datasets/tags.ts';
 import { updateMode } from '../rules/datasets/versions.ts';
 import { footprintShape } from '../rules/overlap.ts';
+import { doubtsView } from './doubts.ts';
 
 /** The most decimal places that a column is shown with. */
 export const scaleMax = 18;
@@ -223,7 +224,7 @@ export type StoredDataset = z.infer<typeof listedDataset>;
 
 /** The path of a file, or a temporary copy of piped data with the key that decrypts it. */
 const input = z.union([path, z.strictObject({ path, key: z.templateLiteral(['0x', z.string()]).nullable(), name: z.string() })]);
-const savePreset = z.strictObject({ name: z.string().min(1).max(200), accepted: z.array(z.string()).exactOptional() });
+const savePreset = z.strictObject({ name: z.string().min(1).max(200) });
 const typedName = line(200).trim().min(1);
 /**
  * Makes the import a new version of a dataset. `datasetId` can name any version, and the new one always follows the newest.
@@ -247,10 +248,7 @@ const importRequest = z.strictObject({
   units: z.record(z.string(), z.string()).optional(),
   /** A buyer's request whose units serve as defaults, like `units`. */
   requestId: id32.optional(),
-  /**
-   * Saves the settings for later files. `accepted` lists the import's questions and warnings that the owner has seen.
-   * The default is those of this import.
-   */
+  /** Saves the settings and the import's decisions for later files. */
   savePreset: savePreset.optional(),
   /** Whether the home keeps the file, which adding and correcting need. The default is true, or as in the version before. */
   original: z.boolean().optional(),
@@ -354,7 +352,7 @@ export const datasetOperations = {
   /** Says what `dataset.import` would add and change with this `update`. Stores nothing. */
   'dataset.previewUpdate': vault.task(
     updateFiles.extend({ update }),
-    z.strictObject({ changes: changesShape, report: importReport, exclusiveSale }),
+    z.strictObject({ changes: changesShape, report: importReport, doubts: doubtsView, exclusiveSale }),
     { windowRequest: (request) => request.omit({ path: true, morePaths: true }).extend({ file: fileToken, more: moreFiles }) },
   ),
   /** Proposes how the files should update a dataset. `common` counts the readings that both have. Stores nothing. */

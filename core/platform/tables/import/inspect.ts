@@ -12,6 +12,7 @@ import { inRange } from '../../../dataset/import/layout/tables.ts';
 import { FILES_MAX, requireReadable } from '../../../dataset/import/limits.ts';
 import { type ImportOptions, tableLocationOptions } from '../../../dataset/import/options.ts';
 import type { NamedSource, RowSource } from '../../../dataset/import/plan.ts';
+import { readFitting } from '../../../dataset/import/preset-fit.ts';
 import { headerOf, readFiles, withoutIdle } from '../../../dataset/import/read-files.ts';
 import type { Reading } from '../../../dataset/import/recipe.ts';
 import { inFile, noRows, notForFormat, nulBytes, tooManyFiles, unreadable } from '../../../dataset/import/refusals.ts';
@@ -44,13 +45,14 @@ interface InspectOptions extends TransferOptions {
  * @throws AppError `DATASET_SOURCE_UNREADABLE`, `DATASET_EMPTY`, `DATASET_NOT_TEXT`, `DATASET_CSV_MALFORMED`
  */
 export async function inspectTable(inputs: Inputs, options: InspectOptions = {}, importOptions: ImportOptions = {}): Promise<Reading> {
-  const found = await withSources(inputs, options, importOptions, async (files, notes, packedBeside) => {
-    if (options.recordsAll) requireRecordable(files[0].source, importOptions);
-    const read = await readFiles(files, importOptions, (work) => withScratchFile(work, options.signal));
-    const unused = checkOptionsUsed(files, read, importOptions);
-    return { ...read, packedBeside, decisions: [...notes, ...read.decisions, ...unused] };
-  });
-  const reading = withNames(found, importOptions);
+  const reading = await readFitting(importOptions, (given) =>
+    withSources(inputs, options, given, async (files, notes, packedBeside) => {
+      if (options.recordsAll) requireRecordable(files[0].source, given);
+      const read = await readFiles(files, given, (work) => withScratchFile(work, options.signal));
+      const unused = checkOptionsUsed(files, read, given);
+      return withNames({ ...read, packedBeside, decisions: [...notes, ...read.decisions, ...unused] }, given);
+    }),
+  );
   const usesDetectedLayout =
     reading.recipe.source.tables === undefined &&
     [...tableLocationOptions, 'unitsLine', 'interval', 'timePattern'].every((name) => !(name in importOptions));
