@@ -1,19 +1,8 @@
 /**
- * Normalizes text that users type, paste or save in a file.
- * Such text needs cleaning, because editors add byte-order marks and line breaks, and copying adds invisible characters.
+ * Normalizes text that users type or paste.
+ * Such text needs cleaning, because copying adds line breaks and invisible characters.
  */
 import { type Hex, isHex } from './bytes.ts';
-
-/** Decodes a file in UTF-8 or UTF-16, with or without a byte-order mark. */
-export function decodeText(bytes: Uint8Array): string {
-  const [first, second] = bytes;
-  // JSON and CSV files begin with an ASCII character, which has one zero byte in UTF-16.
-  // That zero byte identifies UTF-16 even if the file has no byte-order mark.
-  const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
-  const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
-  // TextDecoder removes the byte-order mark.
-  return new TextDecoder(isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8').decode(bytes);
-}
 
 /** Removes all invisible characters from a value that the user typed. Also trims spaces, quotes and angle brackets from its ends. */
 function typedValue(text: string): string {

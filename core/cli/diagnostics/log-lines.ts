@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { verbatim } from '../../base/sentence.ts';
-import { decodeText } from '../../base/typed-text.ts';
+import { unicodeOf } from '../../platform/system/encoding.ts';
 import { notReadable } from '../../platform/system/text-file.ts';
 import { asAccount, findOwner } from '../system-service/account.ts';
 import { locateService } from '../system-service/system.ts';
@@ -34,7 +34,7 @@ export async function fileTail(path: string): Promise<string> {
     await using file = await open(path);
     const position = Math.max(0, (await file.stat()).size - TAIL_BYTES);
     const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(TAIL_BYTES), position });
-    const text = decodeText(buffer.subarray(0, bytesRead));
+    const text = new TextDecoder(unicodeOf(buffer)).decode(buffer.subarray(0, bytesRead));
     return position === 0 ? text : text.replace(/^[^\n]*/, '');
   } catch (cause) {
     throw notReadable(path, verbatim('the log'), cause);

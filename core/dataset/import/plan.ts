@@ -256,6 +256,8 @@ export interface RowSource {
   readonly questions?: readonly Question[];
   /** Set if the file is text, and so has an encoding. */
   readonly isText?: true;
+  /** Set if the text is not Unicode. */
+  readonly encoding?: ImportOptions['encoding'];
   /** The start of a text file, as it is written. */
   readonly beginning?: string;
   /** Set if lines have NUL bytes, which fill up texts, or which a power cut leaves behind. */
@@ -266,7 +268,7 @@ export interface RowSource {
   readonly isMerged?: true;
   /** Set only for workbooks. */
   readonly sheets?: readonly string[];
-  /** The sheets that are not read, including hidden ones. */
+  /** The sheets that are not read, including hidden ones, or the other lists of a JSON file. */
   readonly otherSheets?: readonly string[];
   /** Set only if the file has several tables. */
   readonly tables?: readonly TableLines[];

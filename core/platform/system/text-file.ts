@@ -9,7 +9,7 @@ import { AppError } from '../../base/app-error.ts';
 import { isBoundedJson } from '../../base/json.ts';
 import { jsonDepthMax, jsonValuesMax, smallFileBytesMax } from '../../base/limits.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import { decodeText } from '../../base/typed-text.ts';
+import { decodeText } from './encoding.ts';
 
 /** Reads a text. If the text is JSON, it is safe to parse and to validate. @throws AppError `FILE_NOT_READABLE`, `FILE_TOO_LARGE` */
 export async function textFile(path: string, what: Sentence): Promise<string> {
@@ -18,7 +18,7 @@ export async function textFile(path: string, what: Sentence): Promise<string> {
   throw tooLarge(path, say`${path}, ${what}, has more than ${jsonValuesMax} values or more than ${jsonDepthMax} levels of nesting.`);
 }
 
-/** Reads a file that is not JSON, or whose encoding the caller must find. @throws AppError `FILE_NOT_READABLE`, `FILE_TOO_LARGE` */
+/** Reads a file that is not JSON. @throws AppError `FILE_NOT_READABLE`, `FILE_TOO_LARGE` */
 export async function fileBytes(path: string, what: Sentence): Promise<Buffer> {
   try {
     // `end` is inclusive, so the one extra byte shows that a file is too large.

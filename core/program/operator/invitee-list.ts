@@ -1,13 +1,11 @@
 /** Reads a list of companies to invite: a CSV file as a spreadsheet saves it, or a text with one name on each line. */
-import { isUtf8 } from 'node:buffer';
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import { decodeText } from '../../base/typed-text.ts';
 import { RecordSplitter } from '../../dataset/import/formats/records.ts';
 import { readCoins } from '../../dataset/typed/numbers.ts';
 import { INVITEE_LENGTH_MAX, statedName } from '../../platform/rules/membership/admission.ts';
+import { decodeText } from '../../platform/system/encoding.ts';
 import { fileBytes } from '../../platform/system/text-file.ts';
-import { codePageOf } from '../../platform/tables/import/code-pages.ts';
 import { clipped } from '../../trade/datasets/column-view.ts';
 
 export const INVITEES_MAX = 1000;
@@ -60,10 +58,7 @@ export async function readInvitees(path: string): Promise<Invitee[]> {
 }
 
 async function textIn(path: string): Promise<string> {
-  const bytes = await fileBytes(path, say`the list of companies`);
-  // A file with zero bytes may be UTF-16.
-  // If the file is neither that nor UTF-8, we guess its encoding, because Excel saves plain CSV in the system's code page.
-  const text = bytes.includes(0) || isUtf8(bytes) ? decodeText(bytes) : new TextDecoder((await codePageOf(bytes)).encoding).decode(bytes);
+  const text = decodeText(await fileBytes(path, say`the list of companies`));
   if (text.includes('\0')) throw invalid(say`The file ${path} is not text; save the list as CSV.`);
   // Remove a first line such as `sep=;`, which only tells Excel the delimiter.
   return text.replace(/^"?sep=."?(?=[\r\n])/i, '');

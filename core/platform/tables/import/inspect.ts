@@ -88,27 +88,12 @@ type Work<Result> = (
   packedBeside: readonly string[],
 ) => Promise<Result>;
 
-/** Opens the files for `work`. If a text has unexpected bytes between its two ends, `work` starts again after a search of all bytes. */
+/** Opens the files for `work`. */
 async function withSources<Result>(
-  inputs: Inputs,
-  options: InspectOptions,
-  importOptions: ImportOptions,
-  work: Work<Result>,
-): Promise<Result> {
-  try {
-    return await withOpened(inputs, options, importOptions, work, false);
-  } catch (error) {
-    if (!isAppError(error, 'DATASET_NOT_TEXT')) throw error;
-    return withOpened(inputs, options, importOptions, work, true);
-  }
-}
-
-async function withOpened<Result>(
   inputs: Inputs,
   { signal, onProgress, listed, wrap }: InspectOptions,
   importOptions: ImportOptions,
   work: Work<Result>,
-  isThorough: boolean,
 ): Promise<Result> {
   const { files, skipped, packedBeside } = await filesOf(listed ?? (await loadInputs(inputs, signal)));
   // Errors name the file in which they occur, unless the user has passed exactly this one file.
@@ -125,7 +110,7 @@ async function withOpened<Result>(
         signal?.throwIfAborted();
         progress.report(index, done, total);
       };
-      const source = await withErrorContext(file.name, () => sourceOf({ ...file, onRead }, importOptions, isAlone, isThorough));
+      const source = await withErrorContext(file.name, () => sourceOf({ ...file, onRead }, importOptions, isAlone));
       if (source !== null) sources.push({ name: file.name, source: wrap?.(source) ?? source });
     }
     const sourcesWithRows = withoutIdle(sources);
@@ -172,14 +157,9 @@ async function membersOf(file: InputFile): Promise<Listing> {
 }
 
 /** Opens a file's rows. An empty file returns null, but is an error if it is the only input (`isAlone`). */
-async function sourceOf(
-  file: SourceFile & InputFile,
-  importOptions: ImportOptions,
-  isAlone: boolean,
-  isThorough: boolean,
-): Promise<RowSource | null> {
+async function sourceOf(file: SourceFile & InputFile, importOptions: ImportOptions, isAlone: boolean): Promise<RowSource | null> {
   try {
-    const whole = await openRows(file, importOptions, isThorough);
+    const whole = await openRows(file, importOptions);
     requireOptionsFitFormat(whole, importOptions);
     const source = await inRange(whole, importOptions);
     requireReadable(widthOf(source));
@@ -196,7 +176,7 @@ function requireOptionsFitFormat({ header, sheets }: RowSource, { sheet, delimit
   if (unfit.some((option) => option !== undefined)) throw notForFormat();
 }
 
-async function openRows(file: SourceFile & InputFile, importOptions: ImportOptions, isThorough: boolean): Promise<RowSource> {
+async function openRows(file: SourceFile & InputFile, importOptions: ImportOptions): Promise<RowSource> {
   const head = await headOf(file);
   const refusal = comtradeRefusal(await headOfSettings(file)) ?? formatRefusal(file.name, head);
   if (refusal !== null) throw refusal;
@@ -204,7 +184,7 @@ async function openRows(file: SourceFile & InputFile, importOptions: ImportOptio
   // These two readers load only when needed, because their libraries would slow the start of every command.
   if (begin === 'PAR1' || begin === 'PARE') return (await import('./parquet-file.ts')).parquetRows(file, importOptions);
   if (begin === 'PK\x03\x04') return (await import('./workbook-file.ts')).workbookRows(file, importOptions);
-  const text = await openTextFile(file, importOptions, isThorough);
+  const text = await openTextFile(file, importOptions);
   const source =
     isJson(text.beginning) && importOptions.delimiter === undefined
       ? await jsonRows(text, importOptions)
@@ -213,6 +193,7 @@ async function openRows(file: SourceFile & InputFile, importOptions: ImportOptio
   return {
     ...(text.hasNuls ? await withoutPaddedCells(source) : source),
     isText: true,
+    ...(!text.encoding.startsWith('utf-') && { encoding: text.encoding }),
     beginning: text.beginning,
     hasNuls: text.hasNuls,
     questions: [...text.questions, ...(source.questions ?? [])],

@@ -13,12 +13,11 @@ import { ALIGNED, RecordSplitter, type RowSink } from '../../../dataset/import/f
 import { isSeabirdFile, seabirdRows } from '../../../dataset/import/formats/seabird-file.ts';
 import { delimiterOf, rowsOf, SAMPLE_ROWS } from '../../../dataset/import/layout/layout.ts';
 import { requireReadable } from '../../../dataset/import/limits.ts';
-import type { ImportOptions } from '../../../dataset/import/options.ts';
-import type { Question, RowSource } from '../../../dataset/import/plan.ts';
-import { noRows, notATable, otherEncoding, rowTooLong } from '../../../dataset/import/refusals.ts';
+import { encodings, type ImportOptions } from '../../../dataset/import/options.ts';
+import { assume, type Question, type RowSource } from '../../../dataset/import/plan.ts';
+import { noRows, notATable, rowTooLong } from '../../../dataset/import/refusals.ts';
+import { guessEncodings, nonAsciiCells, unicodeOf } from '../../system/encoding.ts';
 import { KeyedFile } from '../../system/keyed-file.ts';
-import { surveyBytes } from './byte-survey.ts';
-import { codePageOf, type Encoding, encodingName } from './code-pages.ts';
 import { piecesOf } from './input-bytes.ts';
 import type { SourceFile } from './input-file.ts';
 import { SCANNED_LENGTH, scannedText } from './scanned-text.ts';
@@ -27,11 +26,15 @@ import { SCANNED_LENGTH, scannedText } from './scanned-text.ts';
 const BEGINNING_BYTES = 1024 * 1024;
 const END_BYTES = 64 * 1024;
 const CHUNK_BYTES = 32 * 1024;
+const EXAMPLE_LENGTH = 120;
 /** For a smaller file, starting a thread takes longer than it saves. */
 const SCANNED_BYTES_MIN = 8 * 1024 * 1024;
 
 /** This delimiter never occurs in text, so each line becomes one cell. */
 const WHOLE_LINES = '\0';
+
+/** NUL bytes after the last line only reserve space on a memory card, and do not match. */
+const NUL_IN_TEXT = /[^\n\0]\0|\0\n?[^\n\0]/;
 
 const OFFICE_DOCUMENT = '\xd0\xcf\x11\xe0';
 /** The magic bytes of common binary formats. */
@@ -43,11 +46,11 @@ const signatures: readonly (readonly [string, Sentence])[] = [
   ['\xff\xd8\xff', say`a picture`],
 ];
 
+type Encoding = NonNullable<ImportOptions['encoding']>;
+
 export interface TextFile {
   readonly file: SourceFile;
   readonly encoding: Encoding;
-  /** Whether the encoding is a guess that fits the first part of the file. The rest of the file must then fit too. */
-  readonly isGuessed: boolean;
   readonly questions: readonly Question[];
   readonly size: number;
   readonly beginning: string;
@@ -56,54 +59,66 @@ export interface TextFile {
   /** The last lines of the file. Empty if it `isWhole`. */
   readonly end: string;
   readonly hasNuls: boolean;
-  /** Whether reading fails at a NUL byte, because only the two ends are known to have none. */
-  readonly refusesNuls: boolean;
   /** Whether some bytes are not characters of the encoding. */
   readonly hasInvalid: boolean;
 }
 
-/**
- * Opens a text. Unless `isThorough`, it usually looks only at the file's two ends, and reading fails with `DATASET_NOT_TEXT` at a byte
- * that they did not lead to expect. The caller then opens the file again, thoroughly.
- * @throws AppError `DATASET_EMPTY`, `DATASET_NOT_TEXT`, and file system errors
- */
-export async function openTextFile(file: SourceFile, options: ImportOptions = {}, isThorough = false): Promise<TextFile> {
-  const { encoding: chosen } = options;
-  const { beginning, end, size } = await readEnds(file);
-  if (size === 0) throw noRows();
-  const isWhole = size <= beginning.length;
-  // Use only whole lines to detect the encoding, because the samples may be cut in the middle of a character.
-  const lines = isWhole
-    ? [beginning]
-    : [beginning.subarray(0, beginning.lastIndexOf(0x0a) + 1), end.subarray(end.indexOf(0x0a) + 1 || end.length)];
-  const named = chosen ?? utf16Of(withoutPadding(beginning), end);
-  const isUtf16 = named?.startsWith('utf-16') === true;
-  // Most code pages accept any byte, so reading would not notice that a guess from the two ends is wrong.
-  const isDoubtful = end.includes(0) || (named === null && !lines.every((bytes) => isUtf8(bytes)));
-  const survey = !isWhole && !isUtf16 && (isThorough || isDoubtful) ? await surveyBytes(file, size) : null;
-  if (survey !== null) lines.push(survey.lines);
-  const known = named ?? (lines.every((bytes) => isUtf8(bytes)) ? 'utf-8' : null);
-  const { encoding, questions } = known === null ? await codePageOf(Buffer.concat(lines)) : { encoding: known, questions: [] };
-  const decoded = new TextDecoder(encoding).decode(beginning, { stream: !isWhole });
-  const text = isWhole ? `${decoded}\n` : decoded;
+/** @throws AppError `DATASET_EMPTY`, `DATASET_NOT_TEXT`, and file system errors */
+export async function openTextFile(file: SourceFile, options: ImportOptions = {}): Promise<TextFile> {
+  const beginning = await readBeginning(file);
+  if (beginning.length === 0) throw noRows();
+  const stated = options.encoding ?? unicodeOf(beginning);
+  const mayBeOther = options.encoding === undefined && stated === 'utf-8';
+  if (mayBeOther) await requireText(beginning, file);
+  const isWhole = beginning.length < BEGINNING_BYTES;
+  const { size, end, hasNuls, notUtf8 } = await readThrough(isWhole ? [beginning] : piecesOf(file), file, stated);
+  const cells = mayBeOther && notUtf8 !== null ? nonAsciiCells(Buffer.concat([wholeCharacters(beginning), notUtf8])) : [];
+  const guesses = cells.length > 0 ? guessEncodings(cells).filter(isKnown) : [];
+  const [guess = stated] = guesses;
+  const decided = options.decided?.encoding;
+  const encoding = guess === stated ? stated : (decided ?? guess);
+  const text = new TextDecoder(encoding).decode(beginning, { stream: !isWhole });
   // The sample in `end` starts in the middle of a line, so drop that incomplete line.
   const last = isWhole ? '' : new TextDecoder(encoding).decode(end).replace(/^[^\n]*\n/, '');
-  const hasLaterNuls = !isWhole && (survey?.hasNuls ?? isThorough);
-  // NUL bytes after the last line are only padding.
-  const hasNuls = hasLaterNuls || text.replace(/\n\0+\n?$/, '').includes('\0');
   return {
     file,
     encoding,
-    isGuessed: chosen === undefined && !isUtf16 && (known === 'utf-8' || encoding !== 'utf-8'),
-    questions,
+    questions: guess === stated || decided !== undefined ? [] : [encodingNote(cells, guesses)],
     size,
-    beginning: text,
+    beginning: isWhole ? `${text}\n` : text,
     isWhole,
     end: last,
     hasNuls,
-    refusesNuls: !(hasNuls || isWhole || survey !== null || last.includes('\0')),
-    hasInvalid: (text + last + new TextDecoder(encoding).decode(survey?.lines)).includes('\ufffd'),
+    hasInvalid: encoding === 'utf-8' ? notUtf8 !== null : (text + last).includes('\ufffd'),
   };
+}
+
+function isKnown(encoding: string): encoding is Encoding {
+  return encodings.some((known) => known === encoding);
+}
+
+/** Names the guessed encoding, and shows the headings in it and in the others. A wrong guess garbles texts, but changes no number. */
+function encodingNote(cells: readonly Buffer[], guesses: readonly Encoding[]): Question {
+  const bytes = Buffer.concat(cells);
+  const all = guesses.map((encoding) => ({
+    encoding,
+    name: encodingName(encoding),
+    text: new TextDecoder(encoding).decode(bytes).trim().replaceAll('\n', ', ').slice(0, EXAMPLE_LENGTH).toWellFormed(),
+  }));
+  const examples = all.filter(({ text }, rank) => all.findIndex((other) => other.text === text) === rank);
+  const { name = '', text = '' } = examples[0] ?? {};
+  return assume(
+    ['encoding'],
+    say`The file does not name its encoding, and is read as ${name}. Choose another encoding if this text looks wrong: ${text}`,
+    examples.map((example) => say`${example.text} (${example.name})`),
+    examples.map(({ encoding }) => ({ encoding })),
+  );
+}
+
+/** Returns `Windows-1252` for `windows-1252`, and `EUC-KR` for `euc-kr`. */
+function encodingName(encoding: Encoding): string {
+  if (/^(win|mac|big|shift)/.test(encoding)) return encoding.replace(/^./, (first) => first.toUpperCase()).replace('_jis', '-JIS');
+  return encoding.toUpperCase().replace(/[LB]E$/, '');
 }
 
 /** Returns the number of the first line with a NUL byte. */
@@ -119,8 +134,7 @@ export async function firstNulLine(text: TextFile): Promise<number> {
 
 /** Yields the whole decoded text in chunks. */
 export function textOf(text: TextFile): AsyncGenerator<string> {
-  // Read the file again if the sample has an invalid character, because only the strict decoder reports that as an error.
-  return text.isWhole && !text.beginning.includes('\ufffd') ? textFromSample(text) : streamedText(text);
+  return text.isWhole ? textFromSample(text) : streamedText(text);
 }
 
 /** Yields a small file's text from its sample, so the file need not be opened again. The sample is the whole text plus one line break. */
@@ -135,15 +149,8 @@ async function* textFromSample({ file, beginning }: TextFile): AsyncGenerator<st
   }
 }
 
-async function* streamedText({ file, size, encoding, isGuessed, refusesNuls }: TextFile, chunkBytes = CHUNK_BYTES): AsyncGenerator<string> {
-  const decoder = new TextDecoder(encoding, { fatal: isGuessed });
-  const decode = (chunk?: Uint8Array): string => {
-    try {
-      return decoder.decode(chunk, { stream: chunk !== undefined });
-    } catch (error) {
-      throw otherEncoding(encodingName(encoding), error);
-    }
-  };
+async function* streamedText({ file, size, encoding }: TextFile, chunkBytes = CHUNK_BYTES): AsyncGenerator<string> {
+  const decoder = new TextDecoder(encoding);
   let done = 0;
   // Skip the decoder for an ASCII chunk that follows another one.
   // The decoder has then seen the start of the file, and holds no partial character.
@@ -155,12 +162,10 @@ async function* streamedText({ file, size, encoding, isGuessed, refusesNuls }: T
       done += chunk.length;
       file.onRead(done, size);
       const isPlain = keepsAscii && isAscii(chunk);
-      const text = isPlain && wasAscii ? chunk.toString('latin1') : decode(chunk);
-      if (refusesNuls && text.includes('\0')) throw binaryFile();
-      yield text;
+      yield isPlain && wasAscii ? chunk.toString('latin1') : decoder.decode(chunk, { stream: true });
       wasAscii = isPlain;
     }
-  yield decode();
+  yield decoder.decode();
 }
 
 /** Tells the user which encoding was used to read the file, unless it is UTF-8, and whether characters were lost. */
@@ -189,8 +194,7 @@ export function delimitedRows(file: TextFile, options: ImportOptions): RowSource
   const written = rowsOf(file.beginning, delimiter);
   const repair = headerRepairOf(written, delimiter);
   const first = repair === null ? written : rowsOf(file.beginning, delimiter, SAMPLE_ROWS, repair);
-  const isCut = file.size > BEGINNING_BYTES;
-  if (isCut && first.length < 2) throw rowTooLong(first.length + 1, file.beginning.length);
+  if (!file.isWhole && first.length < 2) throw rowTooLong(first.length + 1, file.beginning.length);
   const isWrapped = first.some(({ cells }) => cells.some((cell) => wrapped.test(cell)));
   const unwrapCells = (cells: readonly string[]) => (isWrapped ? cells.map((cell) => wrapped.exec(cell)?.[2] ?? cell) : cells);
   const mayHaveBlocks = file.size >= SCANNED_BYTES_MIN && !isWrapped && repair === null;
@@ -223,87 +227,76 @@ export function delimitedRows(file: TextFile, options: ImportOptions): RowSource
   return isIntervalFile(source.first) ? intervalRows(source) : source;
 }
 
-/** Removes the zero bytes after the last line. Data loggers leave such bytes when they reserve space on a memory card. */
-function withoutPadding(bytes: Uint8Array): Uint8Array {
-  const last = bytes.findLastIndex((byte) => byte !== 0);
-  return bytes[last] === 0x0a ? bytes.subarray(0, last + 1) : bytes;
-}
-
-interface Ends {
-  readonly beginning: Uint8Array;
-  readonly end: Uint8Array;
-  readonly size: number;
-}
-
-/** Reads a whole stream to get its beginning, end and size. A compressed file offers no other way to find its end. */
-async function streamEnds(pieces: AsyncIterable<Uint8Array>, { onRead }: SourceFile): Promise<Ends> {
-  const first: Uint8Array[] = [];
-  const last: Uint8Array[] = [];
+async function readBeginning(file: SourceFile): Promise<Buffer> {
+  const pieces: Uint8Array[] = [];
   let size = 0;
-  let kept = 0;
-  for await (const piece of pieces) {
-    onRead(0, 1);
-    if (size < BEGINNING_BYTES) first.push(piece);
-    last.push(piece);
+  for await (const piece of piecesOf(file)) {
+    pieces.push(piece);
     size += piece.length;
-    kept += piece.length;
-    while (kept - (last[0] as Uint8Array).length > END_BYTES) kept -= (last.shift() as Uint8Array).length;
+    if (size >= BEGINNING_BYTES) break;
   }
-  return { size, beginning: Buffer.concat(first).subarray(0, BEGINNING_BYTES), end: Buffer.concat(last).subarray(-END_BYTES - (size % 2)) };
+  return Buffer.concat(pieces).subarray(0, BEGINNING_BYTES);
 }
 
-async function readEnds(source: SourceFile): Promise<Ends> {
-  if ((source.unpack ?? source.content) !== undefined) return streamEnds(piecesOf(source), source);
-  await using file = await KeyedFile.open(source);
-  const { size } = file;
-  // Read the end of the file from an even offset, to keep the two bytes of each UTF-16 character together.
-  const last = Math.max(0, size - END_BYTES);
-  return { size, beginning: await file.read(0, BEGINNING_BYTES), end: await file.read(last - (last % 2), END_BYTES + 1) };
+interface WholeFile extends Pick<TextFile, 'size' | 'hasNuls'> {
+  readonly end: Uint8Array;
+  /** The first part that is not UTF-8. */
+  readonly notUtf8: Uint8Array | null;
 }
 
-/**
- * Returns the byte order of a text in UTF-16, or null for any other text.
- * @throws AppError `DATASET_NOT_TEXT` if the file is binary, HTML or XML
- */
-function utf16Of(bytes: Uint8Array, end: Uint8Array): Encoding | null {
-  const head = String.fromCharCode(...bytes.subarray(0, 16));
-  if (head.startsWith(OFFICE_DOCUMENT)) throw officeDocumentError(Buffer.concat([bytes, end]));
+/** Reads a file to its end, because a power cut or the only umlaut may lie anywhere. */
+async function readThrough(pieces: AsyncIterable<Uint8Array> | Uint8Array[], file: SourceFile, encoding: Encoding): Promise<WholeFile> {
+  let size = 0;
+  let end = Buffer.alloc(0);
+  let hasNuls = false;
+  let notUtf8: Uint8Array | null = null;
+  for await (const piece of pieces) {
+    file.onRead(0, 1);
+    // The parts overlap, so each character is whole in one of them.
+    const bytes = Buffer.concat([end, piece]);
+    const whole = wholeCharacters(bytes.subarray(end.length < size ? bytes.findIndex(isSeparate) : 0));
+    if (notUtf8 === null && !isUtf8(whole)) notUtf8 = whole;
+    hasNuls ||= bytes.includes(0) && NUL_IN_TEXT.test(new TextDecoder(encoding).decode(bytes));
+    size += piece.length;
+    // The end begins at an even offset, to keep the two bytes of each UTF-16 character together.
+    end = bytes.subarray(-END_BYTES - (size % 2));
+  }
+  const last = end.subarray(end.findLastIndex(isSeparate) + 1);
+  return { size, end, hasNuls, notUtf8: notUtf8 ?? (isUtf8(last) ? null : last) };
+}
+
+/** Whether a byte is a character of its own in UTF-8 and in the East Asian encodings. */
+function isSeparate(byte: number): boolean {
+  return byte < 0x30;
+}
+
+/** Cuts off the end of a sample, which may lie in the middle of a character. */
+function wholeCharacters(bytes: Buffer): Buffer {
+  return bytes.subarray(0, bytes.findLastIndex(isSeparate) + 1);
+}
+
+/** @throws AppError `DATASET_NOT_TEXT` if the file is binary, HTML or XML */
+async function requireText(beginning: Buffer, file: SourceFile): Promise<void> {
+  const head = beginning.toString('latin1', 0, 16);
+  if (head.startsWith(OFFICE_DOCUMENT)) {
+    const { end } = await readThrough(piecesOf(file), file, 'utf-8');
+    throw officeDocumentError(Buffer.concat([beginning, end]));
+  }
+  const saveAsCsv = say`Save the data as CSV and import that file.`;
+  const exportAsCsv = say`Export the data as CSV with the program that wrote the file.`;
   const signature = signatures.find(([begin]) => head.startsWith(begin));
-  if (signature !== undefined)
-    throw notATable(say`The file is ${signature[1]}, not a table in text form.`, 'Save the data as CSV and import that file.');
-  if (head.startsWith('\xff\xfe')) return 'utf-16le';
-  if (head.startsWith('\xfe\xff')) return 'utf-16be';
-  const zeros = [0, 0];
-  for (let at = bytes.indexOf(0); at >= 0; at = bytes.indexOf(0, at + 1)) zeros[at % 2] = (zeros[at % 2] as number) + 1;
-  const [even = 0, odd = 0] = zeros;
-  if (even + odd > 0) {
-    // In UTF-16, every second byte of ASCII text is zero.
-    if (odd > bytes.length / 4 && even * 50 < odd) return 'utf-16le';
-    if (even > bytes.length / 4 && odd * 50 < even) return 'utf-16be';
-    // A power cut leaves a few runs of NUL bytes among many lines. Any number of runs may fill up cells.
-    const text = Buffer.from(bytes).toString('latin1');
-    const runs = text.match(/\0+.?/gs)?.filter((run) => !/[,;|"\t\r\n ]$/.test(run)).length ?? 0;
-    if (runs + 1 > text.split(/[\r\n]+/).length / 2 || hasManyControls(bytes)) throw binaryFile();
-  }
+  if (signature !== undefined) throw notATable(say`The file is ${signature[1]}, not a table in text form.`, saveAsCsv);
   if (/^\s*<(?:\?xml|!doctype|html)/i.test(head))
-    throw notATable(
-      'The file is a web page or another XML document, not a table in text form.',
-      'Save the data as CSV and import that file.',
-    );
-  if (isUtf8(bytes)) return null;
-  if (hasManyControls(bytes))
-    throw notATable(
-      'The file is binary: many of its bytes are not characters.',
-      'Export the data as CSV with the program that wrote the file.',
-    );
-  return null;
-}
-
-function binaryFile(): Error {
-  return notATable(
-    'The file is binary: it contains NUL bytes, which do not occur in text.',
-    'Export the data as CSV with the program that wrote the file.',
-  );
+    throw notATable('The file is a web page or another XML document, not a table in text form.', saveAsCsv);
+  const text = beginning.includes(0) ? beginning.toString('latin1') : '';
+  if (NUL_IN_TEXT.test(text) || text.startsWith('\0')) {
+    // A power cut leaves a few runs of NUL bytes among many lines. Any number of runs may fill up cells.
+    const runs = text.match(/\0+.?/gs)?.filter((run) => !/[,;|"\t\r\n ]$/.test(run)).length ?? 0;
+    if (runs + 1 > text.split(/[\r\n]+/).length / 2 || hasManyControls(beginning))
+      throw notATable('The file is binary: it contains NUL bytes, which do not occur in text.', exportAsCsv);
+  }
+  if (!isUtf8(beginning) && hasManyControls(beginning))
+    throw notATable('The file is binary: many of its bytes are not characters.', exportAsCsv);
 }
 
 function hasManyControls(bytes: Uint8Array): boolean {

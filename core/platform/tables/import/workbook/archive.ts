@@ -8,6 +8,7 @@ import type { Entry } from 'yauzl';
 import { say } from '../../../../base/sentence.ts';
 import { ENTRIES_MAX, requireCellLength, requireDepth, WORKBOOK_PART_BYTES_MAX } from '../../../../dataset/import/limits.ts';
 import { notATable, workbookTooComplex } from '../../../../dataset/import/refusals.ts';
+import { unicodeOf } from '../../../system/encoding.ts';
 import { decodingFailure, unsupported, wrongChecksum } from '../format-refusals.ts';
 import { type InputLocation, openBytes } from '../input-bytes.ts';
 import { isZipBomb, Zip } from '../zip.ts';
@@ -138,11 +139,8 @@ export class Archive {
 }
 
 function encodingOf(beginning: Buffer): string {
-  const head = beginning.toString('latin1', 0, 100);
-  if (/^(\xff\xfe|<\0)/.test(head)) return 'utf-16le';
-  if (/^(\xfe\xff|\0<)/.test(head)) return 'utf-16be';
   // Ignore a declared UTF encoding, because some writers declare UTF-16 but write UTF-8.
-  return /^<\?xml[^>]*encoding=["'](?!utf)([\w-]+)/i.exec(head)?.[1] ?? 'utf-8';
+  return /^<\?xml[^>]*encoding=["'](?!utf)([\w-]+)/i.exec(beginning.toString('latin1', 0, 100))?.[1] ?? unicodeOf(beginning);
 }
 
 function parserFor(visitor: XmlVisitor, onTag: () => void): SAXParser {
