@@ -32,7 +32,7 @@ export const datasetCodes = {
   DATASET_TAG_INVALID: 'A tag is empty or too long, or has a comma or an invisible character, or the dataset would have too many tags.',
   DATASET_TOO_LARGE: 'The data exceeds a limit of the import, such as the number of rows or columns.',
   DATASET_UNKNOWN: 'This home has no such dataset.',
-  DATASET_WITHOUT_FILE: 'The dataset does not include its original file, which is needed to save that file or to add readings.',
+  DATASET_WITHOUT_FILE: 'The dataset does not include its original file, so that file cannot be saved.',
   FOLDER_UNREADABLE: 'The watched folder cannot be read, so its new files are not imported.',
   IMPORT_NEEDS_OWNER: 'A file is not imported, because you must decide how to read it.',
   IMPORT_REPEATS_ROWS: 'A file in the watched folder has rows that are already in another dataset.',

@@ -148,7 +148,7 @@ export function datasetCommand(): Command {
       'import only these columns and the time column; if several columns have the same name, pick one with its number, as in "(column 5)"',
     )
     .option('--rename <column=name...>', 'give a column or sensor another name; if names are equal, use the number of the column')
-    .option('--no-original', 'keep only the table in your home, without the original file, which `dataset add`, `correct` and `save` need')
+    .option('--no-original', 'keep only the table in your home, without the original file, which `dataset save` needs')
     .option('--preset <name>', 'take the file settings, units and columns from a preset; other options override the preset')
     .option('--save-preset <name>', 'save the file settings, units and columns as a preset for files with the same header')
     .option('--accept-assumed', acceptAssumedHelp)
@@ -156,7 +156,7 @@ export function datasetCommand(): Command {
     .option('--name <name>', 'name of the dataset (default: the file name)')
     .option('--pseudonym <index>', 'which of your accounts (pseudonyms) owns the dataset, by number', '0')
     .action(importActions.importFiles);
-  updateCommand(dataset, 'add', 'make a new version of a dataset from its original files and further ones').option(
+  updateCommand(dataset, 'add', 'make a new version of a dataset that also holds the readings of further files').option(
     '--accept-changes',
     'add the files even if that changes, removes or overlaps earlier readings',
   );

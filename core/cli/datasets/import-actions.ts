@@ -116,13 +116,13 @@ export function withImportFiles<Result>(
   );
 }
 
-function similarLines({ datasetId, name, reason, hasOriginal }: SimilarDataset, newId: string, home: string): string[] {
+function similarLines({ datasetId, name, reason }: SimilarDataset, newId: string, home: string): string[] {
   const discard = `To remove the new dataset, run: ${command(`dataset discard ${newId}`, home)}`;
   if (reason === 'file') return [`This file is there already, in the dataset "${name}" (${datasetId}).`, discard];
   return [
     `The dataset "${name}" has the same ${reason}. The file can become a new version of it instead.`,
-    ...(hasOriginal ? [`To add its readings, run: ${command(`dataset add ${datasetId} FILE`, home)}`] : []),
-    `If it is a correction, run: ${command(`dataset ${hasOriginal ? 'correct' : 'replace'} ${datasetId} FILE`, home)}`,
+    `To add its readings, run: ${command(`dataset add ${datasetId} FILE`, home)}`,
+    `If it is a correction, run: ${command(`dataset correct ${datasetId} FILE`, home)}`,
     discard,
   ];
 }

@@ -1,5 +1,6 @@
 /** Implements `vouchsafe dataset add|correct|replace`, which make a new version of a dataset, or only show what it would change. */
 
+import { isAppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import type { Changes } from '../../dataset/table/changes.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
@@ -41,7 +42,15 @@ export async function update(mode: UpdateMode, text: string, paths: readonly str
         if (proposal.mode !== mode) printMessage(`For these files, Vouchsafe proposes dataset ${proposal.mode}.`);
       }
       if (dryRun) return { made: undefined, listings: [], shares: [], ...(await call('dataset.previewUpdate', request, caller)) };
-      const dataset = await withAnswers({ ...importing, ...request }, (answered) => call('dataset.import', answered, caller));
+      const importVersion = () => withAnswers({ ...importing, ...request }, (answered) => call('dataset.import', answered, caller));
+      const dataset = await importVersion().catch(async (error: unknown) => {
+        // If the dataset's zone is unknown, --zone applies to its stored times too.
+        const { zone, repeatedHour } = answers;
+        if (!isAppError(error, 'DATASET_ZONE_UNKNOWN') || zone === undefined) throw error;
+        const { notes } = await call('dataset.setZone', { datasetId, zone, ...(repeatedHour && { repeatedHour }) }, caller);
+        printMessage(...notes.map(english));
+        return importVersion();
+      });
       const listings = looksStandalone(home) ? [] : (await call('listing.mine', {})).items;
       const shares = await call('share.list', {});
       return { made: dataset, listings, shares, changes: dataset.changes as Changes, report: dataset.report, exclusiveSale: undefined };

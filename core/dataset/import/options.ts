@@ -122,6 +122,8 @@ const chosenOptions = z.strictObject({
    * columns.
    */
   overlap: z.enum(overlaps).exactOptional(),
+  /** Even a single file names its sensor. An update sets this for a dataset with one file for each sensor. It is never stored. */
+  isEachFileSensor: z.literal(true).exactOptional(),
   /** Which burst (a run of dense samples) to read, counted from 1, if one table cannot store the exact times of all bursts. */
   burst: z.int().min(1).exactOptional(),
   /** Overrides the detected kind (number or text) of a column or sensor. Each key identifies one column or one sensor. */

@@ -64,6 +64,7 @@ import { type FolderKeys, finishImport, HomeFolders, removeFiles } from './home-
 import { type HashedFiles, hashedFiles, hashOfInput } from './import/file-hashes.ts';
 import { type Inputs, listInputs, loadInputs, originalOf } from './import/input-file.ts';
 import { inspectTable, readHeader } from './import/inspect.ts';
+import { type EarlierVersion, importJoined } from './joined-version.ts';
 import { fileIn, type KeyedFolder, readNote, writeInDataset, writeNote } from './keyed-folder.ts';
 import { holdsNotedPayload, notePayload } from './own-check.ts';
 import type { TableKey } from './payload-file.ts';
@@ -129,7 +130,7 @@ export interface ImportChoices extends Consent {
 interface ImportSource extends HashedFiles, Pick<CutPlan, 'period'> {
   readonly reading: string;
   readonly outliers?: ColumnOutliers[];
-  readonly beyond: BeyondTable;
+  readonly beyond: BeyondTable | null;
 }
 
 /** How an import has read its files. It is plain data, because the import may run in another process. */
@@ -138,6 +139,8 @@ export interface ImportReport extends Pick<Reading, 'header' | 'decisions' | 'qu
   readonly chosen: readonly string[] | null;
   /** The owner's options, in the form that a preset keeps for later files. */
   readonly answers: ImportOptions;
+  /** Whether the files have one row for each sensor and time. */
+  readonly hasSeries: boolean;
   readonly source: ImportSource;
 }
 
@@ -212,7 +215,15 @@ export class HomeTables extends HomeFolders {
     await confirmUnitsIn(folder);
     const { header, decisions, questions, losses } = reading;
     const pickedIds = found.filter((_, index) => picked?.includes(index) !== false).map(({ id }) => id);
-    const report = { header, decisions, questions, losses, chosen: pickedIds.length < found.length ? pickedIds : (names ?? null) };
+    const hasSeries = reading.recipe.series.size > 0;
+    const report = {
+      header,
+      decisions,
+      questions,
+      losses,
+      hasSeries,
+      chosen: pickedIds.length < found.length ? pickedIds : (names ?? null),
+    };
     const forLater = namesForLater(reading, optionsForPreset(reading, answers));
     const origin = {
       ...(await hashedFiles(files, document.original ?? named, signal)),
@@ -224,24 +235,17 @@ export class HomeTables extends HomeFolders {
     return { ...document, report: { ...report, answers: forLater, source: origin } };
   }
 
-  /** Imports the next version of the dataset `earlierId` like {@link importTable}, and compares the two tables. */
+  /** Imports the next version of the dataset `earlierId`, and compares the two tables. With `earlier`, it joins the files to its table. */
   async importVersion(
     source: Inputs,
     datasetId: Hex,
     earlierId: Hex,
-    mode: 'add' | 'replace',
+    earlier: EarlierVersion | null,
     choices: ImportChoices,
     options: TransferOptions,
   ): Promise<ImportedVersion> {
-    const { signal } = options;
-    const earlier = this.ownFiles(earlierId);
-    const importFiles = (inputs: Inputs) => this.importTable(inputs, datasetId, choices, options);
-    const importWithStored = async () => {
-      const { withStoredInputs } = await import('./import/stored-inputs.ts');
-      const original = { ...fileIn(earlier, 'original'), name: (await readTableDocument(earlier)).original?.name ?? '' };
-      return withStoredInputs({ original, added: source, folder: `${this.ownFolder(datasetId)}.inputs` }, importFiles, signal);
-    };
-    const imported = await (mode === 'add' ? importWithStored() : importFiles(source));
+    const join = earlier && { tables: this, source, datasetId, stored: this.ownFiles(earlierId), earlier, choices };
+    const imported = await (join ? importJoined(join, options) : this.importTable(source, datasetId, choices, options));
     return { ...imported, ...(await this.compareImported(earlierId, datasetId, options)) };
   }
 

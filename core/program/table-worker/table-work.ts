@@ -35,7 +35,6 @@ import type { TableWorker } from '../../platform/tables/home-tables.ts';
 import { columnMappingShape } from '../../proofs/conditions/column-mapping.ts';
 import { parseRequirement, REQUEST_SLOTS_MAX, type Requirement } from '../../proofs/conditions/requirement.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
-import { updateMode } from '../../trade/rules/datasets/versions.ts';
 import { bytes, folderKeys, label } from './work-shapes.ts';
 
 /** A 32-byte value for which the data process gets no folder key, unlike `id` below. */
@@ -91,6 +90,13 @@ const earlierImport = z.object({
   outliers: z.array(columnOutliersShape),
   leftOut: names.nullable(),
 });
+const earlierVersion = z.object({
+  headings: z.array(z.string()),
+  names: z.record(z.string(), z.string()),
+  outliers: z.array(columnOutliersShape),
+  zone: z.string().optional(),
+  sensor: z.string().nullable(),
+});
 const encryptedInput = z.object({ path, key: id.nullable(), name: z.string().min(1).max(4096) });
 const input = z.union([path, encryptedInput]);
 const inputs = z.union([input, z.array(input).min(1).max(10_000)]);
@@ -131,7 +137,7 @@ interface TableWork<Given extends readonly unknown[]> {
 /** The methods by name. `takes` has one schema for each argument. The methods are documented where they are implemented. */
 export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsOf<Name>> } = {
   importTable: { takes: [inputs, id, choices], writes: (_, datasetId) => datasetId },
-  importVersion: { takes: [inputs, id, id, updateMode.exclude(['correct']), choices], writes: (_, datasetId) => datasetId },
+  importVersion: { takes: [inputs, id, id, earlierVersion.nullable(), choices], writes: (_, datasetId) => datasetId },
   compare: { takes: [id, id] },
   compareImported: { takes: [id, id] },
   discardImport: { takes: [id], writes: (datasetId) => datasetId },

@@ -9,7 +9,7 @@ import { type SimilarDataset, similarDataset } from '../operations/datasets.ts';
 import type { Lineage } from '../rules/datasets/lineage.ts';
 import { isNewest } from '../rules/datasets/versions.ts';
 import { importSettingsDocument } from './import-settings.ts';
-import { keepsOriginal, lineages } from './lineage.ts';
+import { lineages } from './lineage.ts';
 import { type FileDataset, fileDatasets } from './shared-rows.ts';
 import { histories } from './versions.ts';
 
@@ -41,7 +41,7 @@ export async function similarFinder(openHome: LocalHome, except?: Hex): Promise<
     for (const reason of similarDataset.shape.reason.options)
       for (const { datasetId, name } of byReason.get(reason) ?? []) {
         const { firstId } = historyOf(datasetId);
-        if (!found.has(firstId)) found.set(firstId, { datasetId, name, reason, hasOriginal: keepsOriginal(openHome, datasetId) });
+        if (!found.has(firstId)) found.set(firstId, { datasetId, name, reason });
       }
     return [...found.values()].slice(0, SIMILAR_MAX);
   };

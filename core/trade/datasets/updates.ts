@@ -1,25 +1,33 @@
 /**
- * Makes a new version of a dataset (docs/spec/datasets.md). `add` imports the stored originals together with new files. So does `correct`,
+ * Makes a new version of a dataset (docs/spec/datasets.md). `add` joins new files to the stored table. So does `correct`,
  * in which the new files win where times are equal. `replace` imports only the new files.
  * The new version follows the newest one, and takes its name, owner and terms of use.
  */
 
-import { AppError, isAppError } from '../../base/app-error.ts';
+import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
+import type { BeyondTable } from '../../dataset/import/beyond-table.ts';
+import { requireSettled } from '../../dataset/import/doubts.ts';
+import { subjectOf } from '../../dataset/import/formats/file-names.ts';
+import type { Preset } from '../../dataset/import/preset.ts';
+import { keyOf } from '../../dataset/import/topics.ts';
 import type { Changes } from '../../dataset/table/changes.ts';
+import { zoneOf } from '../../dataset/table/exported.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import { hasDocument } from '../../platform/rules/documents/documents.ts';
 import { transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
 import type { ImportChoices, ImportedVersion } from '../../platform/tables/home-tables.ts';
 import type { Inputs } from '../../platform/tables/import/input-file.ts';
+import type { EarlierVersion } from '../../platform/tables/joined-version.ts';
 import type { ImportRequest } from '../operations/datasets.ts';
-import { type DatasetWork, datasetDocument, isPlainDataset } from '../rules/datasets/dataset-record.ts';
+import { type DatasetWork, datasetDocument, isPeriodDataset, isPlainDataset } from '../rules/datasets/dataset-record.ts';
 import { changesNothing, needsConsent } from '../rules/datasets/update-rules.ts';
 import { type History, type UpdateMode, versionDocument } from '../rules/datasets/versions.ts';
 import { correctionReading, type Footprint } from '../rules/overlap.ts';
+import { isFromSource } from '../rules/same-readings.ts';
 import { requireDataset } from './datasets.ts';
-import { hasFileForEachSensor } from './import-settings.ts';
+import { hasFileForEachSensor, importSettingsDocument } from './import-settings.ts';
 import { keepsOriginal, lineageOf, lineages } from './lineage.ts';
 import { betweenCuts } from './parts.ts';
 import { addImported, newDataset } from './tables.ts';
@@ -50,17 +58,11 @@ export async function requireNewest(openHome: LocalHome, datasetId: Hex): Promis
 
 /** Returns why a dataset cannot get a new version in this way, or null if it can. */
 export async function updateRefusal(openHome: LocalHome, work: DatasetWork, mode: UpdateMode): Promise<AppError | null> {
-  const lineage = work.version === 2 && isPlainDataset(work) ? await lineageOf(openHome, work.datasetId) : null;
-  if (lineage?.part === null && lineage.files.length === 0 && lineage.reading === null)
+  const lineage = work.version === 2 && isPlainDataset(work) && !isPeriodDataset(work) ? await lineageOf(openHome, work.datasetId) : null;
+  // A dataset from a source is compared with others by its series, which a file does not name.
+  if (lineage === null || lineage.part !== null || isFromSource(lineage))
     return new AppError('DATASET_NOT_UPDATABLE', {
-      what: say`The dataset "${work.name}" cannot have versions, because this home lacks its original file. The recovery phrase restores only the table.`,
-      consequence: 'Nothing was imported.',
-      remedy: 'Restore a backup, which has the original files. Or import the earlier files and the new one as a new dataset.',
-    });
-  // Versions are connected through their files (originOf), so an exclusive sale of one could otherwise miss the others.
-  if (lineage === null || lineage.part !== null || lineage.files.length === 0)
-    return new AppError('DATASET_NOT_UPDATABLE', {
-      what: say`The dataset "${work.name}" cannot have versions, because it is a part, has the old data format, or its file is unknown.`,
+      what: say`The dataset "${work.name}" cannot have versions, because it is a part, comes from a source, or has the old data format.`,
       consequence: 'Nothing was imported.',
       remedy: 'Import the file as a new dataset. For a part, update the dataset from which it was cut.',
     });
@@ -76,12 +78,7 @@ export async function updateRefusal(openHome: LocalHome, work: DatasetWork, mode
       consequence: 'Nothing was imported.',
       remedy: 'Replace its readings instead, and choose the earlier files together with the new one.',
     });
-  if (mode === 'replace' || keepsOriginal(openHome, work.datasetId)) return null;
-  return new AppError('DATASET_WITHOUT_FILE', {
-    what: say`Readings cannot be added to the dataset "${work.name}", because it does not include its original file.`,
-    consequence: 'Nothing was imported.',
-    remedy: 'Replace its readings instead, and choose the earlier files together with the new one.',
-  });
+  return null;
 }
 
 /** Imports the next version into a temporary folder, and calls `use`. Deletes the folder unless `use` has added the dataset. */
@@ -94,13 +91,6 @@ export async function withNextVersion<Result>(
   const earlier = await requireNewest(openHome, update.datasetId as Hex);
   const refusal = await updateRefusal(openHome, earlier, update.mode);
   if (refusal !== null) throw refusal;
-  // A column can have another position in the stored files than in the new one.
-  if (update.mode !== 'replace' && choices.picked !== undefined)
-    throw new AppError('REQUEST_INVALID', {
-      what: 'To add readings, the columns must be chosen by their names.',
-      consequence: 'Nothing was imported.',
-      remedy: 'Correct it and try again.',
-    });
 
   const tables = await openHome.tables;
   const work = newDataset(openHome, earlier.pseudonymIndex, earlier.name);
@@ -108,16 +98,45 @@ export async function withNextVersion<Result>(
   const { original = keepsOriginal(openHome, earlier.datasetId) } = choices;
   try {
     const options = transferOf(openHome, watch);
-    const mode = update.mode === 'replace' ? 'replace' : 'add';
-    const imported = await tables.importVersion(files, datasetId, earlier.datasetId, mode, { ...choices, original }, options);
+    const importVersion = (joined: EarlierVersion | null) =>
+      tables.importVersion(files, datasetId, earlier.datasetId, joined, { ...choices, original }, options);
+    const imported = await (update.mode === 'replace' ? importVersion(null) : joinTo(openHome, earlier, importVersion));
     return await use(imported, earlier, work);
-  } catch (error) {
-    if (!isAppError(error, 'DATASET_COLUMNS_DIFFER') || error.data?.column === undefined) throw error;
-    const remedy = "If a column was only renamed, match it with the dataset's column. On the command line, add --match NEW=OLD.";
-    throw new AppError(error.code, { ...error.sentences, remedy }, { data: error.data, cause: error });
   } finally {
     if (!(await hasDocument(openHome.documents, datasetDocument(datasetId)))) await tables.discardImport(datasetId);
   }
+}
+
+/** Calls `join`, and extends its report to all files of the dataset, because the new version holds the readings of them all. */
+async function joinTo(
+  openHome: LocalHome,
+  { datasetId, name }: DatasetWork,
+  join: (earlier: EarlierVersion) => Promise<ImportedVersion>,
+): Promise<ImportedVersion> {
+  const lineage = await lineageOf(openHome, datasetId);
+  const { settings, files = lineage.files } = (await openHome.documents.load(importSettingsDocument(datasetId))) ?? {};
+  const { header = [], columns, answers = { defaultsToUtc: true } } = settings ?? ({} as Partial<Preset>);
+  const { names = {} } = answers;
+  const ownZone = zoneOf((await (await openHome.tables).document(datasetId)).columns)?.name ?? 'UTC';
+  const subject = subjectOf(lineage.file?.name.replace(/ \(\d+ files\)\.zip$/, '') ?? name) || name;
+  const imported = await join({
+    headings: [...header, ...(columns ?? []), ...Object.keys({ ...names, ...answers.kinds })],
+    names,
+    outliers: lineage.outliers ?? [],
+    zone: answers.zone ?? (answers.defaultsToUtc ? ownZone : undefined),
+    sensor: (await hasFileForEachSensor(openHome.documents, datasetId)) ? null : subject,
+  });
+
+  const { report } = imported;
+  const beyond = lineage.beyond && report.source.beyond && joinBeyond(lineage.beyond, report.source.beyond);
+  const source = { ...report.source, files: [...new Set([...report.source.files, ...files])], beyond };
+  return { ...imported, report: { ...report, header: [...header, ...report.header.filter((each) => !header.includes(each))], source } };
+}
+
+function joinBeyond(earlier: BeyondTable, added: BeyondTable): BeyondTable {
+  const union = (field: 'files' | 'sheets' | 'columns') => [...new Set([...(earlier[field] ?? []), ...(added[field] ?? [])])];
+  const lists = { files: union('files'), sheets: union('sheets'), columns: union('columns') };
+  return { ...earlier, ...added, ...lists, lines: earlier.lines + added.lines, isExcerpt: earlier.isExcerpt || added.isExcerpt };
 }
 
 /**
@@ -133,6 +152,9 @@ export function updateDataset(
   const { choices, update } = next;
   return withNextVersion(openHome, next, watch, async (imported, earlier, draft) => {
     if (update.mode !== 'replace') requireSafeAddition(earlier, imported.changes, update);
+    // The consent to the changes covers the rounding that causes them.
+    const losses = update.acceptsChanges ? imported.report.losses.map(({ topic }) => keyOf(topic)) : [];
+    requireSettled(imported.report, { acceptsAssumed: choices.acceptsAssumed, accepted: [...(choices.accepted ?? []), ...losses] });
     await beforeStoring?.({ versionId: draft.datasetId, earlierId: earlier.datasetId, changes: imported.changes });
     // A deletion takes the same turn, so it cannot miss the new version.
     return betweenCuts(openHome, async () => {
@@ -195,7 +217,9 @@ async function originOf(
   const known = await lineages(openHome);
   const earlier = await lineageOf(openHome, history.existing.at(-1)?.datasetId as Hex);
   const ofOthers = history.all.flatMap((version) => known.get(version.datasetId)?.files ?? []);
-  const files = [...new Set([...imported.report.source.files, ...earlier.files, ...ofOthers])];
+  // Nobody knows from which files a restored dataset comes, so its versions keep the empty list, and are connected by their root.
+  const isTraced = earlier.files.length > 0;
+  const files = isTraced ? [...new Set([...imported.report.source.files, ...earlier.files, ...ofOthers])] : [];
   if (continuesHistory(history, imported)) return { root: earlier.root, files, reading: earlier.reading };
-  return { root: datasetId, files, reading: correctionReading(datasetId) };
+  return { root: isTraced ? datasetId : earlier.root, files, reading: correctionReading(datasetId) };
 }

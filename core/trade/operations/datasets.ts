@@ -250,7 +250,7 @@ const importRequest = z.strictObject({
   requestId: id32.optional(),
   /** Saves the settings and the import's decisions for later files. */
   savePreset: savePreset.optional(),
-  /** Whether the home keeps the file, which adding and correcting need. The default is true, or as in the version before. */
+  /** Whether the home keeps the file. The default is true, or as in the version before. */
   original: z.boolean().optional(),
   pseudonymIndex: z.int().min(0),
   /** A new version takes its name and its pseudonym from the version before. */
@@ -262,9 +262,7 @@ const updateFiles = importRequest.pick({ path: true, morePaths: true, columns: t
 export const exclusiveSale = z.enum(['running', 'unknown']).optional();
 export type ExclusiveSale = z.infer<typeof exclusiveSale>;
 /** A dataset that has the same file as a chosen file, or only the same name or the same columns. */
-export const similarDataset = datasetView
-  .pick({ datasetId: true, name: true, hasOriginal: true })
-  .extend({ reason: z.enum(['file', 'name', 'columns']) });
+export const similarDataset = datasetView.pick({ datasetId: true, name: true }).extend({ reason: z.enum(['file', 'name', 'columns']) });
 export type SimilarDataset = z.infer<typeof similarDataset>;
 /** How the files were read, and which columns they gave. */
 export const importReport = z.strictObject({

@@ -46,14 +46,15 @@ export type Overlap = 'yes' | 'no' | 'unknown';
  */
 export function overlapOf(left: Footprint, right: Footprint, linkedTo: (file: Hex) => readonly Hex[]): Overlap {
   const hasOriginal = left.hasOriginal || right.hasOriginal;
-  if (left.root === right.root) return haveCommonReadings(left, right) ? 'yes' : 'no';
+  const isCorrected = left.reading !== right.reading && [left, right].some(({ reading }) => reading?.startsWith(CORRECTION_MARK));
+  // A correction keeps its root if its files are unknown.
+  if (left.root === right.root) return isCorrected || haveCommonReadings(left, right) ? 'yes' : 'no';
   if (left.files.length === 0 || right.files.length === 0) return 'unknown';
   const theirs = new Set(right.files);
   const hasCommonRows = left.files.some((file) => linkedTo(file).some((each) => theirs.has(each)));
   if (!hasCommonRows && !left.files.some((file) => theirs.has(file))) return 'no';
   if (left.reading !== null && left.reading === right.reading) return haveCommonReadings(left, right) ? 'yes' : 'no';
   // Other settings can give other titles and times, so only rows that were found in both tables show that these can be compared.
-  const isCorrected = [left, right].some(({ reading }) => reading?.startsWith(CORRECTION_MARK));
   return hasOriginal || isCorrected || (hasCommonRows && haveCommonReadings(left, right)) ? 'yes' : 'unknown';
 }
 

@@ -42,6 +42,8 @@ const STRETCH_MARK = 'source ';
  */
 export const readingOfStretch = (stretch: z.infer<typeof stretchSchema>): string => STRETCH_MARK + JSON.stringify(stretch);
 
+export const isFromSource = ({ reading }: Footprint): boolean => reading?.startsWith(STRETCH_MARK) === true;
+
 /** Returns the footprint by which a dataset is compared. */
 export function comparableFootprint(footprint: Footprint): Footprint {
   const { reading, columns, period } = footprint;

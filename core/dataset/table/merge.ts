@@ -1,0 +1,322 @@
+/**
+ * Merges a stored table with the table of new files (docs/spec/datasets.md, "Adding readings"). A first pass finds the range of each merged
+ * column, and a second one writes the blocks. Only one block is in memory.
+ * Invariant: each stored reading that is not replaced keeps its value and its time, unless the result has a loss that needs an answer.
+ */
+import { AppError } from '../../base/app-error.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { fittingDecimals } from '../import/columns/precision.ts';
+import type { Loss } from '../import/plan.ts';
+import { unitForPeople } from '../units/for-people.ts';
+import { isSameUnit } from '../units/spelling.ts';
+import { BLOCK_ROWS, COLUMNS_MAX, ROWS_MAX, SPREAD_MAX } from './constants.ts';
+import { recordedUnit } from './conversion.ts';
+import type { BlockTable } from './cut-plan.ts';
+import { type Cells, UNKNOWN_ZONE } from './exported.ts';
+import { decimalText } from './facts.ts';
+import { greater, lesser, powerOfTen } from './integers.ts';
+import { type MergedRows, mergeRows, NO_ROW, rescale } from './merged-rows.ts';
+import type { ColumnOutliers } from './outliers.ts';
+import { FRAMES_BYTES_MAX } from './payload.ts';
+import { isFineRounding, precisionOf, timeStepOf } from './rounding.ts';
+import { CELL_BYTES } from './size-limit.ts';
+import { type Column, EMPTY, INTEGER_END } from './table.ts';
+
+export interface InputTable extends BlockTable {
+  readonly outliers: readonly ColumnOutliers[];
+}
+
+export interface MergeRules {
+  /** Whether the added rows replace the stored ones of the same time, in the columns that the added table has. */
+  readonly replaces: boolean;
+  /** Set if the files have one row for each sensor and time. An empty cell is then no row of a file, so it replaces nothing. */
+  readonly isSparse: boolean;
+  /** The titles of the columns whose heading was renamed. Such a heading may have lost its unit. */
+  readonly matched: readonly string[];
+}
+
+export interface Merged {
+  readonly columns: readonly Column[];
+  readonly rows: number;
+  readonly outliers: ColumnOutliers[];
+  readonly losses: readonly Loss[];
+  /** The greatest number of times at which both tables have a reading in one column. */
+  readonly collisions: number;
+}
+
+type Cell = bigint | string;
+
+/** A column of one table, and what the passes find in those of its cells that the merged table keeps. */
+interface Side {
+  readonly table: InputTable;
+  readonly position: number;
+  readonly column: Column;
+  readonly outliers: ColumnOutliers | undefined;
+  hasValues: boolean;
+  least: bigint;
+  greatest: bigint;
+  /** The cell nearest to 0 that rounding has changed. */
+  roundedCell?: bigint;
+}
+
+interface Pair {
+  readonly title: string;
+  readonly stored?: Side | undefined;
+  readonly added?: Side | undefined;
+  collisions: number;
+}
+
+/**
+ * Passes the merged blocks to `put`. The stored columns keep their positions. A stored block that gains no row is passed on as it is.
+ * @throws AppError `DATASET_COLUMNS_DIFFER`, `DATASET_ZONE_UNKNOWN`, `DATASET_TOO_LARGE`
+ */
+export async function mergeTables(
+  stored: InputTable,
+  added: InputTable,
+  rules: MergeRules,
+  put: (block: readonly Cells[]) => void,
+): Promise<Merged> {
+  const pairs = pairColumns(stored, added);
+  const [storedTime, addedTime] = [stored, added].map(({ columns }) => columns.find(({ kind }) => kind === 'time'));
+  // Rounded times can only be recognised after the same rounding.
+  const decimals = Math.max(storedTime?.decimals ?? 0, storedTime?.rounded ? 0 : (addedTime?.decimals ?? 0));
+  const dropsSurplus = rules.replaces && !rules.isSparse && pairs.every((pair) => pair.added !== undefined);
+  let gap = 0n;
+  for await (const block of mergeRows(stored, added, { decimals, pairsRows: true, dropsSurplus })) {
+    for (const pair of pairs) pair.collisions += await visitCells(pair, block, rules, addToRange);
+    gap = block.gap;
+  }
+  const collisions = Math.max(...pairs.map((pair) => pair.collisions));
+  const columns = pairs.map((pair) => (isTime(pair) ? timeColumn(pair, decimals, gap) : valueColumn(pair, rules)));
+
+  const outliers = pairs.map((pair, position): ColumnOutliers => {
+    const found = [pair.stored?.outliers, pair.added?.outliers].filter((each) => each !== undefined);
+    // A correction can fill the cell of an outlier.
+    const isExact = !rules.replaces && found.every((each) => each.isExact);
+    return { position, cells: found.reduce((sum, { cells }) => sum + cells, 0), isExact, firstRow: ROWS_MAX, lastRow: 0 };
+  });
+  let rows = 0;
+  for await (const block of mergeRows(stored, added, { decimals, pairsRows: rules.replaces || collisions === 0, dropsSurplus })) {
+    const cells: Cells[] = [];
+    for (const [position, pair] of pairs.entries()) {
+      cells.push(await mergeCells(pair, columns[position] as Column, block, rules));
+      extendOutliers(outliers[position] as ColumnOutliers, pair, block, rows);
+    }
+    rows += block.stored.length;
+    if (rows > ROWS_MAX || CELL_BYTES * rows * columns.length > FRAMES_BYTES_MAX || columns.length > COLUMNS_MAX) throw tooLarge();
+    put(cells);
+  }
+  const losses = pairs.map((pair, position) => lossOf(pair, columns[position] as Column));
+  const marked = columns.map((column, position) => (losses[position] ? { ...column, rounded: true } : column));
+  const found = outliers.filter(({ firstRow }) => firstRow < rows);
+  return { columns: marked, rows, outliers: found, losses: losses.filter((loss) => loss !== null), collisions };
+}
+
+const isTime = ({ stored }: Pair) => stored?.column.kind === 'time';
+const isValue = (cell: Cell | undefined): cell is Cell => cell !== undefined && cell !== EMPTY && cell !== '';
+
+function sidesOf(table: InputTable): Side[] {
+  return table.columns.map((column, position) => {
+    const outliers = table.outliers.find((found) => found.position === position);
+    return { table, position, column, outliers, hasValues: false, least: INTEGER_END, greatest: -INTEGER_END };
+  });
+}
+
+/** Pairs the time columns, and the other columns by title. Columns with equal titles are paired in their order. */
+function pairColumns(stored: InputTable, added: InputTable): Pair[] {
+  const keyOf = ({ column }: Side) => (column.kind === 'time' ? null : column.title);
+  const [storedSides, addedSides] = [sidesOf(stored), sidesOf(added)];
+  const [before, after] = [Map.groupBy(storedSides, keyOf), Map.groupBy(addedSides, keyOf)];
+  if (before.has(null) !== after.has(null)) throw columnsDiffer(say`Either the dataset or the new file has no times.`);
+  for (const title of [...before.keys(), ...after.keys()]) {
+    const counts = [before, after].map((sides) => sides.get(title)?.length ?? 0);
+    // Only the times can place the readings of a column that one table lacks. Of equal titles, nothing shows which one is missing.
+    if (counts[0] !== counts[1] && (!before.has(null) || !counts.includes(0)))
+      throw columnsDiffer(say`The dataset and the new file differ in the column "${title ?? ''}".`);
+  }
+  const pairOf = (side: Side) => ({ title: side.column.title, collisions: 0 });
+  return [
+    ...storedSides.map((side) => ({ ...pairOf(side), stored: side, added: after.get(keyOf(side))?.shift() })),
+    ...addedSides.filter((side) => !before.has(keyOf(side))).map((side) => ({ ...pairOf(side), added: side })),
+  ];
+}
+
+/** Returns the cells of some rows, which must be in ascending order. A negative row has no cell. */
+async function cellsAt(side: Side | undefined, rows: readonly number[]): Promise<ArrayLike<Cell | undefined>> {
+  if (side === undefined) return [];
+  const cells: Cell[] = [];
+  let block: Cells = [];
+  let end = 0;
+  for (let index = 0; index < rows.length; index++) {
+    const row = rows[index] as number;
+    if (row >= end) {
+      block = await readBlock(side, row);
+      end = row - (row % BLOCK_ROWS) + BLOCK_ROWS;
+    }
+    cells.push(row < 0 ? EMPTY : (block[row % BLOCK_ROWS] as Cell));
+  }
+  return cells;
+}
+
+function readBlock({ table, position, column }: Side, row: number): Promise<Cells> {
+  const block = Math.floor(row / BLOCK_ROWS);
+  return column.kind === 'text' ? table.textBlock(position, block) : table.integerBlock(position, block);
+}
+
+/** Visits the values that one column keeps in a block, in each row the stored one last. Returns in how many rows both tables have one. */
+async function visitCells(pair: Pair, block: MergedRows, rules: MergeRules, visit: (side: Side, cell: Cell, row: number) => void) {
+  const [storedCells, addedCells] = [await cellsAt(pair.stored, block.stored), await cellsAt(pair.added, block.added)];
+  const replaces = rules.replaces && pair.added !== undefined && !isTime(pair);
+  let collisions = 0;
+  for (let row = 0; row < block.stored.length; row++) {
+    const storedCell = storedCells[row];
+    const addedCell = addedCells[row];
+    const isAdded = isValue(addedCell);
+    if (isAdded) visit(pair.added as Side, addedCell, row);
+    if (!isValue(storedCell)) continue;
+    if (isAdded) collisions++;
+    const isReplaced = replaces && (rules.isSparse ? isAdded : block.added[row] !== NO_ROW);
+    if (!isReplaced) visit(pair.stored as Side, storedCell, row);
+  }
+  return isTime(pair) ? 0 : collisions;
+}
+
+function addToRange(side: Side, cell: Cell): void {
+  side.hasValues = true;
+  if (typeof cell === 'string') return;
+  if (cell < side.least) side.least = cell;
+  if (cell > side.greatest) side.greatest = cell;
+}
+
+/** Returns the sides that give the merged column a value. An empty column has no say in the kind, the unit or the decimal places. */
+function filledSides({ stored, added }: Pair): Side[] {
+  const sides = [stored, added].filter((side): side is Side => side?.hasValues === true);
+  if (new Set(sides.map(({ column }) => column.zone === UNKNOWN_ZONE)).size < 2) return sides;
+  const isStoredUnknown = stored?.column.zone === UNKNOWN_ZONE;
+  throw new AppError('DATASET_ZONE_UNKNOWN', {
+    what: isStoredUnknown
+      ? "The new file's times have a time zone, but the zone of the dataset is unknown."
+      : "The dataset's times have a time zone, but the new file does not name its zone.",
+    consequence: 'Nothing was imported.',
+    remedy: isStoredUnknown
+      ? "Give the zone of the dataset's times. On the command line, add --zone, without --dry-run."
+      : "Give the zone of the file's times. On the command line, add --zone.",
+  });
+}
+
+/** `gap` is the longest step between two times, with `needed` decimal places. */
+function timeColumn(pair: Pair, needed: number, gap: bigint): Column {
+  const rounded = filledSides(pair).some(({ column }) => column.rounded);
+  for (let decimals = needed; decimals >= 0; decimals--) {
+    // Rounding both ends can lengthen a step by one.
+    const step = decimals === needed ? gap : gap / powerOfTen(needed - decimals) + 1n;
+    if (step <= SPREAD_MAX) return { ...(pair.stored as Side).column, decimals, rounded };
+  }
+  throw tooLarge();
+}
+
+function valueColumn(pair: Pair, { matched }: MergeRules): Column {
+  const { title } = pair;
+  const sides = filledSides(pair);
+  const [first, last = first] = sides.map(({ column }) => column);
+  if (first === undefined || last === undefined) return { kind: 'text', title, unit: '', decimals: 0, rounded: false };
+  if (first.kind !== last.kind) throw otherKind(title, first.kind);
+  if (first.kind === 'text') return first;
+  // A column may gain its unit, because the comparison of the versions then asks for the owner's consent.
+  const isFitting = first.unit === '' || (last.unit === '' ? matched.includes(title) : isSameUnit(first.unit, last.unit));
+  if (!isFitting) throw otherUnit(title, first.unit, last.unit);
+
+  const needed = Math.max(first.decimals, last.decimals);
+  const ends = sides.flatMap(({ column, least, greatest }) => [least, greatest].map((cell) => rescale(cell, needed - column.decimals)));
+  const [least, greatest] = [ends.reduce(lesser), ends.reduce(greater)];
+  const decimals = fittingDecimals({ digits: least, exponent: -needed }, { digits: greatest, exponent: -needed }, needed);
+  if (decimals === null) throw tooLarge();
+  const unit = recordedUnit(
+    { unit: first.unit || last.unit, decimals },
+    rescale(least, decimals - needed),
+    rescale(greatest, decimals - needed),
+  );
+  return { ...first, unit, decimals, rounded: first.rounded || last.rounded };
+}
+
+async function mergeCells(pair: Pair, column: Column, block: MergedRows, rules: MergeRules): Promise<Cells> {
+  const { stored } = pair;
+  const [firstRow = NO_ROW] = block.stored;
+  const isStoredBlock = firstRow % BLOCK_ROWS === 0 && block.added.every((row, at) => row === NO_ROW && block.stored[at] === firstRow + at);
+  if (isStoredBlock && stored?.column.kind === column.kind && stored.column.decimals === column.decimals)
+    return (await readBlock(stored, firstRow)).slice(0, block.stored.length);
+
+  const { length } = block.stored;
+  const cells = column.kind === 'text' ? new Array<string>(length).fill('') : new BigInt64Array(length).fill(EMPTY);
+  await visitCells(pair, block, rules, (side, cell, row) => {
+    if (typeof cell === 'string') cells[row] = cell;
+    else cells[row] = storeInteger(side, cell, column.decimals - side.column.decimals);
+  });
+  return cells;
+}
+
+function storeInteger(side: Side, cell: bigint, places: number): bigint {
+  const integer = rescale(cell, places);
+  const isRounded = places < 0 && rescale(integer, -places) !== cell;
+  if (isRounded && (side.roundedCell === undefined || cell ** 2n < side.roundedCell ** 2n)) side.roundedCell = cell;
+  return integer;
+}
+
+/** Extends `known`, the outliers of a merged column, to those of a block that begins at the row `offset`. */
+function extendOutliers(known: ColumnOutliers, pair: Pair, block: MergedRows, offset: number): void {
+  for (const name of ['stored', 'added'] as const) {
+    const found = pair[name]?.outliers;
+    if (found === undefined) continue;
+    for (const [at, row] of block[name].entries()) {
+      if (row < found.firstRow || row > found.lastRow) continue;
+      known.firstRow = Math.min(known.firstRow, offset + at);
+      known.lastRow = Math.max(known.lastRow, offset + at);
+    }
+  }
+}
+
+/** Says how the merged column rounds. A topic about stored readings names the decimal places, so that each further rounding asks again. */
+function lossOf({ title, stored, added }: Pair, { kind, decimals }: Column): Loss | null {
+  const side = [stored, added].find((each) => each?.roundedCell !== undefined);
+  if (side?.roundedCell === undefined) return null;
+  const before = { decimal: decimalText(side.roundedCell, side.column.decimals) };
+  const after = { decimal: decimalText(rescale(side.roundedCell, decimals - side.column.decimals), decimals) };
+  const which = side === stored ? say`those that the dataset has already` : say`those of the new file`;
+  const about =
+    kind === 'time'
+      ? say`The times in "${title}" lie too far apart for their precision, so ${which} are rounded to the nearest ${timeStepOf(decimals)}.`
+      : say`The values in "${title}" span too wide a range, so ${which} are rounded to ${precisionOf(decimals)}: ${before} becomes ${after}.`;
+  const needsAnswer = side === stored || kind === 'time' || !isFineRounding(decimals, [Number(before.decimal)]);
+  return { topic: [side === stored ? 'rounded-stored' : 'rounded-added', title, String(decimals)], needsAnswer, ...about };
+}
+
+export function columnsDiffer(what: Sentence): AppError {
+  const remedy = "If a column was only renamed, match it with the dataset's column. On the command line, add --match NEW=OLD.";
+  return new AppError('DATASET_COLUMNS_DIFFER', { what, consequence: 'Nothing was imported.', remedy });
+}
+
+function otherKind(title: string, kind: Column['kind']): AppError {
+  const sentences = {
+    what: say`The column "${title}" holds numbers in either the dataset or the new file, and text in the other.`,
+    consequence: 'Nothing was imported.',
+    remedy: 'Read the column as the dataset does. On the command line, add --kind. To change its kind, replace the readings.',
+  };
+  return new AppError('DATASET_COLUMNS_DIFFER', sentences, { data: { title, kind } });
+}
+
+function otherUnit(title: string, stored: string, added: string): AppError {
+  const inFile = added === '' ? say`no unit` : unitForPeople(added);
+  return new AppError('DATASET_COLUMNS_DIFFER', {
+    what: say`The column "${title}" has the unit ${unitForPeople(stored)} in the dataset, but the new file gives ${inFile}.`,
+    consequence: 'Nothing was imported.',
+    remedy: "If the numbers are in the dataset's unit, choose it. On the command line, add --unit. Otherwise import a new dataset.",
+  });
+}
+
+function tooLarge(): AppError {
+  return new AppError('DATASET_TOO_LARGE', {
+    what: 'Together with the new file, the dataset would exceed the limits of a table for its rows, columns, numbers or times.',
+    consequence: 'Nothing was imported.',
+    remedy: 'Import the file as a new dataset.',
+  });
+}
