@@ -7,6 +7,7 @@
 import { AppError } from '../../base/app-error.ts';
 import { DAY_MS } from '../../base/durations.ts';
 import { listed, say, sentenceOf } from '../../base/sentence.ts';
+import { PATIENCE_MS } from '../../dataset/readings/messages/ids.ts';
 import { listsAbove } from '../../dataset/readings/messages/lists.ts';
 import { holdsFileBack, keepsMessage } from '../../dataset/readings/readings.ts';
 import type { JournalContents } from './journal/journal-reader.ts';
@@ -43,8 +44,9 @@ export function problemsOf(source: StoredSource, contents: JournalContents, nowM
         problem.code !== 'new-unit' && !holdsFileBack(problem.code) && (newestMs.get(name) ?? 0) - problem.lastMs >= HEALED_MS;
       // A folder's files may arrive days apart, so a question about their stored readings stays open until the owner answers it.
       const isLasting = source.kind === 'folder' && problem.isStored;
-      const isOver = isResolved || (!isLasting && (isHealed || nowMs - problem.lastMs >= QUESTION_MS));
-      const isOpen = isQuestion(problem, contents) && !isOver && !isAnswered(source, problem);
+      const isStillKept = problem.code === 'unclear-id' && nowMs - problem.lastMs >= PATIENCE_MS;
+      const isOver = isResolved || (!isLasting && !isStillKept && (isHealed || nowMs - problem.lastMs >= QUESTION_MS));
+      const isOpen = (isStillKept || isQuestion(problem, contents)) && !isOver && !isAnswered(source, problem);
 
       const isSold = (problem.affects ?? [name]).some((each) => sold.has(each));
       const { step, action } = remedyFor(source, problem, isSold, contents.origins.get(name));

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { type DecoderOptions, MessageDecoder } from '../../../core/dataset/readings/messages/decoder.ts';
+import { Ids, type KnownId } from '../../../core/dataset/readings/messages/ids.ts';
 import { ValueHolder } from '../../../core/dataset/readings/value-holder.ts';
 import { Journal } from '../../../core/features/sources/journal/journal-reader.ts';
 import { JournalWriter } from '../../../core/features/sources/journal/journal-writer.ts';
@@ -20,6 +21,7 @@ export function messageJournal(options: DecoderOptions & SeriesSettings = {}) {
   const root = mkdtempSync(join(tmpdir(), 'vouchsafe-messages-'));
   const location = { folder: join(root, 'journals', 'one'), key: randomKey() };
   let arrivalMs = NOW;
+  const knownIds = new Map<string, KnownId>();
   const start = (settings: typeof options) => {
     const writer = new JournalWriter(
       location,
@@ -27,7 +29,8 @@ export function messageJournal(options: DecoderOptions & SeriesSettings = {}) {
       { wallMs: () => NOW, steadyMs: () => 0 },
     );
     writer.series.configure({ ...settings, isMachine: true });
-    return { writer, decoder: new MessageDecoder(settings) };
+    const ids = new Ids(knownIds, (key, known) => knownIds.set(key, known));
+    return { writer, decoder: new MessageDecoder({ ...settings, ids }) };
   };
   let source = start(options);
   onTestFinished(() => {

@@ -342,7 +342,7 @@ export class JsonValues {
     const sensor = series.origin + context.identity.key;
     for (const label of labels.filter(({ strength }) => strength === 'counter')) {
       const { ids, sensors, arrivalMs, isBrowsing } = this.#job;
-      const verdict = ids.judge(`${sensor}\n${label.path}`, label.value, arrivalMs, checksum);
+      const verdict = ids.judge(sensor, label, arrivalMs, checksum);
       // The first id becomes part of the series' claim, so its sensor keeps that series if a rule names the field.
       if (verdict === 'first') context.identity = sensors.identityAt(series, [...context.identity.labels, label], outer.isChosen);
       else if (verdict === 'suspect') addDoubt(context, 'unclear-sensor', exampleOf(label.path, label.value));

@@ -100,7 +100,7 @@ export function labelsIn(fields: Fields, path: string, placement: Placement, use
     const value = fields.object[key.text];
     if ((key.label === null && !key.isUnit && typeof value !== 'string') || !isLabelValue(value) || used.includes(key.text)) continue;
     const strength = strengthOf(key, fields, isPoint, placement);
-    if (strength === null) continue;
+    if (strength === null || (key.text === 'id' && hasReadingId(fields))) continue;
     const label = labelOf(path + key.text, value, strength);
     const maySucceed =
       strength === 'sure' && placement !== 'entry' && SAMPLE_OR_PHASE.test(key.word) && !ELECTRICAL_PHASE.test(label.value);

@@ -41,8 +41,10 @@ export async function differenceInStoredRows(folder: Folder, table: Table, mark:
   const { name, stretch } = table;
   const { earliestMs, lastValues } = await storedRowsOf(table, mark);
   const earlier = mark.stretch;
-  const lost = earlier?.series.filter((series) => !stretch.series.includes(series)) ?? [];
   const added = [...lastValues.keys()].filter((series) => !(earlier?.series.includes(series) ?? hasFixedKind(register, series)));
+  // Without a stretch, any series that no file has claimed may be the one that an added series replaces.
+  const unclaimed = added.length === 0 ? [] : [...register.origins().keys()].filter((series) => register.isUnclaimed(series));
+  const lost = (earlier?.series ?? unclaimed).filter((series) => !stretch.series.includes(series));
   if (lost.length + added.length > 0) return otherSeries(register, name, lost, added);
 
   // Another file for the same time may have replaced the stored values.

@@ -6,7 +6,7 @@
  */
 
 import { AppError } from '../../../../base/app-error.ts';
-import type { LocalizedText } from '../../../../base/sentence.ts';
+import { type LocalizedText, say, sentenceOf } from '../../../../base/sentence.ts';
 import { CLASSIC_BAD } from '../../../../dataset/fields/quality.ts';
 import { optionName } from '../../../../dataset/import/decisions.ts';
 import { requireSettled } from '../../../../dataset/import/doubts.ts';
@@ -140,8 +140,11 @@ class Attempt {
 
   get assumptions(): LocalizedText[] {
     const { questions, losses } = this.reading;
-    const doubts = [...questions, ...losses.map(({ topic, needsAnswer, ...about }) => ({ topic, needsAnswer, about }))];
-    return doubts.filter(({ topic, needsAnswer }) => !needsAnswer && topic[0] !== 'split').map(({ about }) => about);
+    const assumed = questions.filter(({ topic, needsAnswer }) => !needsAnswer && topic[0] !== 'split');
+    return [
+      ...assumed.map(({ about, suggested }) => say`${sentenceOf(about)} Assumed: ${sentenceOf(suggested)}`),
+      ...losses.filter(({ needsAnswer }) => !needsAnswer).map(({ template, values }) => ({ template, values })),
+    ];
   }
 
   /** The columns that may tell machines apart, and about which the preset says nothing. */

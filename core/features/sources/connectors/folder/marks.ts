@@ -94,7 +94,7 @@ export class Marks {
     if (!plain) return;
     const lists: unknown[] = [];
     const entries = JSON.parse(Buffer.from(plain).toString(), (key, value) => {
-      if (key !== 'series') return value;
+      if (key !== 'series' || typeof value === 'string') return value;
       if (typeof value === 'number') return lists[value];
       lists.push(value);
       this.#lists.set(value.join('\n'), value);
@@ -107,7 +107,7 @@ export class Marks {
     if (!this.#isChanged) return;
     const numbers = new Map<unknown, number>();
     const text = JSON.stringify([...this.#marks], (key, value) => {
-      if (key !== 'series' || numbers.has(value)) return numbers.get(value) ?? value;
+      if (key !== 'series' || !Array.isArray(value) || numbers.has(value)) return numbers.get(value) ?? value;
       numbers.set(value, numbers.size);
       return value;
     });

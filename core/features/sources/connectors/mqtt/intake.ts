@@ -47,9 +47,9 @@ export class Intake {
     this.#journal = journal;
     this.#picks = new Picks(machine);
     const { timeField, rules, picks } = machine;
-    const ids = new Ids(kept.ids, (id) => {
-      kept.learn(id);
-      this.#hasNewCounter ||= id[1] === null;
+    const ids = new Ids(kept.ids, (key, known) => {
+      kept.learn(key, known);
+      this.#hasNewCounter ||= known.stored === null;
     });
     this.#decoder = new MessageDecoder({ timeField, rules, picks, ids, sparkplug: this.#sparkplug });
     this.#offlineSinceMs = journal.lastArrivalMs;

@@ -24,11 +24,11 @@ export interface KeptMessage {
 
 interface Entries {
   readonly messages: KeptMessage[];
-  readonly ids: KnownId[];
+  readonly ids: [key: string, known: KnownId][];
 }
 
 export class KeptMessages {
-  readonly ids = new Map<string, string | null>();
+  readonly ids = new Map<string, KnownId>();
   readonly #messages = new Set<KeptMessage>();
   #file: RecordFile | undefined;
   #unsaved: Entries = { messages: [], ids: [] };
@@ -42,7 +42,7 @@ export class KeptMessages {
     for (const plain of (await kept.#file.load()) ?? []) {
       const { messages, ids } = decodeCbor(plain) as Entries;
       for (const message of messages) kept.add(message);
-      for (const id of ids) kept.learn(id);
+      for (const [key, known] of ids) kept.learn(key, known);
     }
     kept.#unsaved = { messages: [], ids: [] };
     return kept;
@@ -71,9 +71,9 @@ export class KeptMessages {
     this.#needsRewrite = true;
   }
 
-  learn(id: KnownId): void {
-    this.ids.set(...id);
-    this.#unsaved.ids.push(id);
+  learn(key: string, known: KnownId): void {
+    this.ids.set(key, known);
+    this.#unsaved.ids.push([key, known]);
     if (this.ids.size > IDS_MAX) this.ids.delete(this.ids.keys().next().value as string);
   }
 

@@ -121,8 +121,12 @@ describe('sensors', () => {
   });
 
   test('asks whether an id names a sensor if the same id appears again with different values', async () => {
-    expect((await stored(...[1, 2, 1].map((id, power) => ({ id, power })))).questions).toEqual(['unclear-sensor']);
-    expect((await stored(...[1, 2, 1].map((id) => ({ id, power: id })))).questions).toEqual([]);
+    expect((await stored(...[1, 2, 1, 2].map((id, power) => ({ id, power })))).questions).toEqual(['unclear-sensor']);
+    expect((await stored(...[1, 2, 1, 2].map((id) => ({ id, power: id })))).questions).toEqual([]);
+  });
+
+  test.each(['id', 'Nr', 'kesselNr', '_id'])('stores only the first of the sensors that take turns under %s', async (key) => {
+    expect((await stored(...[1, 2, 3, 1].map((id) => ({ [key]: id, heat: id + 0.5 })))).values['m.heat']).toEqual([1.5, 1.5]);
   });
 
   const turns = (key: string, labels: readonly unknown[], length = 12) =>

@@ -36,13 +36,13 @@ describe('doubts', () => {
 });
 
 describe('a last row without a line break', () => {
-  const log = (...cells: string[]) => `time,heat,kw\n${rows(0, '70.5,306', '71.5,307', ...cells)}`;
+  const log = (...cells: string[]) => `time,heat,flow\n${rows(0, '70.5,306', '71.5,307', ...cells)}`;
 
   test('waits while its file is new, and is stored once when a later file continues it', async () => {
     const folder = folderJournal();
     expect(await folder.addNow({ 'a.csv': log('72.5,308') })).toMatchObject({ count: 4, facts: [expect.stringContaining('It waits')] });
-    const read = await folder.add({ 'b.csv': `time,heat,kw\n${rows(3, '73.5,309')}\n` });
-    expect(read).toMatchObject({ ...quiet, count: 8, values: { kw: [306, 307, 308, 309] }, facts: [] });
+    const read = await folder.add({ 'b.csv': `time,heat,flow\n${rows(3, '73.5,309')}\n` });
+    expect(read).toMatchObject({ ...quiet, count: 8, values: { flow: [306, 307, 308, 309] }, facts: [] });
   });
 
   test.each(['utf8', 'utf16le'] as const)('is stored once after a quiet time, also if the file in %s goes on', async (encoding) => {
@@ -50,7 +50,7 @@ describe('a last row without a line break', () => {
     const add = (text: string) => folder.add({ 'a.csv': Buffer.from(text, encoding) });
     expect(await add(`\ufeff${log('72.5,308')}`)).toMatchObject({ ...quiet, count: 6 });
     expect(await add(`\r\n${rows(3, '73.5,309')}`)).toMatchObject({ ...quiet, count: 8 });
-    expect(await add('\r\n')).toMatchObject({ ...quiet, count: 8, values: { kw: [306, 307, 308, 309] } });
+    expect(await add('\r\n')).toMatchObject({ ...quiet, count: 8, values: { flow: [306, 307, 308, 309] } });
   });
 
   test.each(['72.5,30', '72.5,', '72.', '72.5,308.', '72.5,-'])('is not stored if it ends in %s', async (cells) => {
@@ -62,12 +62,12 @@ describe('a last row without a line break', () => {
     const folder = folderJournal();
     await folder.add({ 'a.csv': log('72.5,308') });
     expect((await folder.addNow({ 'a.csv': '.' })).open).toMatchObject([{ code: 'changed-row', series: 'a.csv' }]);
-    expect(await folder.add({ 'a.csv': '5\n' })).toMatchObject({ values: { kw: [306, 307, 308.5] }, open: [{ code: 'changed-row' }] });
+    expect(await folder.add({ 'a.csv': '5\n' })).toMatchObject({ values: { flow: [306, 307, 308.5] }, open: [{ code: 'changed-row' }] });
   });
 
   test('is stored late for a file that an earlier release has read', async () => {
     const folder = folderJournal();
-    await folder.inherit({ 'a.csv': `time,kw\n${rows(0, '306', '307')}` }, [['kw', ms(0), 306]]);
-    expect(await folder.add()).toMatchObject({ ...quiet, count: 2, values: { kw: [306, 307] } });
+    await folder.inherit({ 'a.csv': `time,flow\n${rows(0, '306', '307')}` }, [['flow', ms(0), 306]]);
+    expect(await folder.add()).toMatchObject({ ...quiet, count: 2, values: { flow: [306, 307] } });
   });
 });
