@@ -182,7 +182,7 @@ describe('restoring a lost home', () => {
       const saving = (await openHome.tables).saveOwn(datasetId, at('original.csv'), {});
       await expect(saving).rejects.toThrow('restored from the recovery phrase');
       const refusal = await updateRefusal(openHome, await requireDataset(openHome, datasetId), 'add');
-      expect(refusal?.message).toContain('The recovery phrase restores only the table');
+      expect(refusal).toBeNull();
       expect(await termsOfDataset(openHome, datasetId)).toBe(termsHash(TERMS));
       expect(await ownEntryContent(openHome, datasetId)).toMatchObject({ title: 'Oven' });
       await unlistDataset(openHome, datasetId);

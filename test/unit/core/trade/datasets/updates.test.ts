@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { unmatchedColumns } from '../../../../../core/dataset/import/columns/matches.ts';
 import { optionsOfPreset } from '../../../../../core/dataset/import/preset.ts';
@@ -14,6 +14,7 @@ import type { Link } from '../../../../../core/platform/hosting/link.ts';
 import type { OpenHome } from '../../../../../core/platform/member/home/open-home.ts';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
 import { recordReader } from '../../../../../core/platform/rules/documents/documents.ts';
+import { KeyedFile } from '../../../../../core/platform/system/keyed-file.ts';
 import { HomeTables } from '../../../../../core/platform/tables/home-tables.ts';
 import { FileWorker } from '../../../../../core/program/table-worker/files.ts';
 import { datasets, eraseDataset, removeDataset, requireDataset } from '../../../../../core/trade/datasets/datasets.ts';
@@ -133,19 +134,23 @@ describe('adding readings', () => {
     expect(foldersInHome()).toHaveLength(4);
   });
 
-  test('writes no plaintext while it reads the stored files', async () => {
+  test('writes no plaintext while it packs the stored files', async () => {
     const header = 'time,Geheim,speed';
     const { id } = await imported(file('a.csv', csv(0, 5, { header })), { morePaths: [file('b.csv', csv(5, 10, { header }))] });
     const seen = new Map<string, Buffer>();
-    const onTransfer = () => {
+    const write = KeyedFile.write.bind(KeyedFile);
+    const spy = vi.spyOn(KeyedFile, 'write').mockImplementation((...args) => {
       for (const entry of readdirSync(home, { recursive: true, withFileTypes: true }))
         if (entry.isFile()) seen.set(join(entry.parentPath, entry.name), readFileSync(join(entry.parentPath, entry.name)));
-    };
+      return write(...args);
+    });
     const update = { datasetId: id, mode: 'add' } as const;
-    await previewImport(openHome, { path: file('c.csv', csv(10, 15, { header })), columns: null, update }, { onTransfer });
-    expect([...seen.keys()].filter((path) => path.includes('.inputs'))).toHaveLength(2);
-    expect([...seen.values()].filter((bytes) => bytes.includes('Geheim'))).toEqual([]);
+    const path = file('c.csv', csv(10, 15, { header }));
+    await previewImport(openHome, { path, columns: null, update }, {});
     expect([foldersInHome(), await datasets(openHome)]).toMatchObject([[id.slice(2)], [{ datasetId: id }]]);
+    await add(id, path).finally(() => spy.mockRestore());
+    expect([...seen.keys()].filter((path) => /\.inputs.\d$/.test(path))).toHaveLength(2);
+    expect([...seen.values()].filter((bytes) => bytes.includes('Geheim'))).toEqual([]);
   });
 
   test('reads the new file with the stored settings', async () => {
@@ -176,6 +181,7 @@ describe('adding readings', () => {
     const correction = { answers: { overlap: 'correction' } } as const;
     for (const more of [{}, correction]) await expect(add(id, grown, more)).rejects.toMatchObject({ code: 'DATASET_READINGS_CONFLICT' });
     expect(foldersInHome()).toHaveLength(1);
+    await expect(add(id, grown, {}, true)).rejects.toMatchObject({ code: 'IMPORT_NEEDS_OWNER' });
     // The new file wins, although the name of the stored one suggests a correction.
     expect((await add(id, grown, correction, true)).changes?.readings).toEqual({ added: 10, overlapping: 0, changed: 1, removed: 0 });
 
@@ -185,17 +191,77 @@ describe('adding readings', () => {
     await expect(add(id, file('next.csv', csv(12, 20)), correction)).rejects.toMatchObject({ code: 'DATASET_NOTHING_ADDED' });
   });
 
-  test('refuses settings that would move the stored readings', async () => {
-    const { id } = await imported(file('a.csv', csv(0, 10).replaceAll('Z', '')), { answers: { zone: '+01:00' } });
-    await expect(add(id, file('b.csv', csv(24, 30).replaceAll('Z', '')))).rejects.toMatchObject({ code: 'DATASET_READINGS_CONFLICT' });
+  test("reads a file without a zone in the dataset's zone, and moves no stored time", async () => {
+    const local = (from: number, to: number) => file('local.csv', csv(from, to).replaceAll('Z', ''));
+    const { id } = await imported(local(0, 10), { answers: { zone: '+01:00' } });
+    const second = await add(id, local(24, 30));
+    expect(second.changes).toMatchObject({ after: { period: { firstMs: msOf(-1), lastMs: msOf(28) } }, altersEarlier: false });
+    const third = await add(id, local(48, 50), { answers: { zone: '+03:00' } });
+    expect(third.changes).toMatchObject({ after: { period: { firstMs: msOf(-1), lastMs: msOf(46) } }, altersEarlier: false });
+
+    const withoutSettings = (await imported(file('a.csv', csv(0, 10)))).id;
+    await openHome.documents.remove(importSettingsDocument(withoutSettings));
+    expect((await add(withoutSettings, local(24, 30))).changes?.after.period?.lastMs).toBe(msOf(29));
   });
 
-  test('needs an original, which a replacement does not bring back unasked, and is refused for a part', async () => {
+  test('never joins times of an unknown zone with times of a known one', async () => {
+    const [zoned, local] = [file('a.csv', csv(0, 10)), file('b.csv', csv(24, 30).replaceAll('Z', ''))];
+    const refusal = { code: 'DATASET_ZONE_UNKNOWN', message: expect.stringContaining('--zone') };
+    await expect(add((await imported(zoned)).id, local)).rejects.toMatchObject(refusal);
+    const { id } = await imported(local);
+    await expect(add(id, zoned)).rejects.toMatchObject(refusal);
+    const next = await add(id, file('c.csv', csv(30, 35).replaceAll('Z', '')));
+    expect((await tables.document(next.id)).columns[0]?.zone).toBe('unknown');
+  });
+
+  test('needs no original, keeps none of the later files as the original, and is refused for a part', async () => {
     const { id } = await imported(file('a.csv', csv(0, 10)), { original: false });
     const next = file('b.csv', csv(10, 20));
-    await expect(add(id, next)).rejects.toMatchObject({ code: 'DATASET_WITHOUT_FILE' });
+    const added = await add(id, next, { original: true });
+    const corrected = await correct(id, file('c.csv', csv(3, 5).replace('103.5', '130.5')));
+    expect([added.changes?.after.rows, corrected.changes?.readings.changed]).toEqual([20, 1]);
     await expect(replace(await cut(id, hours(0, 5)), next)).rejects.toMatchObject({ code: 'DATASET_NOT_UPDATABLE' });
-    expect((await tables.document((await replace(id, next)).id)).original).toBeNull();
+    for (const version of [added, corrected, await replace(id, next)]) expect((await tables.document(version.id)).original).toBeNull();
+  });
+
+  test('takes a file that lacks a chosen and renamed column, and continues that column later', async () => {
+    const { id } = await imported(file('a.csv', csv(0, 10)), { columns: ['flow', 'speed'], answers: { names: { speed: 'Fan' } } });
+    const second = await add(id, file('b.csv', csv(10, 20).replace(/,\w+$/gm, '')), await storedSettings(id));
+    const third = await add(id, file('c.csv', csv(20, 30)), await storedSettings(second.id));
+    expect([second.changes, third.changes]).toMatchObject([
+      { readings: { added: 10 }, altersEarlier: false },
+      { readings: { added: 20 }, addedColumns: [] },
+    ]);
+  });
+
+  test('reads a column as the dataset does, if the file alone would give it another kind', async () => {
+    const rows = (from: number, ...cells: string[]) =>
+      `time,flow,batch\n${cells.map((cell, row) => `${new Date(msOf(from + row)).toISOString()},${cell}\n`).join('')}`;
+    const { id } = await imported(file('a.csv', rows(0, '1.5,north', '2.5,south')));
+    const { changes, report } = await add(id, file('b.csv', rows(2, 'closed,7', 'closed,8')));
+    expect(changes).toMatchObject({ readings: { added: 2 }, addedColumns: [], altersEarlier: false });
+    expect(report.columns.map(({ kind }) => kind)).toEqual(['time', 'number', 'text']);
+    expect(JSON.stringify([report.decisions, report.questions, report.losses])).toContain('closed');
+  });
+
+  test('refuses another unit, and a column that has lost its unit', async () => {
+    const { id } = await imported(file('a.csv', csv(0, 10)), { units: { flow: 'l/s' } });
+    for (const units of [{ flow: 'l/min' }, {}])
+      await expect(add(id, file('b.csv', csv(10, 20)), { units })).rejects.toMatchObject({ code: 'DATASET_COLUMNS_DIFFER' });
+  });
+
+  test('appends to a table without times, if the columns are the same', async () => {
+    const { id } = await imported(file('a.csv', 'part,size\nbolt,1\nnut,2\n'));
+    expect((await add(id, file('b.csv', 'part,size\nbolt,1.5\n'))).changes).toMatchObject({ after: { rows: 3 }, altersEarlier: false });
+    await expect(add(id, file('b.csv', 'part,mass\nbolt,1\n'))).rejects.toMatchObject({ code: 'DATASET_COLUMNS_DIFFER' });
+  });
+
+  test('continues a dataset with one file for each sensor, also with a single file', async () => {
+    const { id } = await imported(file('press.csv', csv(0, 10)));
+    const second = await add(id, file('kiln.csv', csv(0, 10)), { answers: { overlap: 'sensors' } }, true);
+    const third = await add(id, file('press-2026-02.csv', csv(10, 20)), await storedSettings(second.id));
+    expect(third.report.columns.map(({ title }) => title)).toEqual(['time', 'press flow', 'press speed', 'kiln flow', 'kiln speed']);
+    expect(third.changes).toMatchObject({ after: { rows: 20 }, altersEarlier: false });
   });
 
   test("works in the app's data process, which gets only the keys that it needs", async () => {
@@ -218,6 +284,9 @@ describe('adding readings', () => {
     const { id } = await imported(file('a.csv', `time,sensor,value\n${rows(11, ['north', 'south'])}`));
     const { changes } = await add(id, file('b.csv', `time,sensor,value\n${rows(12, ['east', 'south', 'north'])}`));
     expect(changes).toMatchObject({ after: { rows: 6 }, addedColumns: ['east'], readings: { added: 9 }, altersEarlier: false });
+    // A sensor that has no row for a time keeps its reading.
+    const fixed = file('c.csv', 'time,sensor,value\n2026-01-11 8:00,north,1\n2026-01-11 9:00,south,2\n');
+    expect((await correct(id, fixed)).changes?.readings).toMatchObject({ changed: 2, removed: 0 });
   });
 
   test('makes only one of two versions that follow the same one', async () => {
@@ -286,6 +355,13 @@ describe('correcting a period', () => {
     await expect(correct(id, file('press.csv', fixed), {}, true)).rejects.toMatchObject({ code: 'DATASET_NOT_UPDATABLE' });
   });
 
+  test('needs an answer before a wider range rounds the stored readings', async () => {
+    const { id } = await imported(file('a.csv', csv(0, 10).replaceAll('.5', '.12345')));
+    const large = file('b.csv', csv(8, 10).replace(/10(\d)\.5/g, '90000$1'));
+    await expect(correct(id, large)).rejects.toMatchObject({ code: 'IMPORT_NEEDS_OWNER', message: expect.stringContaining('100.12345') });
+    expect((await correct(id, large, {}, true)).report.columns[1]).toMatchObject({ decimals: 3, rounded: true });
+  });
+
   test('needs consent for a loss, a difference, and times', async () => {
     const { id } = await imported(file('a.csv', csv(0, 20)));
     const emptied = file('b.csv', csv(0, 10).replace('103.5', ''));
@@ -319,8 +395,8 @@ describe('the proposal', () => {
     expect(foldersInHome()).toHaveLength(1);
   });
 
-  test('is to replace if the dataset lacks its original file', async () => {
-    expect(await proposed((await imported(file('a.csv', csv(0, 10)), { original: false })).id, csv(10, 20))).toBe('replace');
+  test('is to add even if the dataset lacks its original file', async () => {
+    expect(await proposed((await imported(file('a.csv', csv(0, 10)), { original: false })).id, csv(10, 20))).toBe('add');
   });
 });
 
@@ -423,10 +499,10 @@ describe('two versions', () => {
 
   test('overlap if an import option shifts the times, also after more readings are added and the versions between are gone', async () => {
     const local = (from: number, to: number) => csv(from, to).replaceAll('Z', '');
-    const first = (await imported(file('a.csv', local(0, 5)))).id;
+    const first = (await imported(file('a.csv', local(0, 5)), { answers: { zone: 'UTC' } })).id;
     const sold = await cut(first, { columns: [1] });
     const shifted = { answers: { zone: '-10:00' } };
-    const second = (await add(first, file('b.csv', local(5, 10)), shifted, true)).id;
+    const second = (await replace(first, file('b.csv', local(0, 10)), shifted)).id;
     const third = (await add(first, file('c.csv', local(10, 15)), shifted)).id;
     await removeDataset(openHome, second);
     await deleteDataset(first);
@@ -452,6 +528,17 @@ describe('two versions', () => {
     await deleteDataset(second);
     const again = (await add(first, file('b.csv', csv(10, 20, { shift: 240 })))).id;
     expect(await overlapOf(sold, await cut(again, hours(250, 260)))).toEqual(yes);
+  });
+
+  test('overlap if the first was restored from the recovery phrase, and stay unknown beside other datasets', async () => {
+    const first = (await imported(file('a.csv', csv(0, 10)), { original: false })).id;
+    for (const document of [lineageDocument(first), importSettingsDocument(first)]) await openHome.documents.remove(document);
+    const second = (await add(first, file('b.csv', csv(10, 20)))).id;
+    const third = (await replace(first, file('c.csv', csv(0, 10, { header: 'time,level,heat', shift: 240 })))).id;
+    expect(await overlapOf(first, second)).toEqual(yes);
+    expect(await overlapOf(await cut(second, hours(10, 20)), await cut(third, { columns: [1] }))).toEqual(yes);
+    const other = (await imported(file('d.csv', csv(0, 5)))).id;
+    expect((await overlapFinder(openHome))(await lineageOf(openHome, third)).unknown).toEqual([other]);
   });
 
   test('overlap if the first comes from a release that stored neither lineage nor settings', async () => {
