@@ -28,7 +28,7 @@ export function intervalStart(atMs: number, everyMs: number, zone: Zone | null):
   const start = clock - offset;
   const earlier = offsetAt(start - 1);
   if (earlier === offset) return start;
-  const change = firstWhere(start, atMs, (ms) => offsetAt(ms) === offset);
+  const change = 1000 * (zone?.changeNear(atMs / 1000) ?? start / 1000);
   const begins = startOnClock(change - 1 + earlier) < clock || (change === start && everyMs <= earlier - offset);
   return begins ? change : intervalStart(change - 1, everyMs, zone);
 }

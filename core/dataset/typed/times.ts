@@ -3,7 +3,7 @@
  * The parser never guesses: ambiguous input such as `03/04/2026` is refused, with a suggested spelling for each meaning.
  */
 
-import { DAY_SECONDS } from '../../base/durations.ts';
+import { DAY_MS, DAY_SECONDS } from '../../base/durations.ts';
 import type { ImportOptions } from '../import/options.ts';
 import { isoTime, TimeScanner } from '../import/time/times.ts';
 import { offsetText, Zone } from '../import/time/zones.ts';
@@ -37,10 +37,9 @@ export function readTime(typed: string, edge: 'start' | 'end' = 'start', zone: Z
   const keepValid = (spellings: readonly string[]) => spellings.filter((spelling) => readTime(spelling, edge, zone).ok);
   const day = readDay(date);
   if (!day.ok) return refusal(day.problem, keepValid(day.suggestions.map((each) => each + text.slice(date.length))));
-  const midnight = Date.parse(day.value) / 1000;
   if (hour === undefined) {
-    const clock = edge === 'start' ? midnight : midnight + DAY_SECONDS;
-    return timeAt((clock - zone.offsetOf(clock)) * 1000 - (edge === 'start' ? 0 : 1), day.value);
+    const number = Date.parse(day.value) / DAY_MS;
+    return timeAt(edge === 'start' ? 1000 * zone.startOfDay(number) : 1000 * zone.startOfDay(number + 1) - 1, day.value);
   }
 
   const hours = amOrPm === undefined ? Number(hour) : (Number(hour) % 12) + (amOrPm.toLowerCase() === 'p' ? 12 : 0);

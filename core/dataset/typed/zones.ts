@@ -46,7 +46,7 @@ export function readZone(typed: string): Typed<Zone> {
   if (meanings.length > 0) return refusal('ambiguous', meanings as string[]);
   const zone = Zone.named(text);
   if (zone === null) return refusal('invalid', zonesOfCity(text));
-  if (zone.isFixed) return { ok: true, value: Zone.named(/^[+-]/.test(text) ? offsetText(zone.offsetAt(0)) : 'UTC') as Zone };
+  if (zone.isFixed) return { ok: true, value: Zone.named(/^[+-]/.test(text) ? zone.id : 'UTC') as Zone };
   // Refuse two things that the runtime would accept: offsets that no real zone has, and the placeholder zone `Factory`.
   if (/^[+-]|^factory$/i.test(text)) return refusal('invalid');
   // Etc/GMT+1 is one hour behind UTC, although GMT+1 is one hour ahead.
@@ -57,9 +57,8 @@ export function readZone(typed: string): Typed<Zone> {
       offsets.filter((offset) => readZone(offset).ok),
     );
   }
-  const known = new Intl.DateTimeFormat('en', { timeZone: text }).resolvedOptions().timeZone;
-  if (/^[a-z]{3}$/i.test(text) && !unambiguousNames.test(text)) return refusal('ambiguous', [known]);
-  return { ok: true, value: known.toLowerCase() === text.toLowerCase() ? (Zone.named(known) as Zone) : zone };
+  if (/^[a-z]{3}$/i.test(text) && !unambiguousNames.test(text)) return refusal('ambiguous', [zone.id]);
+  return { ok: true, value: zone.id.toLowerCase() === text.toLowerCase() ? (Zone.named(zone.id) as Zone) : zone };
 }
 
 function zonesOfCity(text: string): string[] {

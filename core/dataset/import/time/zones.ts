@@ -1,46 +1,54 @@
-/** Looks up the UTC offsets of time zones. */
+/** Looks up the UTC offsets of time zones with Temporal, and caches them, because an import or export asks once for each row. */
 
 import { DAY_SECONDS } from '../../../base/durations.ts';
 import { readOffset } from './times.ts';
 
-/** A quarter of an hour, in seconds. Offsets change only at multiples of a quarter of an hour. */
-const QUARTER = 900;
+/** A zone's offsets on one UTC day. `change` is the time from which `after` applies. It is undefined if the clocks do not change. */
+interface Day {
+  readonly before: number;
+  readonly change: number | undefined;
+  readonly after: number;
+}
 
 /** A fixed offset such as `+01:00`, or a named zone such as `Europe/Berlin`. Times and offsets are in seconds. */
 export class Zone {
   readonly name: string;
-  readonly #format: Intl.DateTimeFormat | null;
-  readonly #fixed: readonly [number];
-  /** Caches offsets by UTC time. A day needs more than one entry only if the clocks change on that day. */
-  readonly #offsets = new Map<number, number>();
+  /** The runtime's own name for the zone, such as `Asia/Dhaka` for `BST`. */
+  readonly id: string;
+  /** Whether the zone was given as an offset or as `UTC`, and not by the name of a place. */
+  readonly isFixed: boolean;
+  readonly #days = new Map<number, Day>();
+  readonly #starts = new Map<number, number>();
 
-  private constructor(name: string, format: Intl.DateTimeFormat | null, fixed = 0) {
+  private constructor(name: string, id: string, isFixed: boolean) {
     this.name = name;
-    this.#format = format;
-    this.#fixed = [fixed];
+    this.id = id;
+    this.isFixed = isFixed;
   }
 
   /** Looks up a zone by name or offset. Returns null for an unknown zone. */
   static named(name: string): Zone | null {
     const minutes = /^(?:utc|z)$/i.test(name) ? 0 : readOffset(name);
-    if (minutes !== null) return new Zone(name.trim(), null, minutes * 60);
+    if (minutes !== null) return new Zone(name.trim(), offsetText(minutes * 60), true);
     try {
-      const parts = { year: 'numeric', month: 'numeric', day: 'numeric', hour: 'numeric', minute: 'numeric', second: 'numeric' } as const;
-      return new Zone(name, new Intl.DateTimeFormat('en-US', { timeZone: name, hourCycle: 'h23', ...parts }));
+      // Stored datasets can have names such as `BST`, which only `Intl` knows.
+      const { timeZone } = new Intl.DateTimeFormat('en', { timeZone: name }).resolvedOptions();
+      return new Zone(name, new Temporal.ZonedDateTime(0n, timeZone).timeZoneId, false);
     } catch {
       return null;
     }
   }
 
-  /** Whether the zone was given as an offset or as `UTC`, and not by the name of a place. */
-  get isFixed(): boolean {
-    return this.#format === null;
-  }
-
-  /** The name to show to people. For an abbreviation, this is the zone to which the system resolves it, such as `Asia/Dhaka` for `BST`. */
+  /** The name to show to people. For an abbreviation, this is the zone to which the system resolves it. */
   get place(): string {
     if (/^Etc\/GMT[+-][1-9]/i.test(this.name)) return offsetText(this.offsetAt(0));
-    return /^[a-z]{3}$/i.test(this.name) ? (this.#format?.resolvedOptions().timeZone ?? this.name) : this.name;
+    return !this.isFixed && /^[a-z]{3}$/i.test(this.name) ? this.id : this.name;
+  }
+
+  /** Returns the zone's offset at the given UTC time. */
+  offsetAt(utc: number): number {
+    const { before, change, after } = this.#dayOf(utc);
+    return change !== undefined && utc < change ? before : after;
   }
 
   /**
@@ -49,31 +57,9 @@ export class Zone {
    * When summer time begins, one hour is skipped. That hour has no offset.
    */
   offsetsOf(clock: number): readonly number[] {
-    if (this.#format === null) return this.#fixed;
     const before = this.offsetAt(clock - DAY_SECONDS);
     const after = this.offsetAt(clock + DAY_SECONDS);
     return before === after ? [before] : [before, after].filter((offset) => this.offsetAt(clock - offset) === offset);
-  }
-
-  /** Returns the zone's offset at the given UTC time. */
-  offsetAt(utc: number): number {
-    if (this.#format === null) return this.#fixed[0];
-    const midnight = Math.floor(utc / DAY_SECONDS) * DAY_SECONDS;
-    const offset = this.#lookUp(this.#format, midnight);
-    return offset === this.#lookUp(this.#format, midnight + DAY_SECONDS)
-      ? offset
-      : this.#lookUp(this.#format, Math.floor(utc / QUARTER) * QUARTER);
-  }
-
-  #lookUp(format: Intl.DateTimeFormat, at: number): number {
-    let offset = this.#offsets.get(at);
-    if (offset === undefined) {
-      const parts = new Map(format.formatToParts(at * 1000).map(({ type, value }) => [type, Number(value)] as const));
-      const part = (type: Intl.DateTimeFormatPartTypes) => parts.get(type) ?? 0;
-      offset = Date.UTC(part('year'), part('month') - 1, part('day'), part('hour'), part('minute'), part('second')) / 1000 - at;
-      this.#offsets.set(at, offset);
-    }
-    return offset;
   }
 
   /**
@@ -83,6 +69,30 @@ export class Zone {
   offsetOf(clock: number): number {
     return this.offsetsOf(clock)[0] ?? this.offsetAt(clock - DAY_SECONDS);
   }
+
+  /** Returns the UTC time at which the clocks change on the day of `at`, or on a day next to it. */
+  changeNear(at: number): number | undefined {
+    return this.#dayOf(at).change ?? this.#dayOf(at - DAY_SECONDS).change ?? this.#dayOf(at + DAY_SECONDS).change;
+  }
+
+  /** Returns the UTC time at which a local day begins. Days are numbered from 1970. */
+  startOfDay(day: number): number {
+    const lookUp = () => new Temporal.PlainDate(1970, 1, 1).add({ days: day }).toZonedDateTime(this.id).epochMilliseconds / 1000;
+    return this.#starts.getOrInsertComputed(day, lookUp);
+  }
+
+  #dayOf(utc: number): Day {
+    const day = Math.floor(utc / DAY_SECONDS);
+    return this.#days.get(day) ?? this.#days.getOrInsert(day, lookUpDay(this.id, day));
+  }
+}
+
+function lookUpDay(id: string, day: number): Day {
+  const start = Temporal.Instant.fromEpochMilliseconds(day * DAY_SECONDS * 1000).toZonedDateTimeISO(id);
+  const before = start.offsetNanoseconds / 1e9;
+  const after = start.add({ hours: 24 }).offsetNanoseconds / 1e9;
+  const change = before === after ? null : start.getTimeZoneTransition('next');
+  return { before, change: change === null ? undefined : change.epochMilliseconds / 1000, after };
 }
 
 /** Formats an offset in seconds as `+01:00`. */

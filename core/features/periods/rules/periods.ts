@@ -7,7 +7,6 @@
 import { z } from 'zod';
 import { assert } from '../../../base/assert.ts';
 import { DAY_MS, DAY_SECONDS } from '../../../base/durations.ts';
-import { firstWhere } from '../../../base/first-where.ts';
 import { Zone } from '../../../dataset/import/time/zones.ts';
 import { takes } from '../../../dataset/table/cut-choice.ts';
 
@@ -69,19 +68,15 @@ export function shortestPeriodMs({ cadence, firstPeriod }: { readonly cadence: P
 
 /**
  * Beyond this day number, we ignore the time zone.
- * A `Zone` can look up days only until the year 9999, and other parties may send larger period numbers.
+ * It is about the year 9999, and other parties may send period numbers beyond the calendar.
  */
 const ZONE_DAYS_MAX = 2_900_000;
 
 function startOf({ periodSeconds, zone: name }: Periods, period: number): number {
-  const clock = period * periodSeconds;
-  if (name === null || Math.abs(period) > ZONE_DAYS_MAX) return 1000 * clock;
+  if (name === null || Math.abs(period) > ZONE_DAYS_MAX) return 1000 * period * periodSeconds;
   const zone = zoneNamed(name);
   assert(zone !== null, 'a cadence names a known zone');
-  const [offset] = zone.offsetsOf(clock);
-  if (offset !== undefined) return 1000 * (clock - offset);
-  // The clocks skip this midnight, so the day begins when they change.
-  return 1000 * firstWhere(clock - DAY_SECONDS, clock + DAY_SECONDS, (utc) => utc + zone.offsetAt(utc) >= clock);
+  return 1000 * zone.startOfDay(period);
 }
 
 const ZONES_KEPT = 64;
