@@ -16,7 +16,7 @@ export const datasetCodes = {
   DATASET_NAME_TOO_LONG: "The dataset's name has too many characters.",
   DATASET_NOTHING_ADDED: 'The dataset already has all readings of the file that you want to add.',
   DATASET_HOUR_UNCLEAR: 'The dataset has the hour that repeats when summer time ends only once. Say which of the two is meant.',
-  DATASET_HOURS_MIXED: 'The readings of the hour that repeats when summer time ends cannot be told apart, so the zone cannot be set.',
+  DATASET_ZONE_NOT_SET: 'The stored times cannot be converted to this time zone, for example because two hours are mixed.',
   DATASET_ZONE_UNKNOWN: 'The time zone of the dataset is unknown, so it cannot leave the home.',
   DATASET_NOT_READY: 'The dataset is not fully recorded yet, or this home lacks its data or its key.',
   DATASET_NOT_SOUND: 'The encrypted file does not match the dataset.',

@@ -12,15 +12,17 @@ import { decimalsOf } from '../../dataset/table/table.ts';
 import { titleWithoutUnit } from '../../dataset/units/titles.ts';
 import type { ColumnView, DatasetView } from '../../trade/operations/datasets.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
-import { argumentInvalid, timeArgument } from '../input/arguments.ts';
-import { command } from '../output/command-hints.ts';
+import { argumentInvalid, timeArgument, untilOrTo } from '../input/arguments.ts';
+import { publishCommand } from '../output/command-hints.ts';
 import { addResult, print } from '../output/output.ts';
 import { currentId } from './dataset-actions.ts';
+import { requireWrittenTimes } from './dataset-zone.ts';
 import { printNew } from './import-actions.ts';
 
 interface CutOptions extends HomeOptions {
   readonly columns?: readonly string[];
   readonly from?: string;
+  readonly until?: string;
   readonly to?: string;
   readonly every?: string;
   readonly take?: string;
@@ -36,20 +38,21 @@ export async function cut(text: string, options: CutOptions): Promise<void> {
     const choice = { ...parseCutChoice(await call('dataset.get', { datasetId }), options), every };
     return call('dataset.cut', { datasetId, cut: choice, name: options.name || undefined });
   });
-  const { datasetId, name, state, isNew } = part;
+  const { name, state, isNew } = part;
   printNew(part);
   addResult('dataset cut', { name, isNew, ...(part.part && { partOf: part.part.sourceId }) });
   print(isNew ? `The part is named "${name}".` : `This part exists already, under the name "${name}".`);
-  if (state !== 'ready') print(`Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
+  if (state !== 'ready') print(`Publish it with: ${publishCommand(part, options.home)}`);
 }
 
-function parseCutChoice({ columns, zone: zoneName }: DatasetView, options: CutOptions): CutChoice {
+function parseCutChoice({ columns, zone: zoneName, isZoneUnknown }: DatasetView, options: CutOptions): CutChoice {
   const zone = Zone.named(zoneName ?? 'UTC') ?? undefined;
-  const timeOf = (text: string | undefined, option: string) => (text === undefined ? text : timeArgument(text, option, 'start', zone).atMs);
+  const { from, until, to } = options;
+  if (isZoneUnknown) requireWrittenTimes({ '--from': from, '--until': until, '--to': to });
   return {
     columns: options.columns?.map((name) => findColumnPosition(columns, name, '--columns')),
-    fromMs: timeOf(options.from, '--from'),
-    toMs: timeOf(options.to, '--to'),
+    fromMs: from === undefined ? from : timeArgument(from, '--from', 'start', zone).atMs,
+    toMs: untilOrTo(options, zone),
     round: parseColumnPairs(columns, options.round, '--round', 'COLUMN=PLACES').map(([column, places]) => ({
       column,
       places: parseDecimalPlaces(places),

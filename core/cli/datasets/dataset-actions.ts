@@ -10,11 +10,12 @@ import type { Progress } from '../../platform/member/work/progress.ts';
 import type { DatasetView } from '../../trade/operations/datasets.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { id32 } from '../input/arguments.ts';
-import { command } from '../output/command-hints.ts';
+import { command, publishCommand, zoneUnknownLine } from '../output/command-hints.ts';
 import { counted } from '../output/formats.ts';
 import { addEntries, addResult, formatMs, formatSeconds, print, printFields, printMessage, warn } from '../output/output.ts';
 import { printProgress } from '../output/progress.ts';
 import { warnIfStale } from '../output/stale-index.ts';
+import { settleZone, type ZoneOptions } from './dataset-zone.ts';
 import { loadHolders } from './holders-text.ts';
 import { warnOfMisreadUnits } from './misread-units.ts';
 
@@ -57,6 +58,7 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
       ...versions.map((each) => `version ${each.number}: ${each.datasetId}, ${formatMs(each.createdAtMs)}, ${counted(each.rows, 'row')}`),
     );
   printColumns(dataset);
+  if (dataset.isZoneUnknown) print(zoneUnknownLine);
   print(...holders.lines);
   print(...[...dataset.misreadUnits, ...removed].map((warning) => `! ${english(warning)}`));
   if (removed.length > 0)
@@ -74,7 +76,7 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
   if (dataset.obstacle !== null) print(`! ${english(dataset.obstacle.what)} ${english(dataset.obstacle.remedy)}`);
   if (state === 'ready' || dataset.sealed) return;
   const begin = publishing || state !== 'imported' ? 'Publishing has begun. Continue it with' : 'Publish it with';
-  print(`${begin}: ${command(`dataset publish ${datasetId}`, options.home)}`);
+  print(`${begin}: ${publishCommand(dataset, options.home)}`);
 }
 
 /**
@@ -126,9 +128,10 @@ const proverLabels = {
 } as const;
 
 /** Encrypts and uploads a dataset's table, and records it on the chain. With `--proofs`, it also proves the readings. */
-export async function publish(text: string, options: HomeOptions & { readonly proofs?: boolean }): Promise<void> {
+export async function publish(text: string, options: HomeOptions & ZoneOptions & { readonly proofs?: boolean }): Promise<void> {
   const dataset = await withMember(options, async (call) => {
     const datasetId = await currentId(call, text, options.home);
+    await settleZone(call, datasetId, options);
     const { proofs: prove } = options;
     return call('dataset.publish', { datasetId, ...(prove !== undefined && { prove }) }, { onProgress: printPublishing });
   });
@@ -176,7 +179,7 @@ export async function copy(text: string, options: HomeOptions & { readonly for: 
   addResult('dataset copy', dataset);
   print(`dataset ${datasetId}`);
   printColumns(dataset);
-  print(`The copy is named "${name}". Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
+  print(`The copy is named "${name}". Publish it with: ${publishCommand(dataset, options.home)}`);
 }
 
 /** Confirms that a dataset's recorded units are right, which turns off the warnings about them. */

@@ -7,6 +7,7 @@ import { Command, Option } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
 import { homeVariableOnlyIf } from '../input/shared-options.ts';
 import { lazyActions } from '../lazy-actions.ts';
+import { repeatedHourOption, zoneOption } from './zone-options.ts';
 
 const datasetActions = lazyActions(() => import('./dataset-actions.ts'));
 const deletionActions = lazyActions(() => import('./deletion-actions.ts'));
@@ -126,7 +127,8 @@ function addCut(dataset: Command): void {
   onDataset(dataset, 'cut', 'copy chosen columns and rows into a new dataset (a part), which does not include the original file')
     .option('--columns <names...>', 'names or numbers of the columns to keep; the time column is always included')
     .option('--from <time>', 'the start of the period, which is included; a time without a zone is in the zone of the dataset')
-    .option('--to <time>', 'the end of the period, which is not included; a date means the start of that day')
+    .option('--until <time>', 'stop just before this time, or at the end of this date')
+    .option('--to <time>', 'like --until, but only for a date with a time of day')
     .option(
       '--every <length>',
       'combine the readings into one row per interval of this length, such as 30s, 15min, 1h or 1d; intervals count from midnight; needs --take',
@@ -171,6 +173,8 @@ export function datasetCommand(): Command {
   onDataset(dataset, 'publish', 'prepare a dataset for sale: encrypt and upload its table, and record its fingerprint on the blockchain')
     .option('--proofs', 'also prove the readings of all columns now, so that later offers are faster')
     .option('--no-proofs', 'prove readings only when an offer needs them, which is the default')
+    .addOption(zoneOption())
+    .addOption(repeatedHourOption())
     .action(datasetActions.publish);
   onDataset(dataset, 'pause', 'pause a dataset that is being published; run `dataset publish` to continue').action(datasetActions.pause);
   onDataset(dataset, 'copy', "copy a dataset, and fill in its missing units from a buyer's request")

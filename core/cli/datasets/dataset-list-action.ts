@@ -40,12 +40,17 @@ export async function listDatasets(options: HomeOptions & { readonly archived?: 
     const seal = dataset.sealed ? '  (sealed for a share)' : '';
     const readable = dataset.readableByOperator ? '  (readable by the operator)' : '';
     const version = dataset.version ? `  (version ${dataset.version.number})` : '';
+    const zone = dataset.isZoneUnknown ? '  (zone unknown)' : '';
     const tags = dataset.tags.length === 0 ? '' : `  [${dataset.tags.join(', ')}]`;
     print(
-      `${dataset.datasetId}  ${dataset.overallState.padEnd(9)}  ${marker(dataset.part)}${dataset.name}${version}${seal}${readable}${tags}`,
+      `${dataset.datasetId}  ${dataset.overallState.padEnd(9)}  ${marker(dataset.part)}${dataset.name}${version}${seal}${readable}${zone}${tags}`,
     );
     warnOfMisreadUnits(home, dataset);
   }
+  if (all.some(({ isZoneUnknown }) => isZoneUnknown))
+    print(
+      `A dataset whose zone is unknown cannot be sent until you give the zone: ${command('dataset publish DATASET --zone ZONE', home)}`,
+    );
   for (const each of deletions) print(`${each.datasetId}  ${each.state.padEnd(9)}  ${each.name}`, ...nodeLines(each));
   const unnamed = deletions.map((deletion) => ({ ...deletion, datasetId: 'DATASET' }));
   print(...continuationLines(unnamed, home));

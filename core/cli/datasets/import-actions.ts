@@ -17,7 +17,7 @@ import type { ImportRequest, SimilarDataset } from '../../trade/operations/datas
 import { withStored } from '../homes/stored-handlers.ts';
 import { type HomeOptions, type PassphraseOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, id32, wholeNumber } from '../input/arguments.ts';
-import { command } from '../output/command-hints.ts';
+import { command, publishCommand, zoneUnknownLine } from '../output/command-hints.ts';
 import { counted } from '../output/formats.ts';
 import { addResult, print, printFields, printMessage, warnUnlessJson } from '../output/output.ts';
 import { describePrecision } from '../output/precision-text.ts';
@@ -92,7 +92,7 @@ export async function importFiles(paths: readonly string[], options: ImportComma
   const { datasetId, similar = [] } = dataset;
   printNew(dataset);
   if (similar[0] !== undefined) warnUnlessJson(...similarLines(similar[0], datasetId, options.home));
-  print(`It is imported. Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
+  print(`It is imported. Publish it with: ${publishCommand(dataset, options.home)}`);
 }
 
 /** Prepares the files of an import. `work` gets the options for its call, with which a stop signal cancels the import. */
@@ -135,6 +135,7 @@ export function printNew(dataset: ResponseOf<'dataset.import'>): void {
   print(`dataset ${datasetId}`);
   printColumns(dataset);
   printMessage(...readingLines({ ...report, losses: [] }));
+  if (dataset.isZoneUnknown) print(zoneUnknownLine);
 }
 
 /** `stored` holds the settings of a dataset's last import, which apply unless the user names a preset. */

@@ -43,16 +43,26 @@ async function answerTo({ topic, about, choices }: OpenDoubt, { answers = {}, ac
   }
   const seen = [...accepted, keyOf(topic)];
   if (choices.length === 0) return (await confirms(`${about} Import the file anyway?`)) ? { accepted: seen } : null;
+  const chosen = await choose(about, choices);
+  return chosen && { answers: withOptions(answers, chosen.options), accepted: seen };
+}
+
+/** Asks for one of the choices by its number. Returns null if the user stops. */
+export async function choose<Choice extends { readonly text: string; readonly isSuggested?: boolean }>(
+  about: string,
+  choices: readonly Choice[],
+): Promise<Choice | null> {
   warn(about, ...choices.map(({ text, isSuggested }, index) => `  ${index + 1}. ${text}${isSuggested ? ' (suggested)' : ''}`));
   for (;;) {
     const typed = await ask('Type the number of your answer, or press Enter to stop.');
     if (!typed) return null;
     const chosen = choices[Number(typed) - 1];
-    if (chosen !== undefined) return { answers: withOptions(answers, chosen.options), accepted: seen };
+    if (chosen !== undefined) return chosen;
   }
 }
 
-async function askForZone(question: string): Promise<string | null> {
+/** Returns the name of a zone, `unknown`, or null if the user stops. */
+export async function askForZone(question: string): Promise<string | null> {
   const own = Temporal.Now.timeZoneId();
   for (;;) {
     const typed = await ask(`${question} Press Enter for ${own}, type another zone such as Europe/Berlin or +01:00, or type unknown.`);

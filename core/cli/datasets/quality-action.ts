@@ -14,26 +14,31 @@ import {
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, id32, offerIdArgument } from '../input/arguments.ts';
 import { command, shellWord } from '../output/command-hints.ts';
-import { counted, iso } from '../output/formats.ts';
+import { counted, isoAsWritten, iso as isoInUtc } from '../output/formats.ts';
 import { addResult, print } from '../output/output.ts';
 
 const FAULTS_PRINTED = 5;
 
+type TimeFormat = (ms: number) => string;
 type Subject = { readonly datasetId: string } | { readonly offerId: string };
 
 export async function quality(datasetId: string | undefined, options: HomeOptions & { readonly purchase?: string }): Promise<void> {
   const subject = parseSubject(datasetId, options.purchase);
-  const report = await withMember(options, (call) => call('dataset.quality', subject));
+  const { report, dataset } = await withMember(options, async (call) => ({
+    report: await call('dataset.quality', subject),
+    dataset: 'datasetId' in subject ? await call('dataset.get', subject) : undefined,
+  }));
+  const iso = dataset?.isZoneUnknown ? isoAsWritten : isoInUtc;
   const { rows, columns, parts } = report;
   const limits = reportLimits.map(english);
   const faulty = columns.filter(hasFindings).length;
   addResult('dataset quality', { ...report, hasFindings: faulty > 0, limits });
 
   print(`Checked ${counted(columns.length, 'column')} of numbers in ${counted(rows, 'row')}. Columns with findings: ${faulty}.`, '');
-  for (const column of columns) printColumn(column);
+  for (const column of columns) printColumn(column, iso);
   for (const part of parts) {
     print('', `A part with ${counted(part.columns.length, 'column')} and ${counted(part.rows, 'row')} has no findings:`);
-    print(`  ${command(partCommand(subject, part, report), options.home)}`);
+    print(`  ${command(partCommand(subject, part, report, iso), options.home)}`);
   }
   if (faulty > 0 && parts.length === 0) print('', 'No part without findings was found.');
   print('', ...limits);
@@ -45,21 +50,21 @@ function parseSubject(datasetId: string | undefined, purchase: string | undefine
   throw argumentInvalid('give either the id of a dataset, or --purchase with the id of an offer');
 }
 
-function printColumn(column: ColumnReport): void {
+function printColumn(column: ColumnReport, iso: TimeFormat): void {
   print(`${nameForPeople(column)}: ${describeColumn(column).map(english).join('; ')}`);
   for (const { kind, faults } of column.findings) {
-    print(...faults.slice(0, FAULTS_PRINTED).map((fault) => `  ${describePlace(fault)}: ${english(describeFinding(kind))}`));
+    print(...faults.slice(0, FAULTS_PRINTED).map((fault) => `  ${describePlace(fault, iso)}: ${english(describeFinding(kind))}`));
     if (faults.length > FAULTS_PRINTED) print(`  --json lists ${faults.length - FAULTS_PRINTED} more.`);
   }
 }
 
-function describePlace({ firstRow, lastRow, period }: ReportedFault): string {
+function describePlace({ firstRow, lastRow, period }: ReportedFault, iso: TimeFormat): string {
   if (firstRow === lastRow) return `row ${firstRow}${period === null ? '' : `, ${iso(period.firstMs)}`}`;
   return `rows ${firstRow} to ${lastRow}${period === null ? '' : `, ${iso(period.firstMs)} to ${iso(period.lastMs)}`}`;
 }
 
 /** A purchase cannot be cut, so its part is exported. */
-function partCommand(subject: Subject, { columns, fromMs, toMs }: CleanPart, report: QualityReport): string {
+function partCommand(subject: Subject, { columns, fromMs, toMs }: CleanPart, report: QualityReport, iso: TimeFormat): string {
   const period = (end: string) => [...(fromMs === null ? [] : ['--from', iso(fromMs)]), ...(toMs === null ? [] : [end, iso(toMs)])];
   if ('datasetId' in subject)
     return ['dataset cut', subject.datasetId, '--columns', ...columns.map((position) => position + 1), ...period('--to')].join(' ');

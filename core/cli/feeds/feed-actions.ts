@@ -23,7 +23,7 @@ import { describeRefusalEffect } from '../../features/listings/operations/listin
 import type { Call } from '../../platform/member/work/member-context.ts';
 import { parseInterval } from '../datasets/cut-action.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
-import { addressArgument, argumentInvalid, timeArgument, wholeNumber } from '../input/arguments.ts';
+import { addressArgument, argumentInvalid, timeArgument, untilOrTo, wholeNumber } from '../input/arguments.ts';
 import { confirms } from '../input/questions.ts';
 import {
   describeCompleteness,
@@ -250,12 +250,18 @@ export async function approve(name: string, buyer: string, options: HomeOptions 
 /** Makes a single dataset from a time range of a source's readings. */
 export async function importTimeRange(
   source: string,
-  options: Pick<AddOptions, keyof HomeOptions | 'unit' | 'columnTake' | 'pseudonym' | 'every' | 'take'> &
-    Record<'from' | 'to', string> & { columns?: string[]; name?: string },
+  options: Pick<AddOptions, keyof HomeOptions | 'unit' | 'columnTake' | 'pseudonym' | 'every' | 'take'> & {
+    from: string;
+    until?: string;
+    to?: string;
+    columns?: string[];
+    name?: string;
+  },
 ): Promise<void> {
   const fromMs = timeArgument(options.from, '--from', 'start').atMs;
-  const toMs = timeArgument(options.to, '--to', 'start').atMs;
-  if (fromMs >= toMs) throw argumentInvalid('--to must lie after --from. A date alone means the start of that day');
+  const toMs = untilOrTo(options);
+  if (toMs === undefined) throw argumentInvalid('give the end of the time range with --until');
+  if (fromMs >= toMs) throw argumentInvalid(`${options.to === undefined ? '--until' : '--to'} must lie after --from`);
   if (options.unit !== undefined && options.columns === undefined) throw argumentInvalid('--unit needs --columns');
   if (options.columnTake !== undefined && options.columns === undefined) throw argumentInvalid('--column-take needs --columns');
   const asked = { name: nameArgument(source), fromMs, toMs, every: parseInterval(options), datasetName: options.name || undefined };

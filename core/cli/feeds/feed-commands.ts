@@ -194,7 +194,8 @@ export function addSourceImportCommand(source: Command): void {
   const command = homeCommand(source, 'import', "make a dataset from a source's readings within a time range")
     .argument('<name>', 'name of the source')
     .requiredOption('--from <time>', 'the start of the time range')
-    .requiredOption('--to <time>', 'the end of the time range, which is not included');
+    .option('--until <time>', 'stop just before this time, or at the end of this date')
+    .option('--to <time>', 'like --until, but only for a date with a time of day');
   withIntervals(withColumns(command, '--columns', 'the series (default: all)'))
     .optionsGroup('')
     .option('--name <name>', 'name of the dataset')

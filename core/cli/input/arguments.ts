@@ -70,6 +70,17 @@ export function endArgument(text: string, option: string, zone?: Zone): number {
   return atMs === timeArgument(text, option, 'start', zone).atMs ? atMs : atMs + 1;
 }
 
+/** Parses `--until` or `--to` like {@link endArgument}. `--to` refuses a date alone, because people differ on whether it is included. */
+export function untilOrTo({ until, to }: { readonly until?: string; readonly to?: string }, zone?: Zone): number | undefined {
+  if (to === undefined) return until === undefined ? undefined : endArgument(until, '--until', zone);
+  if (until !== undefined) throw argumentInvalid('give either --until or --to');
+  const { atMs, isDay, written } = timeArgument(to, '--to', 'start', zone);
+  if (!isDay) return atMs;
+  throw argumentInvalid(
+    `--to needs a time of day. To include that day, write --until ${written}. To end before it, write --to ${written}T00:00`,
+  );
+}
+
 /** Parses `--start`. `importOptions` gives the zone. */
 export function startArgument(text: string, importOptions: ImportOptions): string {
   return valueOrThrow(readStart(text, importOptions), text, '--start', 'a time such as 2026-01-30T08:00:00');

@@ -196,7 +196,7 @@ const column = renamed(columnView, { name: 'title', type: 'kind', unit: 'unit' }
 const questions = list(pick(importReport.shape.questions.unwrap().element, 'about', 'needsAnswer', 'choices', 'suggested'));
 const reading = { decisions: messages, questions, losses: messages };
 const importedColumns = list(pick(importReport.shape.columns.element, 'title', 'kind', 'unit', 'rounded'));
-const imported = { datasetId, rows, report: flat(object({ columns: importedColumns, ...reading })) };
+const imported = { datasetId, rows, isZoneUnknown: flag.optional(), report: flat(object({ columns: importedColumns, ...reading })) };
 const withdrawnOffers = list({ offerId, obstacle: errorView.nullable() });
 const updated = object(
   { ...imported, datasetId: datasetId.nullable(), version: int.nullable(), changes: changesShape, withdrawnOffers },
@@ -217,6 +217,7 @@ const dataset = pick(
   'offers',
   'sealed',
   'readableByOperator',
+  'isZoneUnknown',
 );
 const original = { name, bytes: int, sha256: text };
 const deletionProgress = {
@@ -662,7 +663,7 @@ const declarations = {
   ),
   'dataset import': object(
     { ...imported, similar: list(pick(similarDataset, 'datasetId', 'name', 'reason')).optional() },
-    '`similar` lists other datasets that have the same file, the same name or the same columns.',
+    'With `isZoneUnknown`, the times are stored as written, and the commands that send the dataset need `--zone`. `similar` lists other datasets that have the same file, the same name or the same columns.',
   ),
   'dataset add': updated,
   'dataset correct': updated,
@@ -701,6 +702,7 @@ const declarations = {
       archived: flag.optional(),
       sealed: flag.optional(),
       readableByOperator: flag.optional(),
+      isZoneUnknown: flag.optional(),
     },
     'A part is listed after the dataset from which it was cut, whose id is `partOf`. A dataset with [several versions](manual/import.md#add-or-correct-readings) has one entry for each, with its number and the id of the first. `overallState` is as in `dataset show`. `sealed` marks a part that was made for one free share. `readableByOperator` marks [readings that were uploaded without a seal](manual/sell.md#who-can-read-your-data). `misreadUnits` appears if [a unit may be wrong](../CHANGELOG.md#upgrade-from-the-second-preview). Unfinished deletions follow, as `dataset delete` prints them.',
   ),

@@ -3,18 +3,20 @@
  * The *subject* to view is a dataset, a purchase, or continuously arriving data, such as a *fleet* of machines.
  * Continuous data is traded in *periods*, such as hours, whose states are shown too.
  */
+
 import { resolve } from 'node:path';
 import { nearestNames } from '../../base/nearest-names.ts';
 import { english } from '../../base/sentence.ts';
 import { mapConcurrently } from '../../base/task-queue.ts';
-import { nameForPeople } from '../../dataset/table/exported.ts';
+import { nameForPeople, UNKNOWN_ZONE } from '../../dataset/table/exported.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
 import { requireLocalPath } from '../../platform/operations/destination.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
 import { ROWS_READ_MAX, SERIES_READ_MAX, type ViewerOutline, type ViewerSeries, viewerSubject } from '../../platform/operations/viewer.ts';
+import { requireWrittenTimes } from '../datasets/dataset-zone.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, endArgument, id32, offerIdArgument, timeArgument, wholeNumber } from '../input/arguments.ts';
-import { counted, iso } from '../output/formats.ts';
+import { counted, iso, isoAsWritten } from '../output/formats.ts';
 import { addResult, alignedRows, print, printFields, warn } from '../output/output.ts';
 import { periodState } from '../output/price-text.ts';
 
@@ -136,7 +138,8 @@ function findSeries({ series }: ViewerOutline, title: string): ViewerSeries[] {
   throw argumentInvalid(`there is no series "${title}". Nearest names: ${nearestNames(title, titles) || 'none'}`);
 }
 
-function parseRange({ axis }: ViewerOutline, options: ViewOptions): Omit<View, 'subject'> {
+function parseRange({ axis, zone }: ViewerOutline, options: ViewOptions): Omit<View, 'subject'> {
+  if (axis === 'time' && zone === UNKNOWN_ZONE) requireWrittenTimes({ '--from': options.from, '--until': options.until });
   const start = (text: string) => (axis === 'time' ? timeArgument(text, '--from', 'start').atMs : wholeNumber(text, '--from', 1));
   const end = (text: string) => (axis === 'time' ? endArgument(text, '--until') : wholeNumber(text, '--until', 1) + 1);
   const from = options.from === undefined ? null : start(options.from);
@@ -145,10 +148,11 @@ function parseRange({ axis }: ViewerOutline, options: ViewOptions): Omit<View, '
   return { from, to };
 }
 
-function showRange({ axis, extent }: ViewerOutline, shown: View): void {
+function showRange({ axis, extent, zone }: ViewerOutline, shown: View): void {
   const textOf = (at: number | undefined, rowsBack: number) => {
     if (at === undefined) return null;
-    return axis === 'time' ? iso(at) : String(at - rowsBack);
+    if (axis !== 'time') return String(at - rowsBack);
+    return zone === UNKNOWN_ZONE ? isoAsWritten(at) : iso(at);
   };
   const from = textOf(shown.from ?? extent?.from, 0);
   const until = textOf(shown.to ?? extent?.to, 1);

@@ -17,3 +17,11 @@ export function whileRunning(work: string, home: string): string[] {
 export function shellWord(text: string): string {
   return /^[\p{L}\p{N}_./~@:+-]+$/u.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }
+
+export const zoneUnknownLine =
+  'The time zone is unknown, so the times stay as written. The dataset cannot be sent until you give the zone.';
+
+/** Returns the command that publishes a dataset, with `--zone` if the dataset needs it. */
+export function publishCommand({ datasetId, isZoneUnknown }: { datasetId: string; isZoneUnknown?: true }, home: string): string {
+  return command(`dataset publish ${datasetId}${isZoneUnknown ? ' --zone ZONE' : ''}`, home);
+}

@@ -11,6 +11,9 @@ const TIME_MS_MAX = 8.64e15;
 /** Formats a time in ISO 8601. The time is capped, because another member can choose a deadline beyond the range of Date. */
 export const iso = (ms: number) => new Date(Math.min(ms, TIME_MS_MAX)).toISOString();
 
+/** Formats a time of a dataset whose zone is unknown. */
+export const isoAsWritten = (ms: number) => iso(ms).replace('Z', '');
+
 export const isoOrNull = (ms: number | null) => (ms === null ? null : iso(ms));
 
 /** Formats a time from the chain, given in Unix seconds, in ISO 8601. */

@@ -22,6 +22,7 @@ import { licenceOf } from '../../platform/rules/market/terms-of-use.ts';
 import { textFile } from '../../platform/system/text-file.ts';
 import { type Requirement, testsAsked } from '../../proofs/conditions/requirement.ts';
 import { type CatalogueEntryView, entryTexts, type TermsOfUseView } from '../../trade/operations/catalogue.ts';
+import { settleZone, type ZoneOptions } from '../datasets/dataset-zone.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { addressArgument, argumentInvalid, hexArgument, id32, parseCoins } from '../input/arguments.ts';
 import { announce } from '../input/questions.ts';
@@ -146,7 +147,7 @@ export async function sales(typed: string, options: HomeOptions): Promise<void> 
   print(`Paid sales: ${paid}`, `Different buyers: ${buyers}`, `Sales in which the data did not match its record: ${atFault}`);
 }
 
-interface AddOptions extends HomeOptions {
+interface AddOptions extends HomeOptions, ZoneOptions {
   readonly title?: string;
   readonly keyword?: string[];
   readonly price?: string;
@@ -170,7 +171,10 @@ export async function add(dataset: string, options: AddOptions): Promise<void> {
   const ofPriced = [price, description, preview, conditions, checkOnDelivery, proveAll, original, uncorrected, options.healthy];
   if ([...ofPriced, options.askMe, options.unlisted, options.public].some((value) => value !== undefined) || !options.tests)
     return addPriced(datasetId, options);
-  const listing = await withMember(options, (call) => call('catalogue.add', { datasetId, title, keywords }));
+  const listing = await withMember(options, async (call) => {
+    await settleZone(call, datasetId, options);
+    return call('catalogue.add', { datasetId, title, keywords });
+  });
   addResult('listing add', { ...listing, datasetId });
   print('All members now see:');
   printListing(listing, options.home);
@@ -189,6 +193,7 @@ async function addPriced(datasetId: Hex, options: AddOptions): Promise<void> {
     const [earlier] = (await call('listing.mine', { datasetId })).items;
     const price = typedPrice ?? earlier?.priced.price;
     if (price === undefined) throw argumentInvalid('these options need --price; use --price 0 to share the dataset for free');
+    await settleZone(call, datasetId, options);
     const kept = promised ?? (options.tests ? earlier?.priced.testedConditions : undefined) ?? earlier?.priced.conditions;
     const asked = {
       datasetId,

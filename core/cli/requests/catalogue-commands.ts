@@ -5,6 +5,7 @@
 
 import { Command, Option } from 'commander';
 import { licenceNames } from '../../base/licences.ts';
+import { repeatedHourOption, zoneOption } from '../datasets/zone-options.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { lazyActions } from '../lazy-actions.ts';
 import { addOrderCommands } from '../subscriptions/subscription-commands.ts';
@@ -37,6 +38,8 @@ export function catalogueCommands(): Command[] {
     .option('--title <title>', 'title of the entry (default: the names of its first columns)')
     .option('--keyword <words...>', 'keywords that help buyers find the dataset')
     .option('--price <coins>', 'sell the dataset automatically at this price; 0 is free')
+    .addOption(zoneOption())
+    .addOption(repeatedHourOption())
     .optionsGroup('With a price:')
     .option('--description <text>', 'a description of the data')
     .addOption(

@@ -36,6 +36,7 @@ const verdictLabels: Readonly<Record<MatchView['verdict'], string>> = {
   reserved: 'is reserved for an exclusive buyer',
   sold: 'was sold before, and this request is exclusive',
   doubt: 'meets the conditions only through a doubtful conversion of units',
+  'zone-unknown': 'cannot be checked against the requested period until it has a time zone; `vouchsafe offer check` takes --zone',
   fails: 'does not meet all conditions',
   'no-column': 'lacks a requested column',
   'unknown-tests': 'cannot be checked, because this version or network does not know the quality tests; an update may help',

@@ -19,6 +19,7 @@ import type { ResponseOf } from '../../platform/operations/table.ts';
 import { textFile } from '../../platform/system/text-file.ts';
 import { findColumnPosition, parseInterval } from '../datasets/cut-action.ts';
 import { currentId } from '../datasets/dataset-actions.ts';
+import { settleZone, type ZoneOptions } from '../datasets/dataset-zone.ts';
 import { durationArgument, nameArgument, parseColumns } from '../feeds/feed-options.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, endArgument, idByPrefix, parseCoins, timeArgument, zoneArgument } from '../input/arguments.ts';
@@ -32,7 +33,8 @@ import { confirmWithDecision, type SinceBackupOption } from './since-backup.ts';
 
 interface AddOptions
   extends ExtrasOptions,
-    Partial<Record<'out' | 'title' | 'from' | 'until' | 'zone' | 'price' | 'period' | 'every' | 'take', string>> {
+    ZoneOptions,
+    Partial<Record<'out' | 'title' | 'from' | 'until' | 'price' | 'period' | 'every' | 'take', string>> {
   readonly with: string;
   readonly columns?: readonly string[];
   readonly past?: boolean;
@@ -130,6 +132,7 @@ async function findSharedData(call: Call, data: string, options: AddOptions): Pr
     return findSharedData(call, await idByPrefix(digits, 'dataset or feed', ids), options);
   }
   const datasetId = await currentId(call, `0x${digits}`, home);
+  await settleZone(call, datasetId, options);
   const dataset = await call('dataset.get', { datasetId });
   return {
     datasetId,

@@ -5,6 +5,7 @@
  */
 
 import { Command, Option } from 'commander';
+import { repeatedHourOption } from '../datasets/zone-options.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { lazyActions } from '../lazy-actions.ts';
 import { destinationOptions } from '../subscriptions/destination-options.ts';
@@ -26,7 +27,11 @@ export function shareCommand(): Command {
     .option('--from <time>', 'share only readings from this date or time on (default: now for a feed or source, and all of a dataset)')
     .addOption(new Option('--past', 'for a feed or source: also share all earlier readings that you still have').conflicts('from'))
     .option('--until <time>', 'share only readings up to and including this date, or before this time (default: no end)')
-    .option('--zone <zone>', 'the time zone of --from and --until, such as Europe/Berlin (default: that of the dataset or daily feed)')
+    .option(
+      '--zone <zone>',
+      'the time zone of --from and --until, such as Europe/Berlin (default: that of the dataset or daily feed); a dataset whose zone is unknown gets it too',
+    )
+    .addOption(repeatedHourOption())
     .option('--columns <names...>', 'only these columns of a dataset, or these series of a source')
     .option('--original', 'when you share a whole dataset: also send the original file')
     .option('--period <length>', 'when you share a source: how much time each delivery covers (default: 1h)')

@@ -15,6 +15,7 @@ import type { Claim, RequirementSlot } from '../../proofs/conditions/requirement
 import { isMet, type TriedSlot } from '../../proofs/conditions/trial.ts';
 import type { OfferView } from '../../trade/operations/offers.ts';
 import { currentId } from '../datasets/dataset-actions.ts';
+import { settleZone, type ZoneOptions } from '../datasets/dataset-zone.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, id32, offerIdArgument, wholeNumber } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
@@ -28,7 +29,7 @@ import { showRecords } from './trade-records.ts';
 import { describeNextStep, describeUnknownStep, printTrial, stateLabel } from './trade-text.ts';
 import { printBeforeFirstTrade } from './trust-text.ts';
 
-interface OfferOptions extends HomeOptions {
+interface OfferOptions extends HomeOptions, ZoneOptions {
   readonly columns?: string;
   readonly whole?: boolean;
   readonly original?: boolean;
@@ -45,9 +46,11 @@ function chosenColumns(text: string | undefined): number[] | null {
 }
 
 /** Reads the arguments, and checks the dataset against the request. */
-async function tryOffer(call: Call, request: string, dataset: string, { columns, whole, original, home }: OfferOptions) {
+async function tryOffer(call: Call, request: string, dataset: string, options: OfferOptions) {
+  const { columns, whole, original, home } = options;
   const named = { requestId: id32(request, 'request'), datasetId: await currentId(call, dataset, home), columns: chosenColumns(columns) };
   const asked = { ...named, part: { whole, original } };
+  await settleZone(call, asked.datasetId, options);
   const dryRun = await call('offer.dryRun', asked);
   return { asked, dryRun, slots: triedSlots(dryRun) };
 }

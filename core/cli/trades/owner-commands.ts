@@ -4,6 +4,7 @@
  */
 
 import { Command, Option } from 'commander';
+import { repeatedHourOption, zoneOption } from '../datasets/zone-options.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { lazyActions } from '../lazy-actions.ts';
 import { addProtectionCommand, onOffer } from './trade-commands.ts';
@@ -20,7 +21,9 @@ export function offerCommand(): Command {
       .option('--columns <numbers>', 'your column for each requested one, such as 3,1 (default: those with the requested names)')
       .addOption(new Option('--only-asked', 'offer only the requested columns and period; this is the default').conflicts('whole'))
       .option('--whole', 'offer all columns and rows of the table')
-      .option('--original', 'add the original file, with all that it holds beyond the table; `offer check --original` lists that');
+      .option('--original', 'add the original file, with all that it holds beyond the table; `offer check --original` lists that')
+      .addOption(zoneOption())
+      .addOption(repeatedHourOption());
   answering('check', 'dry run: show which conditions of a request your data meets; nothing is sent')
     .addOption(previewOption('also show the preview that the buyer would see'))
     .action(offerActions.check);

@@ -7,7 +7,7 @@
 import { type LocalizedText, type Sentence, say } from '../../base/sentence.ts';
 import { columnsNamed } from './columns/header-index.ts';
 import { ask, assume, type Layout, type Plan, type Question, type RowNotes, type TimePlan } from './plan.ts';
-import { zoneQuestions } from './time/doubtful-zone.ts';
+import { skippedHourNote, zoneQuestions } from './time/doubtful-zone.ts';
 import { type DateOrder, isoTime } from './time/times.ts';
 import type { ZoneClock } from './time/zone-clock.ts';
 import type { Zone } from './time/zones.ts';
@@ -124,18 +124,17 @@ export function describeTime(plan: Plan, time: TimePlan, offset: number | null, 
  * Reports the time zone. May also ask about the hour that occurs twice when summer time ends.
  * If the file has that hour only once, the user must say whether the hour is in summer time or standard time.
  */
-export function describeClock(plan: Plan, zone: Zone, clock: ZoneClock, decisions: LocalizedText[], questions: Question[]): void {
-  const { single, skipped, isDescending } = clock;
+export function describeClock(zone: Zone, clock: ZoneClock, decisions: LocalizedText[], questions: Question[]): void {
+  const { unclear, skipped, isDescending } = clock;
   decisions.push(say`Times without a zone are read as ${zone.place}.`);
   questions.push(...zoneQuestions(zone));
-  if (skipped > 0)
-    decisions.push(
-      say`Clocks skip an hour when summer time begins. Number of rows in that hour: ${skipped}. If the logger does not use summer time, choose an offset such as +01:00.`,
-    );
-  if (single.size === 0 || plan.singleHours.size > 0) return;
-  const about = say`One hour repeats when summer time ends, but the file has that hour only once (number of such hours: ${single.size}). Is that hour in summer time or standard time?`;
+  if (skipped > 0) decisions.push(skippedHourNote(skipped));
+  if (unclear.length === 0) return;
+  const about = say`One hour repeats when summer time ends, but the file has that hour only once (number of such hours: ${unclear.length}). Is that hour in summer time or standard time?`;
   const answers = [{ repeatedHour: 'summer' }, { repeatedHour: 'standard' }] as const;
-  questions.push(ask(['repeated-hour', String(single.size)], about, [say`summer time`, say`standard time`], answers, isDescending ? 1 : 0));
+  questions.push(
+    ask(['repeated-hour', String(unclear.length)], about, [say`summer time`, say`standard time`], answers, isDescending ? 1 : 0),
+  );
 }
 
 /** Asks about a cell such as `1,234`, if the plan has one in doubt. */

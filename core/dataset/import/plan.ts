@@ -350,7 +350,7 @@ export interface Plan {
   readonly zone: Zone | null;
   /**
    * When summer time ends, one hour of local time occurs twice: first in summer time, then in standard time.
-   * If the file contains that hour only once, the user must say which of the two is meant. This map holds the answer for each such hour.
+   * If the order of the rows does not show at once which of the two is meant, this map says so (`ZoneClock.settle`).
    */
   readonly singleHours: ReadonlyMap<string, RepeatedHour>;
   /** How the written times are corrected. Unless the owner chose that, `repairedStep` is an example of what it corrects. */

@@ -5,6 +5,7 @@
  */
 
 import { type LocalizedText, say } from '../../base/sentence.ts';
+import { UNKNOWN_ZONE } from '../table/exported.ts';
 import { checkResult } from './check/check-result.ts';
 import { checkedPlan } from './checked-plan.ts';
 import { markOf } from './columns/decimal-marks.ts';
@@ -56,6 +57,7 @@ import { TimeSummary } from './time/summary.ts';
 import { isoOffset, isoTime } from './time/times.ts';
 import { unixTimeQuestions } from './time/unix-times.ts';
 import { describeZones } from './time/zone-hints.ts';
+import { missingZoneQuestions } from './time/zone-marks.ts';
 
 const TROUBLES_MAX = 20;
 
@@ -73,9 +75,9 @@ export async function readTable(
   const ordered = await inOneOrder(given, asGiven, importOptions);
   const source = ordered?.source ?? given;
   let { plan, pass } = ordered === null ? asGiven : await checkedPlan(source, { ...importOptions, dateOrder: ordered.dateOrder }, readRows);
-  const single = pass.notes.clock?.single ?? new Set();
-  if (repeatedHour !== undefined && single.size > 0) {
-    plan = { ...plan, singleHours: new Map([...single].map((hour) => [hour, repeatedHour])) };
+  const singleHours = pass.notes.clock?.settle(repeatedHour);
+  if (singleHours?.size) {
+    plan = { ...plan, singleHours };
     pass = await readRows(source, plan, importOptions);
   }
   const toReading = async (currentPlan: Plan, currentPass: Pass): Promise<Reading> => {
@@ -143,6 +145,8 @@ async function readRows(
   for (const { position } of dateReaders) dates.set(position, new TimeSummary());
   const series = new Map<string, SeriesSummary>();
   const offsets = new Set<number | null>();
+  const bareDates = new Set<number>();
+  const zonedDates = new Set<number>();
   let lastOffset: number | null | undefined;
   let rows = 0;
   const addSensors = seriesColumns && sensorCollector(seriesColumns, series, summaryOf);
@@ -173,6 +177,7 @@ async function readRows(
       const found = reader.readOther(cells, plan.zone);
       if (found === 'time') dates.get(position)?.add(reader.seconds, reader.nanos);
       else if (found === 'other') dates.set(position, null);
+      if (found === 'time') (reader.offset === null ? bareDates : zonedDates).add(position);
     }
     addSensors?.(cells, line, time);
   };
@@ -194,7 +199,8 @@ async function readRows(
     dates,
     series,
     offset: offsets.size > 1 ? 0 : (lastOffset ?? null),
-    isPartlyZoned: offsets.size > 1 && offsets.has(null),
+    bareDates,
+    isPartlyZoned: (offsets.size > 1 && offsets.has(null)) || [...bareDates].some((column) => zonedDates.has(column) && dates.get(column)),
   };
 }
 
@@ -306,6 +312,9 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
     columns: kept,
     series: new Map(series.map(({ key, recipe }) => [key, recipe])),
     zone: zoneOf(plan, offset),
+    bareDates: recorded.flatMap(({ kind, position, title, name }) =>
+      kind === 'time' && pass.bareDates.has(position) ? (title ?? name) : [],
+    ),
     notations: pass.columns.map(({ notation }) => notation),
     badValues: gapCount(pass.notes.codes),
     skippedLines: pass.notes.between + pass.notes.footers.length,
@@ -315,9 +324,10 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
   const hasTime = time !== null && times.count > 0;
   if (hasTime) describeTime(plan, time, offset, decisions, questions);
   else decisions.push(say`No column holds the times of the rows.`);
+  questions.push(...missingZoneQuestions(recipe, pass));
   if (hasTime) describeZones(plan, pass.notes, importOptions, decisions, questions);
   if (hasTime && plan.zone !== null && pass.notes.clock !== null && (pass.notes.clock.isUsed || time.isFromZone))
-    describeClock(plan, plan.zone, pass.notes.clock, decisions, questions);
+    describeClock(plan.zone, pass.notes.clock, decisions, questions);
   if (hasTime) decisions.push(...repairDecisions(plan), ...timeWarnings(pass));
   const timeNames = time?.parts.map(({ column }) => nameOf(layout, column)) ?? [];
   const losses = [
@@ -342,12 +352,11 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
   };
 }
 
-function timeWarnings({ rows, notes, times, offset, series, isPartlyZoned }: Pass): readonly LocalizedText[] {
+function timeWarnings({ rows, notes, times, offset, series }: Pass): readonly LocalizedText[] {
   const warnings: LocalizedText[] = [];
   const { order, stepsBack, hoursBack, count, repeated } = times;
   const empty = rows - count - notes.misdated;
   if (empty > 0) warnings.push(say`Number of rows with an empty time: ${empty}. They are kept.`);
-  if (isPartlyZoned) warnings.push(say`Only some of the times include a time zone. The others are read as UTC.`);
   const runsBack = series.size === 0 || [...series.values()].some((sensor) => sensor.times.stepsBack > 0);
   if (runsBack && offset === null && order === 'unsorted' && stepsBack === hoursBack && stepsBack * 1000 < count + 1000)
     warnings.push(say`The times jump back by up to an hour, perhaps because summer time ended. Number of such jumps: ${stepsBack}.`);
@@ -358,6 +367,7 @@ function timeWarnings({ rows, notes, times, offset, series, isPartlyZoned }: Pas
 
 function zoneOf({ zone }: Plan, offset: number | null): string | null {
   if (zone !== null && !/^(utc|z)$/i.test(zone.name)) return zone.name;
+  if (zone === null && offset === null) return UNKNOWN_ZONE;
   return offset ? isoOffset(offset) : null;
 }
 

@@ -73,8 +73,10 @@ export interface Recipe {
   readonly notations: readonly Notation[];
   /** Set if the rows were taken from tables side by side. */
   readonly hasSides?: true;
-  /** The zone of the times. Null if it is UTC or unknown. */
+  /** The zone of the times, or `UNKNOWN_ZONE`. Null if it is UTC. */
   readonly zone: string | null;
+  /** The titles of the other columns of dates whose zone is unknown. */
+  readonly bareDates: readonly string[];
   /** The number of lines between and below the rows that are not data. */
   readonly skippedLines: number;
   /** The number of values that count as missing because of their quality. */
@@ -128,7 +130,9 @@ export interface Pass {
   readonly times: TimeSummary;
   /** The offset of the times, in minutes east of UTC. Null if no time zone is known. */
   readonly offset: number | null;
-  /** Whether only some of the times have a zone. */
+  /** The positions of the other columns of dates that have times without a zone. */
+  readonly bareDates: ReadonlySet<number>;
+  /** Whether only some of a column's times have a zone. */
   readonly isPartlyZoned: boolean;
   /** Summaries of the date columns other than the main time column. A summary is null if its column contains an invalid date. */
   readonly dates: ReadonlyMap<number, TimeSummary | null>;

@@ -14,6 +14,7 @@ import {
   plainText,
   shortBlocks,
   toLocalTime,
+  UNKNOWN_ZONE,
   uniqueNames,
   zoneOf,
 } from './exported.ts';
@@ -62,10 +63,11 @@ export function timeWithOffset(column: Column, integer: bigint, zone: Zone | nul
   return cellText(column, local).replace('Z', isoOffset(offset));
 }
 
-/** Formats a number or time cell. An empty cell becomes an empty string. */
-export function cellText({ kind, decimals }: Pick<Column, 'kind' | 'decimals'>, integer: bigint): string {
+/** Formats a number or time cell. An empty cell becomes an empty string, and a time of an unknown zone has no `Z`. */
+export function cellText({ kind, decimals, zone }: Pick<Column, 'kind' | 'decimals' | 'zone'>, integer: bigint): string {
   if (integer === EMPTY) return '';
-  return kind === 'time' ? isoText(integer, decimals) : decimalText(integer, decimals);
+  if (kind !== 'time') return decimalText(integer, decimals);
+  return zone === UNKNOWN_ZONE ? isoText(integer, decimals).replace('Z', '') : isoText(integer, decimals);
 }
 
 /** Formats fixed-point seconds since 1970 as an ISO 8601 time in UTC. */

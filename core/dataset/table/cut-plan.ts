@@ -139,7 +139,7 @@ export function millisecondsOf(time: bigint, decimals: number): number {
 
 /** Formats a time for a message. It uses the table's time zone, because the owner also enters time ranges in that zone. */
 function timeText(ms: number, columns: readonly Column[]): string {
-  const column = { kind: 'time', title: '', unit: 's', decimals: 3, rounded: false } as const;
+  const column = { ...(columns.find(({ kind }) => kind === 'time') as Column), decimals: 3 };
   return timeWithOffset(column, BigInt(ms), zoneOf(columns)).replace('.000', '');
 }
 

@@ -147,7 +147,7 @@ export function fractionText([numerator, denominator]: Fraction): string {
 /** Warns if the owner's record of a column contradicts itself or has several meanings. */
 function recordNotes(column: Column): Sentence[] {
   const { kind, title, unit, zone } = column;
-  if (kind === 'time') return [zoneNote(zone) ?? []].flat();
+  if (kind === 'time' || zone !== undefined) return [zoneNote(zone) ?? []].flat();
   const written = unitInName(title);
   if (written === null || unit === '' || titleNamesUnit(column)) return [];
   return [say`The owner's title "${title}" says ${written}, but the column is recorded in ${unitForPeople(unit)}.`];

@@ -43,7 +43,7 @@ export const ZONE_SECONDS_MAX = 1e10;
 export function exportedNames(columns: readonly Column[], includesZone: boolean, nameOf = nameWithCode): readonly string[] {
   return columns.map((column) => {
     if (column.kind !== 'time') return plainText(nameOf(column));
-    return plainText(includesZone ? `${column.title} (${zoneName(columns)})` : column.title);
+    return plainText(includesZone && column.zone !== UNKNOWN_ZONE ? `${column.title} (${zoneName(columns)})` : column.title);
   });
 }
 

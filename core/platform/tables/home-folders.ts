@@ -31,6 +31,9 @@ export const datasetPaths = {
    * To complete the import, first save the dataset's document (its metadata in the home), then call {@link finishImport}.
    */
   imported: (home: string, datasetId: Hex): string => `${datasetPaths.own(home, datasetId)}.import`,
+  /** Returns the folder in which a replacement of the dataset's table is written. Once it is complete, it is renamed to `next`. */
+  draft: (home: string, datasetId: Hex): string => `${datasetPaths.own(home, datasetId)}.draft`,
+  next: (home: string, datasetId: Hex): string => `${datasetPaths.own(home, datasetId)}.next`,
   received: (home: string, offerId: string): string => join(home, folderName.received(offerId)),
   ciphertext: (home: string, datasetId: Hex): string => join(home, 'ciphertexts', datasetId.slice(2)),
 } as const;
@@ -90,7 +93,7 @@ export class HomeFolders {
 
 /**
  * Cleans up after a crash. No other process may use the home during this call.
- * `datasetIds` lists the datasets whose documents were saved. This function finishes the imports of these datasets.
+ * `datasetIds` lists the datasets whose documents were saved. This function finishes the imports and replacements of these datasets.
  * It deletes all other unfinished imports, partial files and temporary decrypted payloads, but does not look into finished datasets.
  */
 export async function cleanUpFolders(home: string, datasetIds: readonly Hex[]): Promise<void> {
@@ -102,6 +105,7 @@ export async function cleanUpFolders(home: string, datasetIds: readonly Hex[]): 
         const path = join(home, folder, name);
         const datasetId: Hex = `0x${parse(name).name}`;
         if (path === datasetPaths.imported(home, datasetId) && datasetIds.includes(datasetId)) await finishImport(home, datasetId);
+        else if (path === datasetPaths.next(home, datasetId) && datasetIds.includes(datasetId)) await finishReplacing(home, datasetId);
         else await rm(path, { recursive: true, force: true });
       }
     await clearPartialFiles(join(home, 'ciphertexts'));
@@ -111,6 +115,17 @@ export async function cleanUpFolders(home: string, datasetIds: readonly Hex[]): 
 /** Moves an imported dataset to its final folder. */
 export async function finishImport(home: string, datasetId: Hex): Promise<void> {
   await renameDurably(datasetPaths.imported(home, datasetId), datasetPaths.own(home, datasetId));
+}
+
+/** Replaces a dataset's folder with its draft. After a crash and the cleanup, the dataset has either the old folder or the new one. */
+export async function replaceWithDraft(home: string, datasetId: Hex): Promise<void> {
+  await renameDurably(datasetPaths.draft(home, datasetId), datasetPaths.next(home, datasetId));
+  await finishReplacing(home, datasetId);
+}
+
+async function finishReplacing(home: string, datasetId: Hex): Promise<void> {
+  await removeFiles(home, datasetPaths.own(home, datasetId), null);
+  await renameDurably(datasetPaths.next(home, datasetId), datasetPaths.own(home, datasetId));
 }
 
 /** Deletes a folder, and the ciphertext of `datasetId` if that is given. After a crash, the folder is either whole or gone. */

@@ -24,6 +24,7 @@ import { optionsForPreset } from '../../dataset/import/preset-options.ts';
 import type { Reading } from '../../dataset/import/recipe.ts';
 import { fileChanged, noColumn, unreadable } from '../../dataset/import/refusals.ts';
 import { fillTable, type TableDestination } from '../../dataset/import/rows/filled-table.ts';
+import { withZoneMarks } from '../../dataset/import/time/zone-marks.ts';
 import { blocksOf, type MadeTable } from '../../dataset/readings/table-of-readings.ts';
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { type ComparedVersions, compareVersions } from '../../dataset/table/changes.ts';
@@ -60,7 +61,7 @@ import { releaseGarbage } from '../system/small-heap.ts';
 import { copyToNewFile, saveOriginal } from './copy-to-new-file.ts';
 import { type Exported, type ExportFile, type ExportTarget, exportJoined, exportTable, type JoinedOffer } from './export/export-table.ts';
 import { confirmGapsIn, type EarlierImport, removedReadingsIn } from './gap-check.ts';
-import { type FolderKeys, finishImport, HomeFolders, removeFiles } from './home-folders.ts';
+import { datasetPaths, type FolderKeys, finishImport, HomeFolders, removeFiles, replaceWithDraft } from './home-folders.ts';
 import { type HashedFiles, hashedFiles, hashOfInput } from './import/file-hashes.ts';
 import { type Inputs, listInputs, loadInputs, originalOf } from './import/input-file.ts';
 import { inspectTable, readHeader } from './import/inspect.ts';
@@ -84,6 +85,7 @@ import {
   writeTableFolder,
 } from './table-folder.ts';
 import { previewOfReceived } from './table-preview.ts';
+import type { ZoneChoice, ZonedTable } from './table-zone.ts';
 import { confirmUnitsIn, misreadUnitsIn } from './unit-check.ts';
 
 /** The two values that the file operations need to know about a dataset: its id and the seed of its commitment. */
@@ -209,11 +211,13 @@ export class HomeTables extends HomeFolders {
     const fill = async (destination: TableDestination) => {
       const filled = await fillTable(reading, columnSelection, destination);
       outliers.push(...filled.outliers);
-      return filled;
+      return { ...filled, columns: withZoneMarks(filled.columns, reading.recipe) };
     };
     const document = await writeTableFolder(folder, fill, keepsFile ? named : null, signal);
     await confirmUnitsIn(folder);
-    const { header, decisions, questions, losses } = reading;
+    const { header, decisions, losses } = reading;
+    // The table's mark takes the place of the question about the zone.
+    const questions = reading.questions.filter(({ topic }) => topic[0] !== 'zone');
     const pickedIds = found.filter((_, index) => picked?.includes(index) !== false).map(({ id }) => id);
     const hasSeries = reading.recipe.series.size > 0;
     const report = {
@@ -263,6 +267,21 @@ export class HomeTables extends HomeFolders {
   /** Deletes the temporary folder of an import that is not to be completed. */
   discardImport(datasetId: Hex): Promise<void> {
     return removeFiles(this.home, this.importedFiles(datasetId).path, null);
+  }
+
+  /** Writes the table with its times in a zone into a temporary folder. `finishZone` then replaces the table. */
+  async prepareZone(datasetId: Hex, choice: ZoneChoice, { signal }: TransferOptions): Promise<ZonedTable> {
+    const { writeZoned } = await import('./table-zone.ts');
+    const folder = this.ownFiles(datasetId);
+    return writeZoned(folder, { ...folder, path: datasetPaths.draft(this.home, datasetId) }, choice, [notationName], signal);
+  }
+
+  finishZone(datasetId: Hex): Promise<void> {
+    return replaceWithDraft(this.home, datasetId);
+  }
+
+  discardZone(datasetId: Hex): Promise<void> {
+    return removeFiles(this.home, datasetPaths.draft(this.home, datasetId), null);
   }
 
   /** Identifies a file before it is imported. What cannot be read is left empty, because the file's inspection reports the error. */

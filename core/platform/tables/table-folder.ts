@@ -14,6 +14,7 @@ import { type Hex, isHex, toHex, utf8 } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import type { TableDestination, TableFacts } from '../../dataset/import/rows/filled-table.ts';
 import type { CommitWatch } from '../../dataset/table/commitment.ts';
+import { isZoneUnknown } from '../../dataset/table/exported.ts';
 import { columnShape, encodeManifest, type Manifest } from '../../dataset/table/payload.ts';
 import { checkedSealSchema } from '../rules/market/sealed-payload.ts';
 import type { TransferOptions } from '../rules/messages/service-ports.ts';
@@ -74,6 +75,19 @@ export function notConverted(name: string): AppError {
     consequence: 'You cannot view, export or offer this data.',
     remedy: 'Save its original file with `vouchsafe dataset save` or `vouchsafe purchase save`, and import that file.',
   });
+}
+
+export async function hasUnknownZone(folder: KeyedFolder): Promise<boolean> {
+  return holdsTable(folder.path) && isZoneUnknown((await readTableDocument(folder)).columns);
+}
+
+export function zoneUnknown(data: { readonly datasetId?: Hex } = {}): AppError {
+  const sentences = {
+    what: 'The time zone of this dataset is unknown, because its file names none.',
+    consequence: 'Nothing was sent, because others would get wrong times.',
+    remedy: 'Give the dataset its time zone. In a command, add --zone, such as --zone Europe/Berlin or --zone UTC.',
+  };
+  return new AppError('DATASET_ZONE_UNKNOWN', sentences, { data });
 }
 
 /** The file from which a table was imported. */
@@ -198,7 +212,8 @@ export async function withTable<Result>(
 
 /**
  * Returns a folder's payload, the content that is encrypted for buyers: its size, its manifest, and a function `source` that reads it.
- * You can call `source` more than once.
+ * You can call `source` more than once. Every table that is recorded or sent passes through here, so an unknown zone stops here too.
+ * @throws AppError `DATASET_ZONE_UNKNOWN`
  */
 export async function payloadOf(
   folder: KeyedFolder,
@@ -206,6 +221,7 @@ export async function payloadOf(
 ): Promise<{ readonly bytes: number; readonly manifest: Manifest; source(): AsyncGenerator<Uint8Array> }> {
   const document = await readTableDocument(folder);
   const { columns, rows } = document;
+  if (isZoneUnknown(columns)) throw zoneUnknown();
   const original = sentOriginal(document);
   const manifest: Manifest = { columns, rows, seed, original: original && { name: original.name, size: original.size } };
   const begin = encodeManifest(manifest);

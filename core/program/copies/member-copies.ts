@@ -9,7 +9,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Hex } from '../../base/bytes.ts';
 import type { LocalHome, TradingHome } from '../../platform/member/home/ports.ts';
 import { type Copied, copiedDatasets, copyRecordOf, saveCopied } from '../../trade/datasets/copy-records.ts';
-import { requireDataset } from '../../trade/datasets/datasets.ts';
+import { requireDataset, requireKnownZone } from '../../trade/datasets/datasets.ts';
 import { loadDeletion } from '../../trade/datasets/deletion-records.ts';
 import { lineageOf, lineages, saveLineage } from '../../trade/datasets/lineage.ts';
 import { requireVersion2Dataset, termsOfDataset, termsText } from '../../trade/datasets/terms-of-use.ts';
@@ -20,10 +20,11 @@ import type { CopyGrant, CopyReport } from './messages.ts';
 
 /**
  * Marks a dataset as on sale, and returns what the delegate needs to copy it.
- * @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED`, `DATASET_OF_VERSION_1`, `LISTING_EXCLUSIVE`
+ * @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED`, `DATASET_OF_VERSION_1`, `DATASET_ZONE_UNKNOWN`, `LISTING_EXCLUSIVE`
  */
 export async function grantCopy(openHome: TradingHome, datasetId: Hex): Promise<CopyGrant> {
   await requireVersion2Dataset(openHome, datasetId);
+  await requireKnownZone(openHome, datasetId);
   await reserveForCopy(openHome, datasetId);
   // Check the units now. The result is stored in the dataset's folder, so the delegate need not parse the original file.
   await (await openHome.tables).misreadUnits(datasetId);

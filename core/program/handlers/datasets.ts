@@ -13,7 +13,15 @@ import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import { replacing } from '../../platform/system/atomic-file.ts';
 import { isUnconverted } from '../../platform/tables/table-folder.ts';
 import { askedPeriod, crossesPeriod } from '../../proofs/conditions/asked-period.ts';
-import { confirmUnits, datasetOverview, datasets, READS_AT_ONCE, removeDataset, requireDataset } from '../../trade/datasets/datasets.ts';
+import {
+  confirmUnits,
+  datasetOverview,
+  datasets,
+  READS_AT_ONCE,
+  removeDataset,
+  requireDataset,
+  requireKnownZone,
+} from '../../trade/datasets/datasets.ts';
 import { importDataset, previewImport, proposeUpdate } from '../../trade/datasets/import.ts';
 import { importSettingsDocument } from '../../trade/datasets/import-settings.ts';
 import { datasetNameOf } from '../../trade/datasets/offer-parts.ts';
@@ -26,6 +34,7 @@ import { copyWithUnits } from '../../trade/datasets/unit-copy.ts';
 import { requireNewest, updateRefusal } from '../../trade/datasets/updates.ts';
 import { changesIn } from '../../trade/datasets/versions.ts';
 import { datasetView, describeDatasetById } from '../../trade/datasets/views.ts';
+import { setDatasetZone } from '../../trade/datasets/zone.ts';
 import { requirePublishedRequest } from '../../trade/market/requests/published-requests.ts';
 import { type DatasetView, resumesAutomatically } from '../../trade/operations/datasets.ts';
 import type { deletionOperations } from '../../trade/operations/deletions.ts';
@@ -35,6 +44,7 @@ import { tableOfDataset } from '../../trade/owner/converted-dataset.ts';
 import { correctedOffers, withdrawCorrected } from '../../trade/owner/corrected-offers.ts';
 import { keptWithout } from '../../trade/owner/deletion/what-stays.ts';
 import { exclusiveSaleOf } from '../../trade/owner/exclusive-offers.ts';
+import { Matcher } from '../../trade/owner/matcher.ts';
 import { readKnownColumns } from '../../trade/owner/requested-part.ts';
 import type { UpdateMode } from '../../trade/rules/datasets/versions.ts';
 import { datasetHolders } from '../history/trades/dataset-holders.ts';
@@ -111,6 +121,12 @@ export function datasetHandlers(
     'dataset.copyWithUnits': ({ datasetId, requestId, columns }, { signal }) =>
       copyForRequest(member, datasetId as Hex, requestId as Hex, columns, signal),
     'dataset.publish': ({ datasetId, prove = false }, caller) => publishDataset(member, datasetId as Hex, prove, caller),
+    'dataset.setZone': async ({ datasetId, ...choice }, { signal }) => {
+      const { notes, changed } = await setDatasetZone(openHome, datasetId as Hex, choice, { signal });
+      Matcher.of(member).forget(changed);
+      member.changed('datasets', 'requirements');
+      return { ...(await describeDatasetById(member, datasetId as Hex)), notes };
+    },
     'dataset.pause': async ({ datasetId }) => {
       await member.agenda.pause(jobOf(datasetId as Hex));
       return describeDatasetById(member, datasetId as Hex);
@@ -234,6 +250,7 @@ async function publishDataset(
   const { openHome, agenda } = member;
   requireUpgraded(openHome);
   const work = await tableOfDataset(openHome, datasetId, { signal: caller.signal });
+  await requireKnownZone(openHome, work.datasetId);
   await agenda.attend(jobOf(work.datasetId), caller, prove ? { prove } : {});
   return { ...(await describeDatasetById(member, work.datasetId)), ...(prove ? { engine: await openHome.prover.engine() } : {}) };
 }

@@ -12,7 +12,7 @@ import type { RequestOf } from '../../platform/operations/table.ts';
 import { depositOf } from '../../platform/rules/market/market.ts';
 import { unlessAborted } from '../../platform/system/polling.ts';
 import { tradeOfferId } from '../../proofs/conditions/identifiers.ts';
-import { requireDataset } from '../../trade/datasets/datasets.ts';
+import { requireDataset, requireKnownZone } from '../../trade/datasets/datasets.ts';
 import { otherPreviewError } from '../../trade/market/previews/previews.ts';
 import { requirePublishedRequest } from '../../trade/market/requests/published-requests.ts';
 import type { OfferView } from '../../trade/operations/offers.ts';
@@ -84,6 +84,7 @@ async function makeOffer(member: MemberContext, query: RequestOf<'offer.make'>, 
   openHome.prepareToSign();
   const source = await tableOfDataset(openHome, datasetId as Hex, { signal: caller.signal });
   requirePlainDataset(source);
+  await requireKnownZone(openHome, source.datasetId);
   const choices = { ...accepted, columns: columns ?? undefined, part };
   const { work, positions } = await partForOffer(openHome, requestId as Hex, source, choices, watchFor(caller, 'cut'));
   if (work !== source) member.changed('datasets');

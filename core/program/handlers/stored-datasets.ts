@@ -4,10 +4,12 @@
  * A command can therefore call these handlers without opening the whole program, which takes ten times as long.
  */
 
+import { ignoreAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
 import { type Documents, loadAll } from '../../platform/rules/documents/documents.ts';
 import type { HomeFolders } from '../../platform/tables/home-folders.ts';
+import { hasUnknownZone } from '../../platform/tables/table-folder.ts';
 import { misreadUnitsIn } from '../../platform/tables/unit-check.ts';
 import { importPresets, loadPresetFile, removePreset, savePresetFile } from '../../trade/datasets/import-presets.ts';
 import { readableDatasetFinder } from '../../trade/datasets/unsealed-uploads.ts';
@@ -42,7 +44,10 @@ export function storedHandlers(folders: HomeFolders, documents: Documents, datas
         const tags = (await documents.load(tagsDocument(datasetId)))?.tags ?? [];
         const marks = { ...version, ...(archived && { archived }), ...(item.sealed && { sealed: true as const }) };
         const readable = (await isReadable(item)) && { readableByOperator: true as const };
-        all.push({ datasetId, state, overallState, name, tags, misreadUnits, ...marks, ...readable, ...part });
+        // Only a dataset that was never sent can lack its zone. A damaged one must not stop the list, and its own page reports the error.
+        const isZoneUnknown = state === 'imported' && (await hasUnknownZone(folders.ownFiles(datasetId)).catch(ignoreAppError));
+        const zone = isZoneUnknown && { isZoneUnknown };
+        all.push({ datasetId, state, overallState, name, tags, misreadUnits, ...marks, ...readable, ...zone, ...part });
       }
       return all;
     },

@@ -33,7 +33,7 @@ export function linkRunner(prover: () => Promise<Link>): JobRunner {
 
 interface FilePorts {
   readonly hash: FieldHash;
-  /** Closes the open tables in one profile's data folder, `home`. The tables must be closed before a dataset is removed. */
+  /** Closes the open tables in one profile's data folder, `home`. The tables must be closed before a dataset is removed or replaced. */
   readonly closeTables: (home: string) => Promise<void>;
 }
 
@@ -84,7 +84,7 @@ export class FileWorker {
     const signal = AbortSignal.any([context.signal, this.#stopping.signal]);
     const begin = async (): Promise<unknown> => {
       signal.throwIfAborted();
-      if (name === 'remove' || name === 'removeReceived') await this.#ports.closeTables(home);
+      if (['remove', 'removeReceived', 'finishZone'].includes(name)) await this.#ports.closeTables(home);
       return Reflect.apply(Reflect.get(worker, name), worker, [...checked, { signal, onProgress: pace.report }]);
     };
     const dataId = (writes as ((...args: unknown[]) => string) | undefined)?.(...checked);

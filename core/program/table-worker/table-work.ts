@@ -141,6 +141,12 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsO
   compare: { takes: [id, id] },
   compareImported: { takes: [id, id] },
   discardImport: { takes: [id], writes: (datasetId) => datasetId },
+  prepareZone: {
+    takes: [id, z.object({ zone: z.string().max(100), repeatedHour: z.enum(['summer', 'standard']).optional() })],
+    writes: (datasetId) => datasetId,
+  },
+  finishZone: { takes: [hash], writes: (datasetId) => datasetId },
+  discardZone: { takes: [hash], writes: (datasetId) => datasetId },
   identify: { takes: [path] },
   writeTable: { takes: [id, madeTable], writes: (datasetId) => datasetId },
   finishImport: { takes: [hash], writes: (datasetId) => datasetId },

@@ -22,6 +22,11 @@ export function askedPeriod({ slots }: Requirement): AskedPeriod {
   return { ...(starts.length > 0 && { fromMs: Math.max(...starts) }), ...(ends.length > 0 && { latestMs: Math.min(...ends) }) };
 }
 
+/** Whether a condition names a point in time. Times of an unknown zone can neither meet nor fail it. */
+export function boundsTimes({ slots }: Requirement): boolean {
+  return slots.some((slot) => slot.kind === 'time' && slot.claims.some(({ fact }) => fact === 'earliest' || fact === 'latest'));
+}
+
 /** Returns whether a table may have rows both within the period and outside it. */
 export function crossesPeriod(columns: readonly KnownColumn[], { fromMs = -Infinity, latestMs = Infinity }: AskedPeriod): boolean {
   const time = columns.find(({ kind }) => kind === 'time');

@@ -10,6 +10,7 @@ import { say } from '../../base/sentence.ts';
 import { otherDatasetDocuments } from '../../platform/member/home/period-names.ts';
 import type { LocalHome, TradingHome } from '../../platform/member/home/ports.ts';
 import { hasDocument, removeRecord } from '../../platform/rules/documents/documents.ts';
+import { hasUnknownZone, zoneUnknown } from '../../platform/tables/table-folder.ts';
 import { type DatasetWork, datasetDocument, isPeriodDataset } from '../rules/datasets/dataset-record.ts';
 import { lineageDocument } from '../rules/datasets/lineage.ts';
 import { saleDocument } from '../rules/sale-record.ts';
@@ -60,6 +61,11 @@ export async function requireDataset({ documents }: LocalHome, datasetId: Hex): 
   const what = say`There is no dataset ${datasetId} here.`;
   const remedy = 'Look up the id in the list, and try again.';
   throw new AppError('DATASET_UNKNOWN', { what, consequence: 'Nothing was changed.', remedy }, { data: { id: datasetId } });
+}
+
+/** Stops a step that would send the dataset, before that step changes anything. @throws AppError `DATASET_ZONE_UNKNOWN` */
+export async function requireKnownZone({ folders }: LocalHome, datasetId: Hex): Promise<void> {
+  if (await hasUnknownZone(folders.ownFiles(datasetId))) throw zoneUnknown({ datasetId });
 }
 
 /**

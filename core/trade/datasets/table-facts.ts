@@ -1,4 +1,4 @@
-/** Reads the number of rows and the period of a dataset for lists. A table never changes, so each is read only once. */
+/** Reads the number of rows and the period of a dataset for lists. Each table is read only once. */
 import { ignoreAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
@@ -21,7 +21,8 @@ function cachedFact<Fact>(read: (openHome: LocalHome, datasetId: Hex) => Promise
 export const rowCountOf = cachedFact(async ({ folders }, datasetId) => (await readTableDocument(folders.ownFiles(datasetId))).rows);
 
 /** The lineage of a restored dataset, or of one from an earlier release, lacks the period. The table is then opened. */
-export const periodOf = cachedFact<DatasetView['period']>(async (openHome, datasetId) => {
-  const stored = (await openHome.record(lineageDocument(datasetId)))?.period;
-  return stored ?? (await (await openHome.tables).cutPlan(datasetId, {}, {})).period;
-});
+export async function periodOf(openHome: LocalHome, datasetId: Hex): Promise<DatasetView['period']> {
+  return (await openHome.record(lineageDocument(datasetId)).catch(ignoreAppError))?.period ?? periodOfTable(openHome, datasetId);
+}
+
+const periodOfTable = cachedFact(async ({ tables }, datasetId) => (await (await tables).cutPlan(datasetId, {}, {})).period);

@@ -210,7 +210,7 @@ export function resumesAutomatically({ publishing, obstacle }: Pick<DatasetView,
 }
 
 /** A dataset as it is stored on this computer. `misreadUnits` lists the columns whose recorded unit disagrees with the imported file. */
-const storedDataset = datasetView.pick({ datasetId: true, state: true, name: true, readableByOperator: true }).extend({
+const storedDataset = datasetView.pick({ datasetId: true, state: true, name: true, readableByOperator: true, isZoneUnknown: true }).extend({
   archived: z.literal(true).exactOptional(),
   sealed: z.literal(true).exactOptional(),
   misreadUnits: z.array(z.strictObject({ title: z.string(), recorded: z.string(), inFile: z.string() })).readonly(),

@@ -79,6 +79,7 @@ export const matchView = z.strictObject({
     'reserved',
     'sold',
     'doubt',
+    'zone-unknown',
     'fails',
     'no-column',
     'unknown-tests',

@@ -8,6 +8,7 @@ import { requireOwnName } from '../../platform/member/membership/names/demands.t
 import type { RequestOf } from '../../platform/operations/table.ts';
 import { whileOnline } from '../../platform/rules/chain/while-online.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
+import { requireKnownZone } from '../datasets/datasets.ts';
 import { requirePublishedRequest } from '../market/requests/published-requests.ts';
 import { requirePlainDataset } from '../rules/datasets/dataset-record.ts';
 import { tableOfDataset } from './converted-dataset.ts';
@@ -36,6 +37,7 @@ export async function blockingErrors(
   const checks = [
     () => requireOpenRequest(openHome, request),
     () => requirePlainDataset(source),
+    () => requireKnownZone(openHome, source.datasetId),
     () => data && requireSealable(openHome, request, datasetId),
     () => requireNotRevoked(openHome, source.owner),
     () => requirement.named && requireOwnName(openHome, source.owner),

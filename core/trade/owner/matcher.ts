@@ -3,7 +3,7 @@
  * If a dataset fails and has rows outside the requested time range, the part within that range is tried too.
  * Quality tests need a dataset's cells, so they are evaluated only if its statistics meet all other conditions.
  * Any member can publish a request, so the cells that one request reads are limited until the owner opens that request.
- * Requests and datasets never change, so each pair is matched only once.
+ * Requests never change, and a dataset only when it gets its zone, so each pair is matched only once.
  * All callers share the reading of a dataset, so only the end of the program cancels it. A cancelled caller just stops waiting.
  */
 
@@ -11,12 +11,13 @@ import { setImmediate as pause } from 'node:timers/promises';
 import { isAppError, isCancelled } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { createQueue, mapConcurrently, type TaskQueue } from '../../base/task-queue.ts';
+import { isZoneUnknown } from '../../dataset/table/exported.ts';
 import { memoized } from '../../platform/member/home/memo.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
 import { hasDocument } from '../../platform/rules/documents/documents.ts';
 import { holdsTable } from '../../platform/tables/table-folder.ts';
-import { askedPeriod, crossesPeriod } from '../../proofs/conditions/asked-period.ts';
+import { askedPeriod, boundsTimes, crossesPeriod } from '../../proofs/conditions/asked-period.ts';
 import { type Match, matcherOf, meetsConditions } from '../../proofs/conditions/matching.ts';
 import { testsAsked } from '../../proofs/conditions/requirement.ts';
 import type { KnownColumn } from '../../proofs/conditions/trial.ts';
@@ -33,7 +34,7 @@ import { BudgetExceeded, type CellBudget, matchOfPart, matchWithTests, readKnown
  * A dataset that is offered as a copy (converted-dataset.ts) is `unchecked` until that copy exists.
  */
 export interface DatasetMatch {
-  readonly verdict: Match['verdict'] | 'unchecked' | 'unknown-tests' | 'untested' | 'unreadable';
+  readonly verdict: Match['verdict'] | 'unchecked' | 'zone-unknown' | 'unknown-tests' | 'untested' | 'unreadable';
   readonly columns: Match['columns'];
   /** Set if the whole dataset fails, and the verdict is about its part. */
   readonly onlyAsPart?: true;
@@ -104,7 +105,7 @@ export class Matcher {
     const reasons = await mapConcurrently(unread, READS_AT_ONCE, (work) => this.#read(work));
     const withoutTable = unread.flatMap(({ datasetId }, at) => (reasons[at] ? [[datasetId, reasons[at]] as const] : []));
 
-    return this.#candidates(this.#openHome, [works, withoutTable, this.#indexes.size], async () => {
+    return this.#candidates(this.#openHome, [works, withoutTable, this.#tables.length], async () => {
       const reasonOf = new Map(withoutTable);
       return works
         .filter(({ archived }) => !archived)
@@ -135,6 +136,10 @@ export class Matcher {
     for (const { datasetId, headings, columns } of this.#tables.slice(matches.length)) {
       const match = matchers.getOrInsertComputed(headings, () => matcherOf(requirement, columns));
       const ofFacts = match(columns);
+      if (ofFacts.verdict !== 'no-column' && isZoneUnknown(columns) && boundsTimes(requirement)) {
+        matches.push({ verdict: 'zone-unknown', columns: [] });
+        continue;
+      }
       const awaitsTests = testsAsked(requirement).length > 0 && meetsConditions(ofFacts);
       // A dataset does not fit until its tests have passed, also if reading its cells fails.
       const unread: DatasetMatch = awaitsTests ? { verdict: 'unreadable', columns: [] } : ofFacts;
@@ -161,6 +166,14 @@ export class Matcher {
     await Promise.all([...tries, mutex.idle()]);
     if (resumed.length > 0) this.revision++;
     return ({ table }) => (typeof table === 'number' ? (matches[table] as DatasetMatch) : { verdict: table, columns: [] });
+  }
+
+  /** Makes the next call of {@link candidates} read these datasets again. */
+  forget(datasetIds: readonly Hex[]): void {
+    for (const datasetId of datasetIds) {
+      this.#indexes.delete(datasetId);
+      this.#columns.delete(datasetId);
+    }
   }
 
   /** Drops the cached matches of all requests that are not in `requestIds`. */

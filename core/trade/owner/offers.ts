@@ -21,6 +21,7 @@ import { whileOnline } from '../../platform/rules/chain/while-online.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { supervision, transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
 import { advance } from '../../platform/rules/workflows/workflow.ts';
+import { boundsTimes } from '../../proofs/conditions/asked-period.ts';
 import { columnMappingOf } from '../../proofs/conditions/column-mapping.ts';
 import { columnsAsked } from '../../proofs/conditions/columns-asked.ts';
 import { encodeSlots } from '../../proofs/conditions/encoding.ts';
@@ -31,7 +32,7 @@ import { isMet, type TriedSlot, tryColumns } from '../../proofs/conditions/trial
 import type { ProvedStatement } from '../../proofs/proof.ts';
 import { promisedTests, testsHash } from '../../proofs/quality/promise.ts';
 import type { PassingPeriod } from '../../proofs/quality/trial.ts';
-import { requireDataset } from '../datasets/datasets.ts';
+import { requireDataset, requireKnownZone } from '../datasets/datasets.ts';
 import { lineageOf } from '../datasets/lineage.ts';
 import { proveChains } from '../datasets/proof-chains.ts';
 import { readingsChains, requireReadyDataset } from '../datasets/tables.ts';
@@ -69,7 +70,7 @@ export interface Trial {
  * Checks on this machine whether the owner's dataset meets a request.
  * `chosen` has the position of the dataset's column for each requested column. By default, columns are matched by their titles.
  * It checks the data that an offer with the choice `part` would hold.
- * @throws AppError `OFFER_TESTS_UNKNOWN`, `PART_INVALID`, `PART_EMPTY`
+ * @throws AppError `OFFER_TESTS_UNKNOWN`, `DATASET_ZONE_UNKNOWN`, `PART_INVALID`, `PART_EMPTY`
  */
 export async function tryRequest(
   openHome: ReadingHome,
@@ -81,6 +82,7 @@ export async function tryRequest(
 ): Promise<Trial> {
   const dataset = await requireDataset(openHome, datasetId);
   requireKnownTests(openHome, requirement);
+  if (boundsTimes(requirement)) await requireKnownZone(openHome, datasetId);
   const tables = await openHome.tables;
   const { columns } = await tables.document(datasetId);
   const positions = chosen ?? columnsAsked(requirement, columns);

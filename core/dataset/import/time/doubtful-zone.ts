@@ -2,7 +2,9 @@
  * Handles time zone names with several meanings, such as `BST` (Britain or Bangladesh). A dataset or a preset, which is a saved set of
  * import options, may contain such a name. The name is still accepted, but the owner gets a question or a note that says how it is read.
  */
+
 import { type Sentence, say, verbatim } from '../../../base/sentence.ts';
+import { UNKNOWN_ZONE } from '../../table/exported.ts';
 import { readZone } from '../../typed/zones.ts';
 import { ask, type Question } from '../plan.ts';
 import { Zone } from './zones.ts';
@@ -24,8 +26,13 @@ export function zoneQuestions({ name }: Zone): Question[] {
   return [ask(['chosen-zone', name], about, zones.map(verbatim), answers)];
 }
 
-/** Says how the times of a dataset were read, if the name of its zone has several meanings. */
+export function skippedHourNote(rows: number): Sentence {
+  return say`Clocks skip an hour when summer time begins. Number of rows in that hour: ${rows}. If the logger does not use summer time, choose an offset such as +01:00.`;
+}
+
+/** Says how the times of a dataset were read, if its zone is unknown, or if the zone's name has several meanings. */
 export function zoneNote(name: string | undefined): Sentence | null {
+  if (name === UNKNOWN_ZONE) return say`The time zone is unknown, so the times are as they were written in the imported file.`;
   const [appliedZone] = meaningsOf(name ?? 'UTC');
   if (name === undefined || appliedZone === undefined) return null;
   return say`The time zone "${name}" was read as ${appliedZone}. If the readings come from another zone, their times are wrong.`;

@@ -21,7 +21,7 @@ import { type Requirement, SLOTS_MAX, testsAsked } from '../../../proofs/conditi
 import { isMet, type KnownColumn, tryColumns } from '../../../proofs/conditions/trial.ts';
 import { describeTest } from '../../../proofs/quality/sentences.ts';
 import { firstFailed } from '../../../proofs/quality/table-tests.ts';
-import { requireDataset } from '../../../trade/datasets/datasets.ts';
+import { requireDataset, requireKnownZone } from '../../../trade/datasets/datasets.ts';
 import { lineageOf } from '../../../trade/datasets/lineage.ts';
 import { makePart, planPart } from '../../../trade/datasets/parts.ts';
 import { requireVersion2Dataset, termsView } from '../../../trade/datasets/terms-of-use.ts';
@@ -130,6 +130,7 @@ async function requireMet(
  */
 export async function checkedConditions(openHome: MemberContext['openHome'], request: RequestOf<'listing.add'>, options: TransferOptions) {
   const sourceId = request.datasetId as Hex;
+  await requireKnownZone(openHome, sourceId);
   const columns = await knownColumns(openHome, sourceId, options);
   const promise = listablePromise(request.conditions ?? suggestedConditions(columns));
   // An order may have only the plain conditions, without the tests, so the dataset must meet both forms.

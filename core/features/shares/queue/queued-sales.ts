@@ -17,7 +17,7 @@ import { requireUpgraded } from '../../../platform/network-file/upgraded.ts';
 import { connectionParts } from '../../../platform/operations/connection.ts';
 import type { ResponseOf } from '../../../platform/operations/table.ts';
 import type { NextRun, Task } from '../../../platform/scheduler/task.ts';
-import { requireDataset } from '../../../trade/datasets/datasets.ts';
+import { requireDataset, requireKnownZone } from '../../../trade/datasets/datasets.ts';
 import { lineageOf } from '../../../trade/datasets/lineage.ts';
 import { termsOfDataset } from '../../../trade/datasets/terms-of-use.ts';
 import { histories } from '../../../trade/datasets/versions.ts';
@@ -53,6 +53,7 @@ export class QueuedSales {
     const { openHome } = this.#member;
     const { plan, ...choice } = request;
     const source = choice.datasetId === undefined ? undefined : await requireDataset(openHome, choice.datasetId as Hex);
+    if (source !== undefined) await requireKnownZone(openHome, source.datasetId);
     return this.#add(choice, { decision: { kind: 'share', request }, title: source?.name ?? plan.title });
   }
 

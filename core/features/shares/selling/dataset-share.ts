@@ -13,7 +13,7 @@ import { watchFor } from '../../../platform/member/work/progress.ts';
 import { listingIdOf } from '../../../platform/rules/seals/derived.ts';
 import type { Watch } from '../../../platform/rules/workflows/watch.ts';
 import { SLOTS_MAX } from '../../../proofs/conditions/requirement.ts';
-import { requireDataset } from '../../../trade/datasets/datasets.ts';
+import { requireDataset, requireKnownZone } from '../../../trade/datasets/datasets.ts';
 import { daysOf, existingPart, makePart, type PlannedPart, planPart, sameParts } from '../../../trade/datasets/parts.ts';
 import { requireVersion2Dataset } from '../../../trade/datasets/terms-of-use.ts';
 import { originalOf } from '../../../trade/owner/contents.ts';
@@ -49,6 +49,7 @@ export async function planDatasetShare(
   const sourceId = choice.datasetId as Hex;
   const source = await requireDataset(openHome, sourceId);
   await requireVersion2Dataset(openHome, sourceId);
+  await requireKnownZone(openHome, sourceId);
   const cut = { columns: choice.columns, fromMs: choice.fromMs, toMs: choice.untilMs };
   const planned = await planPart(openHome, source, cut, original, { signal });
   const columns = planned.plan.columns.map(({ column }) => column);

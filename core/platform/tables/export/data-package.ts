@@ -12,7 +12,7 @@ import { tryParseJson } from '../../../base/json.ts';
 import { english } from '../../../base/sentence.ts';
 import { visibleJson, visibleLine } from '../../../base/visible-text.ts';
 import { type ExportPlan, fractionText, type PlannedColumn } from '../../../dataset/table/export-plan.ts';
-import { plainText, uniqueNames, zoneName } from '../../../dataset/table/exported.ts';
+import { plainText, UNKNOWN_ZONE, uniqueNames, zoneName } from '../../../dataset/table/exported.ts';
 import { decimalText } from '../../../dataset/table/facts.ts';
 import { roundingNote } from '../../../dataset/table/rounding.ts';
 import type { Column } from '../../../dataset/table/table.ts';
@@ -114,7 +114,8 @@ function resourceOf({ path, format, decimalComma, bytes, sha256, plan, sources }
 function typeOf(column: Column, decimalComma: boolean) {
   const { kind, unit, decimals } = column;
   if (kind === 'text') return { type: 'string' };
-  if (kind === 'time') return { type: 'datetime', ...(decimalComma ? { format: 'any' } : {}), timeZone: zoneName([column]) };
+  const zone = column.zone !== UNKNOWN_ZONE && { timeZone: zoneName([column]) };
+  if (kind === 'time') return { type: 'datetime', ...(decimalComma ? { format: 'any' } : {}), ...zone };
   const isWhole = decimals <= 0;
   return {
     type: isWhole ? 'integer' : 'number',

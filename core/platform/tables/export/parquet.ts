@@ -4,7 +4,7 @@
  */
 import { ByteWriter, ParquetWriter, type SchemaElement } from 'hyparquet-writer';
 import { say } from '../../../base/sentence.ts';
-import type { Cells, ExportedTable } from '../../../dataset/table/exported.ts';
+import { type Cells, type ExportedTable, UNKNOWN_ZONE } from '../../../dataset/table/exported.ts';
 import { decimalText } from '../../../dataset/table/facts.ts';
 import { powerOfTen } from '../../../dataset/table/integers.ts';
 import { type Column, EMPTY, INTEGER_END } from '../../../dataset/table/table.ts';
@@ -64,7 +64,7 @@ export async function* parquetOfValues(
   yield takeWrittenBytes();
 }
 
-function buildSchemaElement({ kind, decimals }: Column, name: string, isLong: boolean, doubles: boolean): SchemaElement {
+function buildSchemaElement({ kind, decimals, zone }: Column, name: string, isLong: boolean, doubles: boolean): SchemaElement {
   const element = { name, repetition_type: 'OPTIONAL' } as const;
   if (kind === 'text') return { ...element, type: 'BYTE_ARRAY', converted_type: 'UTF8' };
   if (isLong) {
@@ -73,7 +73,7 @@ function buildSchemaElement({ kind, decimals }: Column, name: string, isLong: bo
   }
   if (kind === 'number') return { ...element, type: decimals === 0 && !doubles ? 'INT64' : 'DOUBLE' };
   const unit = (['MILLIS', 'MICROS', 'NANOS'] as const)[timestampDecimals(decimals) / 3 - 1] ?? 'NANOS';
-  return { ...element, type: 'INT64', logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: true, unit } };
+  return { ...element, type: 'INT64', logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: zone !== UNKNOWN_ZONE, unit } };
 }
 
 /** Rounds the number of decimals up to a precision that Parquet timestamps support: 3, 6 or 9. */

@@ -21,7 +21,7 @@ import {
 } from '../../../platform/rules/market/catalogue.ts';
 import type { TransferOptions } from '../../../platform/rules/messages/service-ports.ts';
 import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../../proofs/conditions/requirement.ts';
-import { requireDataset } from '../../datasets/datasets.ts';
+import { requireDataset, requireKnownZone } from '../../datasets/datasets.ts';
 import { requireReadyDataset } from '../../datasets/tables.ts';
 import { requireVersion2Dataset, termsOfDataset, uploadTerms } from '../../datasets/terms-of-use.ts';
 import type { DatasetWork } from '../../rules/datasets/dataset-record.ts';
@@ -68,6 +68,7 @@ export async function entryOf(openHome: TradingHome, dataset: OwnedDataset): Pro
 /** Previews the catalogue entry of one of the user's datasets. Nothing is sent. @throws AppError `DATASET_NOT_READY` */
 export async function proposedEntryContent(openHome: LocalHome, datasetId: Hex, options: TransferOptions): Promise<EntryContent> {
   await requireVersion2Dataset(openHome, datasetId);
+  await requireKnownZone(openHome, datasetId);
   return describeDataset(openHome, await requireReadyDataset(openHome, datasetId), options);
 }
 

@@ -21,7 +21,7 @@ import { documentFamily, hexIdsIn } from '../../../platform/rules/documents/docu
 import type { TradeOffer, TradeRequest } from '../../../platform/rules/market/market.ts';
 import { bindingClaimIn, openPreview, type PreviewClaim, previewLabel } from '../../../platform/rules/market/preview-claim.ts';
 import { failureToReport, resultsOf, transientErrors } from '../../../platform/rules/messages/service-ports.ts';
-import { requireDataset } from '../../datasets/datasets.ts';
+import { requireDataset, requireKnownZone } from '../../datasets/datasets.ts';
 import type { SaleWork } from '../../rules/sale-record.ts';
 import { requireKey } from '../../rules/seals/recipient.ts';
 
@@ -62,19 +62,21 @@ function cachedPreview(
 /** Returns the preview of one of the owner's datasets, as canonical JSON. */
 export async function ownPreview(openHome: LocalHome, datasetId: Hex, level: PreviewLevel, signal?: AbortSignal): Promise<string> {
   const dataset = await requireDataset(openHome, datasetId);
+  await requireKnownZone(openHome, datasetId);
   return cachedPreview(openHome, `${datasetId} ${level}`, signal, async (jointSignal) =>
     (await openHome.tables).preview(dataset, level, { signal: jointSignal }),
   );
 }
 
 /** Returns the preview that a part (a cut of the dataset) would have, before that part exists. Only the salt will differ. */
-export function plannedPreview(
+export async function plannedPreview(
   openHome: LocalHome,
   datasetId: Hex,
   cut: CutChoice,
   level: PreviewLevel,
   signal?: AbortSignal,
 ): Promise<string> {
+  await requireKnownZone(openHome, datasetId);
   return cachedPreview(openHome, JSON.stringify([datasetId, cut, level]), signal, async (jointSignal) =>
     (await openHome.tables).cutPreview(datasetId, cut, level, { signal: jointSignal }),
   );

@@ -23,6 +23,8 @@ export const lineageSchema = footprintShape.extend({
    * This lists the interval of every thinning since the original import, in milliseconds.
    */
   thinned: z.array(z.int()).readonly(),
+  /** The zone that the owner gave after the import. It is stored before the table is converted, so a retry uses the same zone. */
+  givenZone: z.string().exactOptional(),
   /** Absent if the import counted no value as missing, or if that is unknown. */
   outliers: z.array(columnOutliersShape).exactOptional(),
   /**

@@ -1,0 +1,52 @@
+/** Writes a copy of a table whose times are converted from an unknown zone. home-folders.ts then puts it in the table's place. */
+import { assert } from '../../base/assert.ts';
+import type { RepeatedHour } from '../../dataset/import/time/zone-clock.ts';
+import { Zone } from '../../dataset/import/time/zones.ts';
+import { type Period, planCut } from '../../dataset/table/cut-plan.ts';
+import { convertToZone, planZone } from '../../dataset/table/zoned.ts';
+import { KeyedFile } from '../system/keyed-file.ts';
+import { fileIn, type KeyedFolder, readNote, writeNote } from './keyed-folder.ts';
+import { withTable, writeTableFolder } from './table-folder.ts';
+import { misreadUnitsIn, saveMisreadUnits } from './unit-check.ts';
+
+export interface ZoneChoice {
+  readonly zone: string;
+  readonly repeatedHour?: RepeatedHour | undefined;
+}
+
+export interface ZonedTable {
+  readonly period: Period | null;
+  /** The number of rows in the hour that the clocks skip. */
+  readonly skipped: number;
+}
+
+/**
+ * Of the folder's notes, the copy gets only the check of its units and `keptNotes`, because the others depend on the times.
+ * @throws AppError `DATASET_HOUR_UNCLEAR`, `DATASET_ZONE_NOT_SET`
+ */
+export async function writeZoned(
+  source: KeyedFolder,
+  target: KeyedFolder,
+  choice: ZoneChoice,
+  keptNotes: readonly string[],
+  signal?: AbortSignal,
+): Promise<ZonedTable> {
+  const zone = Zone.named(choice.zone);
+  assert(zone !== null, 'the caller has checked the zone');
+  const { skipped } = await withTable(
+    source,
+    async (table, { original, rows }) => {
+      const plan = await planZone(table, zone, choice.repeatedHour);
+      const file = original && { name: original.name, pieces: () => KeyedFile.pieces(fileIn(source, 'original')) };
+      await writeTableFolder(target, async ({ put }) => ({ columns: await convertToZone(table, zone, plan, put), rows }), file, signal);
+      return plan;
+    },
+    signal,
+  );
+  await saveMisreadUnits(target, await misreadUnitsIn(source));
+  for (const name of keptNotes) {
+    const text = readNote(source, name);
+    if (text !== undefined) await writeNote(target, name, text);
+  }
+  return { skipped, period: (await withTable(target, (table) => planCut(table, {}), signal)).period };
+}
