@@ -49,7 +49,7 @@ const usageMessages: Readonly<Record<FlagName, string>> = {
   value: '--value takes a column',
   split: '--split takes columns, or none',
   quality: '--quality takes columns, or none',
-  codes: '--code takes CODE=good or CODE=bad',
+  codes: '--code takes CODE=good, CODE=bad or CODE=placeholder',
   overlap: '--overlap takes sensors, correction or keep',
   burst: '--burst takes a number of at least 1',
   kinds: '--kind takes COLUMN=number or COLUMN=text',

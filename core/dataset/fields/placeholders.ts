@@ -6,12 +6,15 @@
 import { unitInSi } from '../table/units.ts';
 import { readUnit } from '../units/spelling.ts';
 
+/** A display full of one digit, such as 888.8, 8888 or 9999.99. */
+const fullDisplays = ['8', '9'].flatMap((digit) =>
+  [3, 4, 5, 6, 7, 8, 9].flatMap((whole) => [0, 1, 2, 3, 4].map((places) => Number(`${digit.repeat(whole)}.${digit.repeat(places)}`))),
+);
 /** Special numbers that many programs write in place of a missing reading. */
 export const SENTINELS: ReadonlySet<number> = new Set([
-  -99, -99.9, -99.99, -200, -999, -999.9, -999.99, -6999, -7999, -9999, -99_999, -999_999, -32_768, 999, 999.9, 6999, 7999, 9999, 9999.9,
-  99_999, 999_999, 32_767, 65_535, -9900, -9999.9, -9999.99, -999.25, -32_767, 999.99, 99_999.9, 99, 99.9, 99.99, -127, -888, -888.8,
-  -888.88, -8888, -7777, -99_999.9, -99_999.99, -9_999_999, 9999.99, 9_999_999, 327.67, -327.68, 3276.7, -3276.8, 6553.5, 2_147_483_647,
-  -2_147_483_648, 4_294_967_295,
+  ...[...fullDisplays, 99, 99.9, 99.99, 6999, 7999, 32_767].flatMap((value) => [value, -value]),
+  ...[-127, -200, -999.25, -7777, -9900, 327.67, -327.68, 3276.7, -3276.8, 6553.5, -32_768, 65_535],
+  ...[2_147_483_647, -2_147_483_648, 4_294_967_295],
 ]);
 /** Instruments and NetCDF files use numbers of at least this size to mark overflows and gaps. */
 export const OVERFLOW = 1e30;

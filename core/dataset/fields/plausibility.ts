@@ -1,6 +1,6 @@
 /**
- * Recognises numbers that a working sensor hardly gives: those that are physically impossible for their unit, and those at the edge of a
- * 16-bit register, where controllers report a broken wire or an overflow. The rules apply to imported files and to machines' readings.
+ * Recognises numbers that a working sensor hardly gives: those that are physically impossible for their unit, and those at the edge of an
+ * integer register, where controllers report a broken wire or an overflow. The rules apply to imported files and to machines' readings.
  */
 
 import { differenceIn } from '../units/differences.ts';
@@ -37,8 +37,10 @@ const scales = [
   { factor: 1, codes: 16 },
   { factor: 10, codes: 8 },
   { factor: 100, codes: 4 },
+  { factor: 1000, codes: 1 },
 ];
-const EDGE_MIN = 327;
+/** Wide integers often pass through a 32-bit float, which keeps only this much of their precision. */
+const FLOAT_PRECISION = 1e-6;
 /** A value is alone if it is more than this many times as large as all readings. */
 const ALONE_RATIO = 2;
 /** A series needs this many readings to show its usual size. */
@@ -57,12 +59,12 @@ export function isImpossible(value: number, range: Level | null): boolean {
   return range !== null && (value < range.least || value > range.greatest);
 }
 
-/** Whether a value is at an end of a signed or unsigned 16-bit range, in whole units, tenths or hundredths. */
+/** Whether a value is at an end of a signed or unsigned integer of 16 bits or more, with up to three decimal places. */
 export function isAtEdge(value: number): boolean {
   const size = Math.abs(value);
-  if (size < EDGE_MIN || size > 2 ** 16) return false;
   return scales.some(({ factor, codes }) => {
     const raw = Math.round(size * factor);
+    if (raw > 2 ** 16) return [31, 32, 63, 64].some((bits) => Math.abs(raw / 2 ** bits - 1) < FLOAT_PRECISION);
     const distance = (raw > 2 ** 15 && value > 0 ? 2 ** 16 : 2 ** 15) - raw;
     // The tolerance allows for a value that was sent as a 32-bit float.
     return distance >= 0 && distance <= codes && Math.abs(size * factor - raw) < 0.01;

@@ -6,6 +6,7 @@
 
 import { type LocalizedText, type Sentence, say } from '../../base/sentence.ts';
 import { columnsNamed } from './columns/header-index.ts';
+import type { ImportOptions } from './options.ts';
 import { ask, assume, type Layout, type Plan, type Question, type RowNotes, type TimePlan } from './plan.ts';
 import { skippedHourNote, zoneQuestions } from './time/doubtful-zone.ts';
 import { type DateOrder, isoTime } from './time/times.ts';
@@ -17,8 +18,6 @@ const orders: Readonly<Record<DateOrder, Sentence>> = {
   'month-first': say`month first`,
   'year-first': say`year first`,
 };
-const missing = say`missing`;
-const missingOrReading = (text: string) => [{ missing: [text] }, { readings: [text] }];
 
 /** Returns the name of a column, or its number if it has no name. */
 export function nameOf({ names }: Layout, column: number): string {
@@ -39,24 +38,10 @@ export function optionName({ names }: Layout, column: number): string {
   return name && columnsNamed(names, name).length === 1 ? name : columnId(column);
 }
 
-export function wordQuestion(word: string, isMissing: boolean): Question {
-  const about = say`Does "${word}" stand for a missing number?`;
-  return (isMissing ? assume : ask)(['missing-number', word], about, [missing, say`text`], missingOrReading(word), isMissing ? 0 : 1);
-}
-
-export function markQuestion(word: string): Question {
-  const about = say`Does "${word}" stand for a missing value in a column of texts?`;
-  return assume(['missing-text', word], about, [missing, say`text`], missingOrReading(word));
-}
-
-export function sentinelQuestion(value: number): Question {
+/** @param asMissing the option that confirms the gaps */
+export function sentinelQuestion(value: number | string, asMissing: ImportOptions = { missing: [String(value)] }): Question {
   const about = say`Is ${String(value)} a reading? It is far from all other values in its column.`;
-  return assume(['sentinel', String(value)], about, [missing, say`a reading`], [{}, { readings: [String(value)] }]);
-}
-
-export function plausibleSentinelQuestion(value: string): Question {
-  const about = say`Is ${value} a reading? It is close to the other values in its column, but often stands for a missing value.`;
-  return ask(['plausible-sentinel', value], about, [missing, say`a reading`], missingOrReading(value), 1);
+  return assume(['sentinel', String(value)], about, [say`missing`, say`a reading`], [asMissing, { readings: [String(value)] }]);
 }
 
 export function layoutDecisions(layout: Layout): Sentence[] {

@@ -106,8 +106,8 @@ const chosenOptions = z.strictObject({
   split: texts.exactOptional(),
   /** The columns that mark values as good or bad. An empty list turns the detection off. */
   quality: texts.exactOptional(),
-  /** What the codes in those columns mean. */
-  codes: z.record(text, z.enum(['good', 'bad'])).exactOptional(),
+  /** What the codes in those columns mean. With `placeholder`, a value is bad only if it is a placeholder such as 0. */
+  codes: z.record(text, z.enum(['good', 'bad', 'placeholder'])).exactOptional(),
   /**
    * These quality codes count as bad if their meaning is unclear.
    * The option exists for import settings that were saved with Vouchsafe 0.3.0, which treated such codes as bad.

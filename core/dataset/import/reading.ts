@@ -10,18 +10,20 @@ import { checkResult } from './check/check-result.ts';
 import { checkedPlan } from './checked-plan.ts';
 import { markOf } from './columns/decimal-marks.ts';
 import { durationQuestions, parserOf } from './columns/durations.ts';
-import { addImplausible } from './columns/implausible.ts';
-import { buildColumnRecipe, describeMissing, fileContextOf, missingIn, oddTexts, settleSeries } from './columns/kinds.ts';
+import { buildColumnRecipe, fileContextOf, missingIn, settleSeries } from './columns/kinds.ts';
 import { LabelSurvey } from './columns/label-survey.ts';
 import { constantIds } from './columns/labels.ts';
+import { describeMissing } from './columns/missing-values.ts';
 import { type NumberSummary, parseNumber, plainDecimal } from './columns/numbers.ts';
-import { outliersOf } from './columns/outliers.ts';
+import { withoutOutliers } from './columns/outliers.ts';
 import { conversionNotes, lossOf, timeLoss, timeStorage } from './columns/precision.ts';
+import { aboutColumns } from './columns/renaming.ts';
 import { reviseUnits } from './columns/revised-units.ts';
 import { splitQuestions } from './columns/roles.ts';
 import { SERIES_MAX, sensorFinder } from './columns/series.ts';
 import { ColumnSummary, type NumberTest, toNumber } from './columns/summary.ts';
 import { textQuestions } from './columns/text-questions.ts';
+import { unitChangeQuestion } from './columns/unit-changes.ts';
 import { withUnitColumns } from './columns/unit-columns.ts';
 import { settleUnits } from './columns/units.ts';
 import {
@@ -33,14 +35,12 @@ import {
   markDecisions,
   nameOf,
   numberQuestions,
-  plausibleSentinelQuestion,
   rowDecisions,
-  wordQuestion,
 } from './decisions.ts';
 import { ownText } from './formats/records.ts';
 import { missingInTitles } from './layout/titles.ts';
-import type { ImportOptions } from './options.ts';
-import type { Plan, RowSource, SeriesColumns } from './plan.ts';
+import { type ImportOptions, withOptions } from './options.ts';
+import type { Plan, Question, RowSource, SeriesColumns } from './plan.ts';
 import type { ColumnReading, ColumnRecipe, Pass, Reading, Recipe, SeriesSummary, Span } from './recipe.ts';
 import { noBurst } from './refusals.ts';
 import { codeQuestions, gapCount, gapDecisions } from './rows/gap-reports.ts';
@@ -60,6 +60,7 @@ import { describeZones } from './time/zone-hints.ts';
 import { missingZoneQuestions } from './time/zone-marks.ts';
 
 const TROUBLES_MAX = 20;
+const UNITS_MAX = 4;
 
 /**
  * Reads all rows and describes the table.
@@ -85,6 +86,11 @@ export async function readTable(
     return readingOf(source, currentPlan, currentPass, importOptions);
   };
   let reading = await toReading(plan, pass);
+  const unitChange = unitChangeQuestion(reading);
+  if (unitChange !== undefined) {
+    const split = await readTable(given, withOptions(importOptions, unitChange.answers[0] ?? {}), withScratch);
+    return { ...split, questions: [unitChange, ...split.questions] };
+  }
   const { burst } = importOptions;
   const bursts = await burstsOf(reading.recipe);
   if (burst !== undefined) {
@@ -93,29 +99,23 @@ export async function readTable(
     plan = { ...plan, burst: seconds };
     reading = await toReading(plan, await readRows(source, plan, importOptions));
   }
-  const outliers = outliersOf(withoutCodes(reading), importOptions);
-  const { decisions, questions } = outliers;
+  const decisions: LocalizedText[] = [];
+  const questions: Question[] = [];
   const { series, columns } = reading.recipe;
   const readWithout = async (tests: ReadonlyMap<string, NumberTest>) => {
     const keyed = series.size > 0 ? [...series] : columns.map((column) => [column.position, column] as const);
     const testsByKey = new Map<string | number, NumberTest | undefined>(keyed.map(([key, { id }]) => [key, tests.get(id)]));
     return toReading(plan, await readRows(source, plan, importOptions, testsByKey));
   };
-  if (outliers.tests.size > 0) reading = await readWithout(outliers.tests);
-  if (await addImplausible(withoutCodes(reading), importOptions, outliers, readWithout)) reading = await readWithout(outliers.tests);
+  reading = await withoutOutliers(reading, importOptions, readWithout);
   if (burst !== undefined)
     decisions.push(say`Only burst ${burst} of ${bursts.length} is read. Import the file again for each other burst.`);
   else questions.push(...burstQuestions(bursts, pass.offset));
-  return { ...reading, decisions: [...reading.decisions, ...decisions], questions: [...reading.questions, ...questions] };
-}
-
-/** Excludes OPC quality columns from the search for outliers. An error code is far from the good codes, but is not an outlier. */
-function withoutCodes(reading: Reading): Reading {
-  const { recipe } = reading;
-  const marks = new Set(recipe.plan.qualities.filter(({ scheme }) => scheme === 'classic' || scheme === 'ua').map(({ column }) => column));
-  const isMeasured = ({ position }: ColumnRecipe) => !marks.has(position);
-  const series = new Map([...recipe.series].filter(([, column]) => isMeasured(column)));
-  return { ...reading, recipe: { ...recipe, columns: recipe.columns.filter(isMeasured), series } };
+  // Even a small step is too coarse for dense samples.
+  const losses = reading.losses.map((loss) =>
+    loss.topic[0] === 'rounded-times' && bursts.length > 0 ? { ...loss, needsAnswer: true } : loss,
+  );
+  return { ...reading, losses, decisions: [...reading.decisions, ...decisions], questions: [...reading.questions, ...questions] };
 }
 
 /**
@@ -229,7 +229,7 @@ function sensorCollector(
       if (cell === '' && columns.keys.length === 0) continue;
       sensor.rows++;
       const unit = columns.unit < 0 || position !== columns.value ? '' : (cells[columns.unit] ?? '').trim();
-      if (unit !== '' && sensor.units.size < 2) sensor.units.add(unit);
+      if (unit !== '' && sensor.units.size < UNITS_MAX) sensor.units.add(unit);
       sensor.values.add(cell, line);
       if (time !== null) sensor.times.add(time.seconds, time.nanos);
     }
@@ -258,7 +258,6 @@ async function compareUnsorted(source: RowSource, plan: Plan, { times, series }:
 
 function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: ImportOptions): Reading {
   const fileContext = fileContextOf(plan, pass, importOptions);
-  const { words, readings } = fileContext;
   const { layout } = plan;
   const { settledBy } = pass.notes;
   const time =
@@ -272,12 +271,7 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
     ...gapDecisions(plan, pass.notes.codes),
     ...markDecisions(plan),
   ];
-  const questions = [
-    ...(source.questions ?? []),
-    ...layoutQuestions(layout),
-    ...splitQuestions(plan, source),
-    ...codeQuestions(plan, pass.notes.codes),
-  ];
+  const questions = [...(source.questions ?? []), ...layoutQuestions(layout), ...splitQuestions(plan, source)];
   const recipes = withUnitColumns(
     pass.columns.map((column, position) => buildColumnRecipe(plan, pass, column, position, fileContext, decisions)),
     pass.columns,
@@ -293,16 +287,18 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
   if (pass.series.size >= SERIES_MAX)
     decisions.push(say`Only the first ${SERIES_MAX} sensors are read. Split the file to import any others.`);
   const revised = reviseUnits(sensors.length > 0 ? sensors.map(({ recipe }) => recipe) : dataColumns);
+  questions.push(...codeQuestions(plan, pass.notes.codes, revised));
   const recorded = settleUnits(revised, importOptions, decisions, questions);
   const series = sensors.map((sensor, index) => ({ ...sensor, recipe: recorded[index] as ColumnRecipe }));
   // If the table has one row per sensor and time, the dataset stores the sensors instead of the file's own columns.
   // So discard the messages about the units of those columns.
   const kept = series.length > 0 ? settleUnits(dataColumns, {}, [], []) : recorded;
   decisions.push(...recorded.flatMap(conversionNotes));
-  describeMissing(recorded, importOptions, decisions, questions);
-  questions.push(...fileContext.plausible.map(plausibleSentinelQuestion));
-  for (const word of oddTexts(recorded)) if (!words.has(word) && !readings.has(word)) questions.push(wordQuestion(word, false));
-  questions.push(...numberQuestions(plan));
+  describeMissing(recorded, fileContext, importOptions, decisions, questions);
+  const isAmbiguous = ({ position }: ColumnRecipe) => (pass.columns[position]?.notation.opens ?? 0) > 0;
+  // The mark also decides the fractions of elapsed times.
+  const ambiguous = time?.parts.some(({ part }) => part === 'seconds since the start') ? [] : recorded.filter(isAmbiguous);
+  questions.push(...numberQuestions(plan).map((question) => aboutColumns(question, ambiguous)));
   questions.push(...textQuestions(plan, recorded, importOptions, pass), ...timeQuestions(plan, importOptions));
   questions.push(...durationQuestions(plan, recorded, importOptions));
   questions.push(...unixTimeQuestions(plan, importOptions), ...offsetColumnQuestions(plan));
@@ -332,7 +328,10 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
   const timeNames = time?.parts.map(({ column }) => nameOf(layout, column)) ?? [];
   const losses = [
     hasTime ? timeLoss(timeNames.join(' '), times, timeStorage(times).decimals) : null,
-    ...recorded.map((column) => (column.times === times ? null : lossOf(column))),
+    ...recorded.map((column) => {
+      const loss = column.times === times ? null : lossOf(column);
+      return loss && aboutColumns(loss, [column]);
+    }),
   ];
   return {
     rows: pass.rows,

@@ -97,6 +97,8 @@ export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kin
   readonly isUnitInferred?: boolean;
   /** The position of the column of units that describes this column. */
   readonly unitColumn?: number;
+  /** Whether its column of units gives different units for it. */
+  readonly hasChangingUnit?: boolean;
   /** `stated` without letters that may be a status or a phase, and without the units of other sensors. The default is `stated`. */
   readonly sureUnits?: readonly string[];
   /** Set if only `part` of a `text` in the column's name is a known unit. */
@@ -107,8 +109,10 @@ export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kin
   /** The words that stand for a missing value. `sentinels` has the numbers that stand for a missing value. */
   readonly words: ReadonlySet<string>;
   readonly sentinels: ReadonlySet<number>;
-  /** Matches further numbers that count as missing. */
+  /** Matches further numbers that count as missing. `outliers` is their number of cells. */
   readonly isOutlier: NumberTest | null;
+  readonly outliers: number;
+  readonly cellsWith: ColumnSummary['cellsWith'];
   /**
    * In a text column, a word such as `none` may be a real value instead of a missing one.
    * The owner has confirmed that for `marksKept`, and is asked about `doubtfulMarks`.
@@ -157,7 +161,7 @@ export interface SeriesSummary {
   readonly position: number;
   readonly times: TimeSummary;
   readonly values: ColumnSummary;
-  /** The first two distinct values in the unit column. */
+  /** The first few distinct values in the unit column. */
   readonly units: Set<string>;
   rows: number;
 }

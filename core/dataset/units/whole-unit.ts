@@ -2,7 +2,7 @@
  * Reads the whole unit in a column's name, where titles.ts finds none or only a part: `importKWh` is in kWh, and `density_kg_m3` is not in m³.
  * Only the import uses these rules. Those of titles.ts also decide the names of stored series, and how published requests are read.
  */
-import { fitsQuantity, mayBeLabel } from './quantities.ts';
+import { fitsQuantity, mayBeLabel, suitsName } from './quantities.ts';
 import { isUnit, readUnit } from './spelling.ts';
 import { factorIn, unitInName } from './titles.ts';
 import { endingsAfterQuantity, inchesOfWater, plainEndings, ratioEndings } from './vocabulary.ts';
@@ -19,6 +19,10 @@ const wordWithK = /(?:pea|brea|[bt]an|wee|[aeiou]c|wor|par|bul|[ls]in|trun|tas|d
 /** Words before a unit that make it another unit. */
 const modifier = /^(?:per|pro|par|je|sq|square|cu|cubic|kilo|mega|milli|micro|ct|cents?|eur|usd|gbp|chf)$/i;
 
+/** The statistics that keep a quantity's unit. A deviation does not, because that of a temperature is a difference. */
+const statistic =
+  /^(.+?)[_ .(-]+(avg|ave|average|mean|median|m(?:in|ax)(?:imum)?|peak|rms|tot|total|sum|smp|sample|inst|last|mittel(?:wert)?|summe)\)?(?:\(\d+\))?$/i;
+
 /** Returns null if the name says no more than `unitInName` finds. */
 export function wholeUnitIn(name: string): WholeUnit | null {
   if (name.length > NAME_LENGTH_MAX || factorIn(name) !== undefined) return null;
@@ -31,7 +35,17 @@ export function wholeUnitIn(name: string): WholeUnit | null {
   if (doubt !== null) return doubt;
   const longer = compoundEnding(name, unit);
   if (longer !== null || found !== null) return longer;
-  return unit === null ? partInBrackets(name) : { unit };
+  return unit === null ? (beforeStatistic(name) ?? partInBrackets(name)) : { unit };
+}
+
+/** Reads `Temp_C_Avg` or `Rain_mm_Tot`. */
+function beforeStatistic(name: string): WholeUnit | null {
+  const [, rest, word = ''] = statistic.exec(name) ?? [];
+  if (rest === undefined) return null;
+  const inRest = unitInName(rest);
+  const whole = wholeUnitIn(rest) ?? (inRest === null ? null : { unit: inRest });
+  // In `Feed_mm_min`, the last word may be a minute.
+  return whole !== null && 'unit' in whole && /^min$/i.test(word) && !suitsName(rest, whole.unit) ? null : whole;
 }
 
 /** Reads `Flow (m3)/h`, `Flow (l) per min` and `Pressure (mm) Hg`. */

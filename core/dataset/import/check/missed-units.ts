@@ -8,7 +8,7 @@ import { possibleUnitIn } from '../../units/whole-unit.ts';
 import { isAmong } from '../columns/renaming.ts';
 import { isValueName, sensorFinder, unitName } from '../columns/series.ts';
 import { isConstant } from '../columns/summary.ts';
-import { fileUnitOf, namesOf } from '../columns/units.ts';
+import { namesOf, unitOptionFor } from '../columns/units.ts';
 import { unitsLabel } from '../layout/property-rows.ts';
 import type { ImportOptions } from '../options.ts';
 import { assume, type Layout, type Question } from '../plan.ts';
@@ -32,8 +32,12 @@ export function missedUnitQuestions(recipe: Recipe, pass: Pass, { units = {}, un
   // `Snow (cm) quality` describes the column `Snow (cm)`, and does not have its unit.
   const ownPart = (name: string) => name.replace(/^.+(?= )/, (start) => (names.has(start) ? '' : start));
   const inTitles = unitsInTitles(layout);
+  const inName = (name: string) => possibleUnitIn(withoutPhase(ownPart(name)), allNames);
+  // The `ns` of `Temp_ns` cannot be a unit. It names a place, and so it does in the other names too.
+  const isPlace = (name: string, unit = '') => /^[a-z]{1,2}$/i.test(unit) && suitsName(name, unit) === false && !fitsQuantity(name, unit);
+  const places = new Set(open.flatMap(({ name }) => (isPlace(name, inName(name)) ? inName(name) : [])));
   const inText = (name: string) =>
-    possibleUnitIn(withoutPhase(ownPart(name)), allNames) ??
+    (places.has(inName(name)) && !fitsQuantity(name, inName(name) ?? '') ? undefined : inName(name)) ??
     inTitles.get(name) ??
     layout.doubtfulUnits?.[layout.names.indexOf(name)] ??
     inTitles.get('');
@@ -45,10 +49,10 @@ export function missedUnitQuestions(recipe: Recipe, pass: Pass, { units = {}, un
     const about = say`The file seems to give the unit ${unit} for ${namesOf(columns)}. In which unit are the numbers?`;
     const unchanged = columns[0]?.unit ? say`do not convert` : say`no unit`;
     const choices = [...lines.map((line) => say`${unit}, with the names from line ${line}`), verbatim(unit), unchanged];
-    const answer = { units: Object.fromEntries(columns.map((column) => [column.id, { unit, insteadOf: fileUnitOf(column) }])) };
-    const answers = [...lines.map((line) => ({ headerLine: line, unitsLine: line + 1 })), answer, {}];
+    const answers = [unit, columns[0]?.unit ?? ''].map((each) => unitOptionFor(columns, each));
+    const withNames = lines.map((line) => ({ headerLine: line, unitsLine: line + 1 }));
     const isTitle = lines.length === 0 && columns.every(({ name, sharedName = name }) => sharedName === unit);
-    return unit === '' ? [] : assume([isTitle ? 'unit-as-name' : 'missed-unit', unit], about, choices, answers, -1);
+    return unit === '' ? [] : assume([isTitle ? 'unit-as-name' : 'missed-unit', unit], about, choices, [...withNames, ...answers], -1);
   });
 }
 

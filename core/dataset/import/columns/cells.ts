@@ -71,7 +71,7 @@ export class ColumnCells {
 
   /** Works like {@link integer}, for the number digits / 10^decimals. */
   plain(digits: number, decimals: number): number | bigint {
-    if (this.#hasMissingNumbers && this.#isMissing(digits / (POWERS[decimals] as number))) return this.#leaveOut();
+    if (this.#hasMissingNumbers && this.#leavesOut(digits / (POWERS[decimals] as number))) return EMPTY;
     const integer = this.#decimals >= decimals ? digits * (POWERS[this.#decimals - decimals] as number) : Number.POSITIVE_INFINITY;
     return Math.abs(integer) <= Number.MAX_SAFE_INTEGER ? integer : this.#store({ digits: BigInt(digits), exponent: -decimals });
   }
@@ -94,26 +94,30 @@ export class ColumnCells {
   }
 
   #uncommon(text: string): bigint {
-    if (text === '') return EMPTY;
+    const value = this.#number(text);
+    return value === null ? EMPTY : this.#store(value);
+  }
+
+  /** Returns null if the cell counts as missing. */
+  #number(text: string): Decimal | null {
     const { words, position } = this.recipe;
-    const parse = parserOf(this.#plan, position);
-    const number = isMissingMark(text) || words.has(text) ? null : parse(text, markOf(this.#plan, position));
-    if (number === null) return EMPTY;
-    return this.#hasMissingNumbers && this.#isMissing(toNumber(number.value)) ? this.#leaveOut() : this.#store(number.value);
+    if (text === '' || isMissingMark(text) || words.has(text)) return null;
+    const number = parserOf(this.#plan, position)(text, markOf(this.#plan, position));
+    return number === null || (this.#hasMissingNumbers && this.#leavesOut(toNumber(number.value))) ? null : number.value;
   }
 
-  #leaveOut(): bigint {
-    this.outliers++;
-    return EMPTY;
-  }
-
-  #isMissing(value: number): boolean {
-    return this.recipe.sentinels.has(value) || this.recipe.isOutlier?.(value) === true;
+  /** Returns whether a number counts as missing, and counts it if so. */
+  #leavesOut(value: number): boolean {
+    const isMissing = this.recipe.sentinels.has(value) || this.recipe.isOutlier?.(value) === true;
+    if (isMissing) this.outliers++;
+    return isMissing;
   }
 
   /** Returns this text column's value in `row`. */
   text(row: readonly string[]): string {
     const cell = row[this.#index] ?? '';
+    // A number column is stored as text if it has no readings, or if they are too large. Its missing values must stay missing.
+    if (this.recipe.kind === 'number' && this.#number(cell.trim()) === null) return '';
     const cached = this.#texts.get(cell);
     if (cached !== undefined) return cached;
     const text = cell.trim();

@@ -174,7 +174,9 @@ function fileMarkOf(columns: readonly Notation[], delimiter: string): NonNullabl
   // In a column with only cells such as `52.121`, the point may be a decimal mark although other columns have commas.
   if (evidence(',') > evidence('.'))
     return { mark: ',', open: columns.find(({ opens, cells, open }) => opens === cells && open['.'])?.open['.'] ?? null };
-  const column = columns.find(({ opens }) => opens > 0);
+  // A program that separates its cells with commas writes decimal points, so only a quoted comma is in doubt there.
+  const hasPoints = delimiter === ',' && columns.length > 1;
+  const column = columns.find(({ opens, open }) => (hasPoints ? open[','] : opens > 0));
   const open = column?.open[','] ?? column?.open['.'];
   if (evidence('.') > 0 || column === undefined || open === undefined) return { mark: '.', open: null };
   // In a comma-separated file, the comma in a quoted `1,234` separates thousands.

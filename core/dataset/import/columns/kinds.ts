@@ -10,10 +10,10 @@ import { anyOf } from '../../fields/any-of.ts';
 import { keyOf } from '../../fields/keys.ts';
 import { splitAtSlash } from '../../units/quantities.ts';
 import { unitInLegend, unitInName } from '../../units/titles.ts';
-import { markQuestion, nameOf, sentinelQuestion, wordQuestion } from '../decisions.ts';
+import { nameOf } from '../decisions.ts';
 import { columnNamed, legendOf } from '../layout/layout.ts';
 import type { ImportOptions } from '../options.ts';
-import type { Plan, Question } from '../plan.ts';
+import type { Plan } from '../plan.ts';
 import type { ColumnRecipe, Pass } from '../recipe.ts';
 import { columnsNamed } from './header-index.ts';
 import { exact, needsRounding } from './precision.ts';
@@ -46,35 +46,15 @@ export function oddTexts(columns: readonly ColumnRecipe[]): ReadonlySet<string> 
   return new Set(columns.flatMap(({ kind, odd }) => (kind === 'text' && odd.length <= ODD_TEXTS_MAX ? odd.map(({ text }) => text) : [])));
 }
 
-/** Reports the words and numbers that are treated as missing values. Asks about each of them that the user has not confirmed yet. */
-export function describeMissing(
-  recipes: readonly ColumnRecipe[],
-  { missing = [] }: ImportOptions,
-  decisions: LocalizedText[],
-  questions: Question[],
-): void {
-  for (const word of new Set(recipes.flatMap(({ words }) => [...words]))) {
-    decisions.push(say`"${word}" counts as missing (columns: ${recipes.filter(({ words }) => words.has(word)).length}).`);
-    if (!missing.includes(word)) questions.push(wordQuestion(word, true));
-  }
-  for (const word of new Set(recipes.flatMap(({ doubtfulMarks }) => doubtfulMarks)))
-    if (!missing.includes(word)) questions.push(markQuestion(word));
-  for (const value of new Set(recipes.flatMap(({ sentinels }) => [...sentinels]))) {
-    const count = recipes.filter(({ sentinels }) => sentinels.has(value)).length;
-    decisions.push(say`${String(value)} counts as missing (columns: ${count}).`);
-    if (!missing.includes(String(value))) questions.push(sentinelQuestion(value));
-  }
-}
-
 /**
  * What applies to all columns of a file. `words` are the texts that mean "missing", and `readings` are the cells that the user has declared
  * to be real values. `hasNines` says whether any column uses a sentinel such as 999.
  */
-interface FileContext {
+export interface FileContext {
   readonly words: ReadonlySet<string>;
   readonly readings: ReadonlySet<string>;
-  /** Sentinels that are assumed to be readings, because they are plausible in every column. `readings` includes them. */
-  readonly plausible: readonly string[];
+  /** Sentinels that are assumed to be readings, because they are plausible in each of their columns. `readings` includes them. */
+  readonly plausible: ReadonlyMap<string, readonly ColumnSummary[]>;
   readonly hasNines: boolean;
   readonly isWorkbook: boolean;
   /** The kinds that the user chose, by column index or sensor name. */
@@ -91,11 +71,9 @@ export function fileContextOf(plan: Plan, { columns, series }: Pass, importOptio
   const summaries = series.size > 0 ? [...series.values()].map(({ values }) => values) : columns;
   const sensors = sensorNames(plan, [...series.keys()]);
   const hasNines = summaries.some((summary) => summary.hasNines);
-  const plausible = plausibleSentinels(summaries, hasNines).filter(
-    (value) => !readings.has(value) && !importOptions.knownSentinels?.includes(value),
-  );
+  const plausible = new Map(plausibleSentinels(summaries, hasNines).filter(([value]) => !readings.has(value)));
   return {
-    readings: new Set([...readings, ...plausible]),
+    readings: new Set([...readings, ...plausible.keys()]),
     plausible,
     words: new Set([...missingWords(summaries), ...(importOptions.missing ?? [])].filter((word) => !readings.has(word))),
     isWorkbook,
@@ -106,20 +84,18 @@ export function fileContextOf(plan: Plan, { columns, series }: Pass, importOptio
   };
 }
 
-function plausibleSentinels(summaries: readonly ColumnSummary[], hasNines: boolean): string[] {
-  const verdicts = new Map<number, boolean>();
-  for (const summary of summaries)
-    for (const value of summary.sentinelsOutside(hasNines))
-      verdicts.set(value, verdicts.get(value) !== false && summary.isPlausible(value));
-  return [...verdicts].flatMap(([value, isPlausible]) => (isPlausible ? String(value) : []));
+function plausibleSentinels(summaries: readonly ColumnSummary[], hasNines: boolean): [string, ColumnSummary[]][] {
+  const outside = summaries.flatMap((summary) => summary.sentinelsOutside(hasNines).map((value) => ({ value, summary })));
+  return [...Map.groupBy(outside, ({ value }) => value)]
+    .filter(([value, some]) => some.every(({ summary }) => summary.isPlausible(value)))
+    .map(([value, some]) => [String(value), some.map(({ summary }) => summary)]);
 }
 
 /** Counts the cells of a column that are treated as missing. */
 export function missingIn(column: ColumnSummary, { kind, words, sentinels, marksKept }: SettledNumbers): number {
-  let { missing } = column;
+  let missing = column.missing + column.outliers;
   if (kind === 'number') missing += column.texts;
-  else for (const word of words) missing += column.words.get(word)?.count ?? 0;
-  for (const value of sentinels) missing += column.sentinels.get(value)?.count ?? 0;
+  for (const value of kind === 'number' ? sentinels : words) missing += column.cellsWith(value);
   for (const mark of marksKept) missing -= column.marks.get(mark) ?? 0;
   return missing;
 }
@@ -144,7 +120,7 @@ function classifyColumn(
     return { ...plain, kind: 'text' };
   }
   const words = new Set([...column.words.keys()].filter((word) => context.words.has(word)));
-  const texts = [...words].reduce((rest, word) => rest - (column.words.get(word)?.count ?? 0), column.texts);
+  const texts = [...words].reduce((rest, word) => rest - column.cellsWith(word), column.texts);
   const settled = { ...plain, words, sentinels, odd };
   if (chosenKind === 'number' && texts > 0) decisions.push(say`Text cells in the column "${name}" count as missing (cells: ${texts}).`);
   // Some cells look like measurements but are not. Outside a workbook, a constant duration such as `60min` is a label.
@@ -154,7 +130,9 @@ function classifyColumn(
     (code !== null && unit === null);
   // A column without readings is still numeric if it has a unit or contains `NaN`.
   const isMeasured =
-    numbers.count + words.size + sentinels.size > 0 || unit !== null || [...column.marks.keys()].some((mark) => /^nan$/i.test(mark));
+    numbers.count + column.outliers + words.size + sentinels.size > 0 ||
+    unit !== null ||
+    [...column.marks.keys()].some((mark) => /^nan$/i.test(mark));
   const isPartial = units.size === 1 && column.withUnit < numbers.count && chosenKind === undefined;
   if (units.size < 2 && (chosenKind === 'number' || (isMeasured && texts === 0 && !isLabel)))
     return { ...settled, kind: 'number', unitOfSome: isPartial ? ([...units][0] as string) : null };
@@ -170,7 +148,7 @@ function classifyColumn(
   return { ...settled, sentinels: plain.sentinels, kind: 'text' };
 }
 
-function defaultRecipeFields({ numbers, sketch, isOutlier }: ColumnSummary): Omit<SettledNumbers, 'kind'> {
+function defaultRecipeFields({ numbers, sketch, isOutlier, outliers, cellsWith }: ColumnSummary): Omit<SettledNumbers, 'kind'> {
   const none = {
     words: new Set<string>(),
     sentinels: new Set<number>(),
@@ -179,7 +157,7 @@ function defaultRecipeFields({ numbers, sketch, isOutlier }: ColumnSummary): Omi
     doubtfulMarks: [],
     unitOfSome: null,
   };
-  return { ...none, numbers, sketch, isOutlier, times: null };
+  return { ...none, numbers, sketch, isOutlier, outliers, cellsWith, times: null };
 }
 
 /**
@@ -220,7 +198,6 @@ export function settleSeries(
     const { values, units, position } = sensor;
     const column = columns[position] as ColumnRecipe;
     const shared = plan.series?.values === undefined ? {} : { sharedName: column.name };
-    if (units.size > 1) for (const unit of units) values.units.add(unit);
     const own = [...units, ...values.units];
     const stated = withUnitFromName(own.length > 0 ? own : column.stated, name);
     const settled = classifyColumn(
@@ -235,7 +212,8 @@ export function settleSeries(
     const isUnitInferred = own.length > 0 ? isFromOddColumn : column.isUnitInferred === true;
     const hasLetters = isFromOddColumn && areBareLetters(plan.layout.names[plan.series?.unit ?? -1] ?? '', unitCells, name);
     const sureUnits = hasLetters || own.length === 0 ? withUnitFromName(unitsOfSensor(column, key), name) : stated;
-    return { key, sensor, recipe: { ...settled, ...shared, id: name, name, position, unit: null, stated, sureUnits, isUnitInferred } };
+    const aboutUnit = { unit: null, stated, sureUnits, isUnitInferred, hasChangingUnit: units.size > 1 };
+    return { key, sensor, recipe: { ...settled, ...shared, ...aboutUnit, id: name, name, position } };
   });
 }
 

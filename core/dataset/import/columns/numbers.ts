@@ -94,18 +94,19 @@ export function parseNumber(text: string, mark: DecimalMark): MeasuredNumber | n
   return { value: isNegative ? { ...value, digits: -value.digits } : value, unit };
 }
 
-/** The exponent of a 32-bit float is the binary logarithm plus this bias. Reading it is much quicker than `Math.log2`. */
-const EXPONENT_BIAS = 127;
+/** Reading the exponent of a 32-bit float is much quicker than `Math.log2`. */
 const float = new Float32Array(1);
 const floatBits = new Uint32Array(float.buffer);
 
-/** A range of absolute values that is empty, with the number of values on each side. Zeros are not counted. */
-export interface SizeGap {
-  readonly middle: number;
-  readonly below: number;
-  readonly above: number;
-  /** Whether the values above the range are within a factor of 2. */
-  readonly isOneSize: boolean;
+/** The values of a column that have the same sign and the same power of two. `near` is the one nearest to 0, and `far` the farthest. */
+export interface Band {
+  near: number;
+  far: number;
+  count: number;
+}
+
+export function countIn(bands: readonly Band[]): number {
+  return bands.reduce((sum, { count }) => sum + count, 0);
 }
 
 /** Tracks the count, the minimum, the maximum and the exact sum of a column's numbers. */
@@ -122,8 +123,8 @@ export class NumberSummary {
   #smallestSize = Number.POSITIVE_INFINITY;
   /** The power of ten of the last digit of `finest`. */
   #finestPlace = Number.POSITIVE_INFINITY;
-  /** How many values have each binary exponent. Zeros are not counted. */
-  readonly #sizes = new Uint32Array(256);
+  /** By the sign and the exponent of a 32-bit float. */
+  readonly #bands = new Array<Band | undefined>(512);
   #least = Number.POSITIVE_INFINITY;
   #greatest = Number.NEGATIVE_INFINITY;
   /** The minimum and the maximum of the values passed to {@link add}. Each is stored as its digits and its number of decimal places. */
@@ -161,19 +162,26 @@ export class NumberSummary {
       this.#ends[2] = digits;
       this.#ends[3] = decimals;
     }
+    this.#addToBand(value, 1);
     if (digits === 0) return;
     const size = Math.abs(value);
-    this.#countSize(size, 1);
     // Update `smallest` and `finest` only if this value is nearer to 0, or has a digit to the right of the last digit of `finest`.
     const finerPlaces = this.#finestPlace + decimals;
     if (size < this.#smallestSize || (finerPlaces > 0 && digits % 10 ** finerPlaces !== 0))
       this.#noteExample({ digits: BigInt(digits), exponent: -decimals }, size);
   }
 
-  #countSize(size: number, times: number): void {
-    float[0] = size;
-    const exponent = (floatBits[0] as number) >>> 23;
-    this.#sizes[exponent] = (this.#sizes[exponent] as number) + times;
+  #addToBand(value: number, count: number): void {
+    float[0] = value;
+    const index = (floatBits[0] as number) >>> 23;
+    const band = this.#bands[index];
+    if (band === undefined) {
+      this.#bands[index] = { near: value, far: value, count };
+      return;
+    }
+    band.count += count;
+    if (Math.abs(value) < Math.abs(band.near)) band.near = value;
+    else if (Math.abs(value) > Math.abs(band.far)) band.far = value;
   }
 
   #noteExample(value: Decimal, size: number): void {
@@ -190,29 +198,17 @@ export class NumberSummary {
     this.decimals = Math.max(0, -index);
   }
 
-  /** Lists the ranges of sizes that have no value and span a ratio of at least 2^bits, from small sizes to large ones. */
-  gaps(bits: number): readonly SizeGap[] {
-    const used: (readonly [exponent: number, count: number])[] = [];
-    this.#sizes.forEach((count, exponent) => {
-      if (count > 0) used.push([exponent, count]);
-    });
-    const total = (part: typeof used) => part.reduce((sum, [, count]) => sum + count, 0);
-    return used.flatMap(([exponent], index) => {
-      const [last = exponent] = used[index - 1] ?? [];
-      if (exponent - last <= bits) return [];
-      const middle = 2 ** ((exponent + last) / 2 - EXPONENT_BIAS);
-      return [{ middle, below: total(used.slice(0, index)), above: total(used.slice(index)), isOneSize: index === used.length - 1 }];
-    });
+  /** The bands that have values, from small sizes to large ones. */
+  get bands(): readonly Band[] {
+    return this.#bands.filter((band) => band !== undefined).toSorted((left, right) => Math.abs(left.far) - Math.abs(right.far));
   }
 
   /** Adds `value` to the summary. `times` is the number of cells that hold this value. */
   addDecimal(value: Decimal, times = 1): void {
     this.count += times;
-    if (value.digits !== 0n) {
-      const size = Math.abs(Number(value.digits) * 10 ** value.exponent);
-      this.#countSize(size, times);
-      this.#noteExample(value, size);
-    }
+    const number = Number(`${value.digits}e${value.exponent}`);
+    this.#addToBand(number, times);
+    if (value.digits !== 0n) this.#noteExample(value, Math.abs(number));
     if (this.#leastLong === null || compareDecimals(value, this.#leastLong) < 0) this.#leastLong = value;
     if (this.#greatestLong === null || compareDecimals(value, this.#greatestLong) > 0) this.#greatestLong = value;
     this.#sumLong = sumOf(this.#sumLong, { ...value, digits: value.digits * BigInt(times) });

@@ -1,100 +1,104 @@
 /**
- * Finds numbers and times in an imported file that lie far from all others, such as a bus error or a clock that was reset to 1970.
- * The owner is asked whether they count as missing.
- * This matters because a stored column divides its range into at most 2^32 steps, so one huge value can round all other readings to 0.
+ * Finds the numbers of an imported file that are no readings (docs/spec/import.md, "Values").
+ * Invariant: distance from the other values alone removes nothing, because real events look like that. It takes a second sign (signs.ts),
+ * or the owner's answer. The owner must answer if a far value would round the others, because a stored column has at most 2^32 steps.
  */
-import { type LocalizedText, say } from '../../../base/sentence.ts';
+import { say } from '../../../base/sentence.ts';
+import { decimalOfReading } from '../../readings/readings.ts';
 import type { ImportOptions } from '../options.ts';
-import { ask, assume, type Question } from '../plan.ts';
+import { ask, type Question } from '../plan.ts';
 import type { ColumnRecipe, Reading } from '../recipe.ts';
-import type { Topic } from '../topics.ts';
-import { exact, needsRounding } from './precision.ts';
-import { type NumberTest, toNumber } from './summary.ts';
+import { countIn } from './numbers.ts';
+import { exact, needsCoarseRounding } from './precision.ts';
+import { choosableOf } from './renaming.ts';
+import { type Suspects, suspectsBySign } from './signs.ts';
+import type { NumberTest } from './summary.ts';
+
+/** A value is far if it is this many times as large as the readings. */
+const FAR_RATIO = 10_000;
+/** Smaller values often look far only beside noise near 0. */
+const LARGE = 1e6;
 
 /**
- * How many times larger than the readings an outlier must be, as a power of two. The smaller ratio applies if the column needs rounding,
- * or if the outliers are rare.
+ * Returns the reading without the numbers that count as missing, and with a note or a question for each column that has suspects.
+ * @param readWithout reads the file again without the numbers that match, given by the id of their column
  */
-const RATIO_BITS = { rounded: 13, exact: 20 };
-/** Outliers of this magnitude are hardly ever real readings. The lower limit applies if they are also rare. */
-const ABSURD = { any: 1e12, rare: 1e6 };
-const RARE_FRACTION = 0.05;
-const codeName = /status|state|flags?\b|mask|word|wort|code|alarm|crc|checksum|(?<![a-z])(?:id|bits|port)(?![a-z])/i;
-
-/**
- * The tests with which the file is read again to leave out its outliers, and the explanations (`decisions`) and questions for the owner.
- */
-export interface Outliers {
-  /** By the id of a column: the numbers that match count as missing. */
-  readonly tests: Map<string, NumberTest>;
-  /** The ids of the columns whose outliers count as readings. */
-  readonly kept: Set<string>;
-  readonly decisions: LocalizedText[];
-  readonly questions: Question[];
-}
-
-export function numberColumnsOf({ recipe }: Reading): ColumnRecipe[] {
-  return (recipe.series.size > 0 ? [...recipe.series.values()] : recipe.columns).filter(({ kind }) => kind === 'number');
-}
-
-/** Whether any pattern of bits is a real value in this column. */
-export function holdsCodes({ name, unit }: ColumnRecipe): boolean {
-  return unit === null && codeName.test(name);
-}
-
-export function outliersOf(reading: Reading, importOptions: ImportOptions): Outliers {
-  const found: Outliers = { tests: new Map(), kept: new Set(), decisions: [], questions: [] };
-  for (const column of numberColumnsOf(reading)) addNumberOutliers(column, importOptions, found);
-  return found;
-}
-
-function addNumberOutliers(column: ColumnRecipe, options: ImportOptions, found: Outliers): void {
-  const { id, name, numbers } = column;
-  const { outliers = {}, readings = [] } = options;
-  const { least, greatest } = numbers;
-  const isLossy = needsRounding(numbers);
-  if (least === null || greatest === null) return;
-  const value = -toNumber(least) > toNumber(greatest) ? least : greatest;
-  const size = Math.abs(toNumber(value));
-  const gaps = numbers.gaps(isLossy ? RATIO_BITS.rounded : RATIO_BITS.exact);
-  const isJudged = !holdsCodes(column);
-  // Outliers are normally the minority. But a bus that is down most of the time repeats one error value more often than there are readings.
-  const gap =
-    gaps.find(({ below, above }) => below > above) ??
-    gaps.find(({ below, isOneSize }) => isOneSize && below > 1 && size >= ABSURD.any) ??
-    numbers.gaps(RATIO_BITS.rounded).find(({ below, above }) => isJudged && below > above && isRare(above, numbers.count));
-  // Do not ask about moderate values if nothing is rounded. They only look like outliers next to noise near 0.
-  if (gap === undefined || (!isLossy && size < ABSURD.rare)) return;
-  const isAbsurd = (isLossy || isJudged) && size >= (isRare(gap.above, numbers.count) ? ABSURD.rare : ABSURD.any);
-  const option = readings.some((text) => Number(text) === toNumber(value)) ? 'reading' : (outliers[id] ?? outliers[name]);
-  const about = isLossy
-    ? say`Is ${exact(value)} in "${name}" a reading? It is far from the other values (cells like it: ${gap.above}), and keeping it rounds them.`
-    : say`Is ${exact(value)} in "${name}" a reading? It is far from the other values (cells like it: ${gap.above}).`;
-  const topic: Topic = [isLossy ? 'rounding-outlier' : 'outlier', name, exact(value).decimal, String(gap.above)];
-  if (!decideIfMissing(id, option, isAbsurd, { topic, about }, say`a reading`, found)) {
-    found.kept.add(id);
-    return;
+export async function withoutOutliers(
+  given: Reading,
+  options: ImportOptions,
+  readWithout: (tests: ReadonlyMap<string, NumberTest>) => Promise<Reading>,
+): Promise<Reading> {
+  const readings = new Set(options.readings?.map(Number));
+  const tests = new Map<string, NumberTest>();
+  const examples = new Map<string, number>();
+  const questions: Question[] = [];
+  const open = new Set<string>();
+  let reading = given;
+  for (const find of [suspectsBySign, suspectsByDistance]) {
+    let isChanged = false;
+    for (const column of measuredColumnsOf(reading)) {
+      const { id, sentinels, isOutlier } = column;
+      const option = outlierOptionOf(column, options);
+      const suspects = option === 'reading' || open.has(id) ? null : find(column, readings);
+      if (suspects === null) continue;
+      if (option === undefined) questions.push(questionAbout(suspects, id));
+      if (option === undefined && !suspects.isMissing) {
+        open.add(id);
+        continue;
+      }
+      tests.set(id, (value) => (suspects.test(value) && !readings.has(value) && !sentinels.has(value)) || isOutlier?.(value) === true);
+      examples.set(id, suspects.example);
+      isChanged = true;
+    }
+    if (isChanged) reading = await readWithout(tests);
   }
-  found.tests.set(id, (each) => Math.abs(each) > gap.middle);
-  found.decisions.push(say`Values such as ${exact(value)} count as missing in "${name}" (cells: ${gap.above}).`);
+  const decisions = choosableOf(reading.recipe).flatMap(({ id, name, outliers }) => {
+    const example = examples.get(id);
+    return example === undefined
+      ? []
+      : say`Values such as ${exact(decimalOfReading(example))} count as missing in "${name}" (cells: ${outliers}).`;
+  });
+  return { ...reading, decisions: [...reading.decisions, ...decisions], questions: [...reading.questions, ...questions] };
 }
 
-/** Returns whether the outliers of a column count as missing. Asks if the owner has not answered yet. */
-export function decideIfMissing(
-  id: string,
-  option: unknown,
-  isSuggested: boolean,
-  { topic, about }: Pick<Question, 'topic' | 'about'>,
-  kept: LocalizedText,
-  { questions }: Outliers,
-): boolean {
-  if (option === 'missing' || option === 'reading') return option === 'missing';
+export function outlierOptionOf({ id, name, sharedName = name }: ColumnRecipe, { outliers = {} }: ImportOptions) {
+  return outliers[id] ?? outliers[name] ?? outliers[sharedName];
+}
+
+/** Leaves out OPC quality columns. An error code is far from the good codes, but is not an outlier. */
+function measuredColumnsOf({ recipe }: Reading): ColumnRecipe[] {
+  const marks = new Set(recipe.plan.qualities.filter(({ scheme }) => scheme === 'classic' || scheme === 'ua').map(({ column }) => column));
+  return choosableOf(recipe).filter(({ kind, position }) => kind === 'number' && !marks.has(position));
+}
+
+function questionAbout({ topic, about, isMissing, needsAnswer }: Suspects, id: string): Question {
   const answers = (['missing', 'reading'] as const).map((choice) => ({ outliers: { [id]: choice } }));
-  const choices = [say`missing`, kept];
-  questions.push(isSuggested ? assume(topic, about, choices, answers) : ask(topic, about, choices, answers, 1));
-  return isSuggested;
+  return { ...ask(topic, about, [say`missing`, say`a reading`], answers, isMissing ? 0 : 1), needsAnswer, columns: [id] };
 }
 
-function isRare(count: number, all: number): boolean {
-  return count <= Math.max(1, all * RARE_FRACTION);
+function suspectsByDistance({ name, numbers }: ColumnRecipe, readings: ReadonlySet<number>): Suspects | null {
+  const bands = numbers.bands.filter(({ far }) => far !== 0);
+  const example = bands.at(-1)?.far ?? 0;
+  const isLarge = Math.abs(example) >= LARGE;
+  const isCoarse = needsCoarseRounding(numbers);
+  const first = bands.findIndex(({ near }, index) => {
+    if (index === 0 || Math.abs(near / (bands[index - 1]?.far ?? near)) < FAR_RATIO) return false;
+    const below = countIn(bands.slice(0, index));
+    // Outliers are normally the minority. But a bus that is down most of the time repeats one error value more often than it has readings.
+    return below > countIn(bands.slice(index)) || (below > 1 && isCoarse && near === example);
+  });
+  if (first < 0 || !(isLarge || isCoarse) || readings.has(example)) return null;
+  const limit = Math.abs(bands[first]?.near ?? example) / 2;
+  const cells = countIn(bands.slice(first));
+  const shown = exact(decimalOfReading(example));
+  return {
+    test: (value) => Math.abs(value) > limit,
+    example,
+    topic: [isCoarse ? 'rounding-outlier' : 'outlier', name, shown.decimal, String(cells)],
+    about: isCoarse
+      ? say`Is ${shown} in "${name}" a reading? It is far from the other values (cells like it: ${cells}), and keeping it rounds them.`
+      : say`Is ${shown} in "${name}" a reading? It is far from the other values (cells like it: ${cells}).`,
+    isMissing: isCoarse && isLarge,
+    needsAnswer: isCoarse,
+  };
 }

@@ -8,7 +8,7 @@ import { SPREAD_MAX } from '../../table/constants.ts';
 import { recordedUnit } from '../../table/conversion.ts';
 import { decimalText } from '../../table/facts.ts';
 import { powerOfTen } from '../../table/integers.ts';
-import { isFineRounding, STEP_DECIMALS_MAX } from '../../table/rounding.ts';
+import { STEP_DECIMALS_MAX } from '../../table/rounding.ts';
 import { type Column, INTEGER_END } from '../../table/table.ts';
 import { isConverted, readUnit } from '../../units/spelling.ts';
 import { withoutFraction } from '../../units/titles.ts';
@@ -17,12 +17,19 @@ import type { ColumnRecipe } from '../recipe.ts';
 import type { TimeSummary } from '../time/summary.ts';
 import { isoTime, type Moment } from '../time/times.ts';
 import { cutTo } from './cut-text.ts';
-import { type NumberSummary, plainDecimal } from './numbers.ts';
+import { countIn, type NumberSummary, plainDecimal } from './numbers.ts';
 
 const DECIMALS_LEAST = -11;
 const DECIMALS_MOST = 27;
 const NANO_DECIMALS = 9;
 const FLOAT_DIGITS = 15;
+/** A number that is written with at least this many digits probably comes from floating point. */
+const FLOAT32_DIGITS = 6;
+/** Smaller numbers are what floating point leaves in place of 0. */
+const NOISE_MAX = 1e-12;
+/** Fine rounding leaves a reading at least this many steps above 0. */
+const FINE_STEPS_MIN = 10_000;
+const MILLISECOND_DECIMALS = 3;
 const UNIT_BYTES_MAX = 100;
 /** A column is stored as text if the absolute value of any of its numbers reaches this limit. */
 const NUMBER_END = powerOfTen(20);
@@ -108,6 +115,26 @@ export function needsRounding({ least, greatest, decimals: needed, finest }: Num
   return decimals === null || rounded(finest, decimals) !== null;
 }
 
+/**
+ * Returns whether storing the numbers changes real readings, and not only the last digits of floating point.
+ * It does if they have a fixed, short resolution, or if many of them keep fewer than five digits.
+ */
+export function needsCoarseRounding(numbers: NumberSummary): boolean {
+  const { least, greatest, smallest, finest, decimals: needed } = numbers;
+  if (least === null || greatest === null || smallest === null || finest === null || !needsRounding(numbers)) return false;
+  const decimals = fittingDecimals(least, greatest, needed);
+  if (decimals === null || (needed <= STEP_DECIMALS_MAX && digitsOf(finest) < FLOAT_DIGITS)) return true;
+  const readings = numbers.bands.filter(({ far }) => Math.abs(far) > NOISE_MAX);
+  const harmed = readings.filter(({ far }) => Math.abs(far) < FINE_STEPS_MIN / 10 ** decimals);
+  // While a machine is idle, a computed value is noise near 0, and that may be most of the time.
+  const mayBeNoise = decimals >= STEP_DECIMALS_MAX && digitsOf(smallest) >= FLOAT32_DIGITS;
+  return countIn(harmed) > countIn(readings) * (mayBeNoise ? 0.9 : 0.1);
+}
+
+function digitsOf({ digits }: Decimal): number {
+  return String(digits).replaceAll(/^-|0+$/g, '').length;
+}
+
 /** States what storing a column changes, with an example from the file. */
 export function lossOf(column: ColumnRecipe): Loss | null {
   const { name, numbers, times } = column;
@@ -130,16 +157,17 @@ export function lossOf(column: ColumnRecipe): Loss | null {
   if (stored === null) return null;
   // The example keeps all its digits if only the last ones change.
   const example = exact(compareDecimals(withoutFloatNoise(value), stored) === 0 ? value : withoutFloatNoise(value));
+  const needsAnswer = needsCoarseRounding(numbers);
   if (decimals > STEP_DECIMALS_MAX)
     return {
       topic: ['rounded-to-places', name],
-      needsAnswer: !isFineRounding(decimals, [Number(example.decimal)]),
+      needsAnswer,
       ...say`The column "${name}" is rounded to ${decimals} decimal places: ${example} becomes ${exact(stored)}. More places do not fit its range from ${from} to ${to}.`,
     };
   const step = { decimal: decimalText(1n, decimals) };
   return {
     topic: ['rounded-to-steps', name],
-    needsAnswer: true,
+    needsAnswer,
     ...say`The column "${name}" is rounded to the nearest ${step}: ${example} becomes ${exact(stored)}. More digits do not fit its range from ${from} to ${to}.`,
   };
 }
@@ -160,7 +188,7 @@ export function timeLoss(name: string, { finest }: TimeSummary, decimals: number
   const step = { decimal: decimalText(1n, decimals) };
   return {
     topic: ['rounded-times', name],
-    needsAnswer: true,
+    needsAnswer: decimals < MILLISECOND_DECIMALS,
     ...say`The times in "${name}" are rounded to the nearest ${step} s, because some lie far apart: ${before as string} becomes ${after as string}. Different times can become equal.`,
   };
 }

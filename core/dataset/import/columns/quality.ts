@@ -303,7 +303,8 @@ export function verdictOf(quality: QualityColumn, code: string): Verdict {
   // The owner's answers apply to a code in all columns.
   // Skip them for a column of machine states, because an answer about the code 1, for example, was meant for another column.
   if (verdict === null && !isBesideValue && role === 'status') return null;
-  return Object.hasOwn(answers, code.toLowerCase()) ? (answers[code.toLowerCase()] ?? null) : verdict;
+  const answer = answers[code.toLowerCase()];
+  return answer === 'good' || answer === 'bad' ? answer : verdict;
 }
 
 function verdictOfWord(quality: QualityColumn, code: string): Verdict {

@@ -5,6 +5,7 @@
 import { say } from '../../../base/sentence.ts';
 import { visibleLine } from '../../../base/visible-text.ts';
 import type { ImportOptions } from '../options.ts';
+import type { Question } from '../plan.ts';
 import type { ColumnRecipe, Reading, Recipe } from '../recipe.ts';
 import { badName, noColumn, sharedName, takenName } from '../refusals.ts';
 import { cutTo, TITLE_BYTES_MAX } from './cut-text.ts';
@@ -20,6 +21,18 @@ export function isAmong(
   { id, name, sharedName = name }: Pick<ColumnRecipe, 'id' | 'name' | 'sharedName'>,
 ): boolean {
   return chosen.includes(name) || chosen.includes(id) || chosen.includes(sharedName);
+}
+
+/** Marks a question or a loss as one that concerns only these columns. Without columns, it concerns the whole file. */
+export function aboutColumns<Doubt extends Pick<Question, 'columns'>>(doubt: Doubt, columns: readonly ColumnRecipe[]): Doubt {
+  return columns.length === 0 ? doubt : { ...doubt, columns: columns.map(({ id }) => id) };
+}
+
+/** Drops the questions and losses that concern only columns which are left out. `chosen` has indexes of {@link choosableOf}. */
+export function doubtsAbout(reading: Reading, chosen: readonly number[] | undefined): Pick<Reading, 'questions' | 'losses'> {
+  const ids = new Set(choosableOf(reading.recipe).flatMap(({ id }, index) => (chosen?.includes(index) === false ? [] : id)));
+  const matters = ({ columns }: Pick<Question, 'columns'>) => columns?.some((id) => ids.has(id)) ?? true;
+  return { questions: reading.questions.filter(matters), losses: reading.losses.filter(matters) };
 }
 
 export function cleanName(typed: string): string {

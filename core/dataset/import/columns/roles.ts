@@ -9,7 +9,7 @@ import { STATE } from '../../fields/quality.ts';
 import { nameOf, optionName } from '../decisions.ts';
 import { columnNamed, SAMPLE_ROWS } from '../layout/layout.ts';
 import type { ImportOptions } from '../options.ts';
-import { ask, type Plan, type Question, type RowSource, type SeriesColumns } from '../plan.ts';
+import { assume, type Plan, type Question, type RowSource, type SeriesColumns } from '../plan.ts';
 import { notLongFormat } from '../refusals.ts';
 import { classOf } from './cell-class.ts';
 import { faintOf, keysAmong, labelsOf } from './labels.ts';
@@ -111,5 +111,6 @@ export function splitQuestions({ series, layout }: Plan, { keys: given = [] }: R
   const about = say`Does "${names.join(', ')}" say which machine or sensor a row belongs to?`;
   const sure = keys.filter((column) => !doubtful.includes(column) && column !== series.namedBy);
   const choices = [say`yes, give each its own columns`, say`no, it is ordinary data`];
-  return [ask(['split', ...names], about, choices, [answerOf(keys), answerOf(sure)])];
+  // The split keeps each number with its time, so it needs no answer.
+  return [assume(['split', ...names], about, choices, [answerOf(keys), answerOf(sure)])];
 }

@@ -28,6 +28,8 @@ const SIEVE_MASK = 0xffff;
 const sieve = new Uint8Array(SIEVE_MASK + 1);
 for (const value of SENTINELS) sieve[value & SIEVE_MASK] = 1;
 const MAY_BE_NUMBER = /^[^\p{L}\d]{0,3}\d[\d.,'’\s]*(?:e[-+]?\d+)?(?:\D{0,2}[\p{L}°%].{0,11}|\D{0,2})$/iu;
+/** Sentinels up to this size, such as 99 or -200, are often readings too. */
+const SMALL_SENTINEL_MAX = 200;
 const WORDS_MAX = 100;
 const CACHE_MAX = 1000;
 const SPACE = 0x20;
@@ -63,6 +65,7 @@ export class ColumnSummary {
   readonly #declaredMissing: ReadonlySet<number>;
   /** Matches numbers that count as missing (outliers.ts). */
   readonly isOutlier: NumberTest | null;
+  outliers = 0;
 
   /** @param declaredMissing numbers that the user or the file declares as missing */
   constructor(mark: DecimalMark, parse: typeof parseNumber, declaredMissing: ReadonlySet<number>, isOutlier: NumberTest | null = null) {
@@ -109,8 +112,8 @@ export class ColumnSummary {
   #addPlain(digits: number, decimals: number, value: number, text?: string): void {
     if (digits === 0) this.zeros++;
     this.notation.addPlain(decimals, value, text);
-    if (this.#isSentinel(value)) this.#addSentinel(value, { digits: BigInt(digits), exponent: -decimals });
-    else if (this.isOutlier?.(value)) this.missing++;
+    if (this.isOutlier?.(value)) this.outliers++;
+    else if (this.#isSentinel(value)) this.#addSentinel(value, { digits: BigInt(digits), exponent: -decimals });
     else {
       this.numbers.add(digits, decimals, value);
       this.sketch.add(this.#row, value);
@@ -134,13 +137,13 @@ export class ColumnSummary {
    */
   settleSentinels(readings: ReadonlySet<string>, hasNines: boolean): ReadonlySet<number> {
     const found = new Set(this.sentinelsOutside(hasNines).filter((value) => !readings.has(String(value))));
-    for (const [value, { value: decimal, count }] of this.sentinels) {
-      if (found.has(value)) continue;
-      if (this.isOutlier?.(value)) this.missing += count;
-      else this.numbers.addDecimal(decimal, count);
-    }
+    for (const [value, { value: decimal, count }] of this.sentinels) if (!found.has(value)) this.numbers.addDecimal(decimal, count);
     return found;
   }
+
+  /** Counts the cells that have a sentinel, a word, or a mark such as `none`. */
+  readonly cellsWith = (value: number | string): number =>
+    (typeof value === 'number' ? this.sentinels.get(value)?.count : (this.words.get(value)?.count ?? this.marks.get(value))) ?? 0;
 
   /** Returns the sentinels that are declared missing, or lie far outside the range of the other values. */
   sentinelsOutside(hasNines: boolean): number[] {
@@ -159,7 +162,7 @@ export class ColumnSummary {
 
   #isOutside(value: number, count: number): boolean {
     const { least, greatest } = this.numbers;
-    if (least === null || greatest === null) return count > 1 && /^(-|99)/.test(String(value));
+    if (least === null || greatest === null) return count > 1 && /^(-|99|888[.8])/.test(String(value));
     return isFarFrom(value, count, toNumber(least), toNumber(greatest));
   }
 
@@ -207,8 +210,8 @@ export class ColumnSummary {
     }
     const value = toNumber(number.value);
     if (value === 0) this.zeros++;
-    if (this.#isSentinel(value)) this.#addSentinel(value, number.value);
-    else if (this.isOutlier?.(value)) this.missing++;
+    if (this.isOutlier?.(value)) this.outliers++;
+    else if (this.#isSentinel(value)) this.#addSentinel(value, number.value);
     else {
       this.numbers.addDecimal(number.value);
       this.sketch.add(this.#row, value);
@@ -230,12 +233,13 @@ export function toNumber({ digits, exponent }: Decimal): number {
 /**
  * Returns whether `value` is an outlier, given that the other values range from `least` to `greatest`.
  * `value` is an outlier if its distance from that range is greater than the width of the range.
- * A negative `value` is also an outlier if it occurs more than once and all other values are at least 0.
+ * A `value` that occurs more than once needs less: to be the only negative value, or to be large and not near the range.
  */
 function isFarFrom(value: number, count: number, least: number, greatest: number): boolean {
   if (value >= least && value <= greatest) return false;
   const distance = value < least ? least - value : value - greatest;
-  return distance > greatest - least || (value < 0 && least >= 0 && count > 1);
+  const standsApart = (value < 0 && least >= 0) || (Math.abs(value) > SMALL_SENTINEL_MAX && !isNear(value, { least, greatest }));
+  return distance > greatest - least || (count > 1 && standsApart);
 }
 
 /** Returns whether all numbers are the same. */

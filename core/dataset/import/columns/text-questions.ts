@@ -5,11 +5,12 @@
 import { say } from '../../../base/sentence.ts';
 import { columnId } from '../decisions.ts';
 import type { ImportOptions } from '../options.ts';
-import { ask, type Plan, type Question } from '../plan.ts';
+import { ask, assume, type Plan, type Question } from '../plan.ts';
 import type { ColumnRecipe, Pass } from '../recipe.ts';
 import type { Topic } from '../topics.ts';
 import { classOf } from './cell-class.ts';
 import { oddTexts } from './kinds.ts';
+import { aboutColumns } from './renaming.ts';
 
 const QUESTIONS_MAX = 10;
 
@@ -24,7 +25,7 @@ export function textQuestions(
 ): Question[] {
   const summaries = [...columns, ...[...series.values()].map(({ values }) => values)];
   // Numbers with different units cannot form one column of numbers.
-  const withUnits = new Set(summaries.filter(({ units }) => units.size > 1).map(({ numbers }) => numbers));
+  const withUnits = new Map(summaries.filter(({ units }) => units.size > 1).map(({ numbers, units }) => [numbers, [...units].join(', ')]));
   const idOf = ({ name, position }: ColumnRecipe) => (plan.series === null ? columnId(position) : name);
   const isChosen = (recipe: ColumnRecipe) =>
     [idOf(recipe), recipe.name, String(recipe.position + 1)].some((id) => importOptions.kinds?.[id]);
@@ -41,18 +42,30 @@ export function textQuestions(
   const choices = [say`as text`, say`as numbers, and every other cell counts as missing`];
   const readAs: ReadAs = (kind, some) => ({ kinds: Object.fromEntries(some.map((each) => [idOf(each), kind])) });
   const askAbout = (topic: Topic, about: Question['about'], ...some: ColumnRecipe[]) =>
-    ask(topic, about, choices, [readAs('text', some), readAs('number', some)]);
-  if (mixed.length > QUESTIONS_MAX)
-    return [askAbout(['mixed-columns'], say`Many columns hold numbers mixed with other content. How should they be read?`, ...mixed)];
-  if (mixed.length > 0)
-    return mixed.map((each) =>
-      askAbout(
-        ['mixed-column', each.name],
-        say`The column "${each.name}" holds numbers mixed with other content. How should it be read?`,
-        each,
-      ),
-    );
-  return hasNumbers || texts.some(isAsked) ? [] : unsplitQuestions(plan, texts, readAs);
+    aboutColumns(ask(topic, about, choices, [readAs('text', some), readAs('number', some)]), some);
+  const aboutUnits = texts.flatMap((recipe) => {
+    const units = withUnits.get(recipe.numbers);
+    if (units === undefined) return [];
+    const about = say`The cells of "${recipe.name}" have different units: ${units}. To import them as numbers, convert them to one unit.`;
+    // Beside columns of numbers, such a column is often a setting or a remark.
+    return aboutColumns((hasNumbers ? assume : ask)(['units-in-cells', recipe.name], about, [say`as text`], [readAs('text', [recipe])]), [
+      recipe,
+    ]);
+  });
+  const aboutOne = (recipe: ColumnRecipe) => {
+    const example = recipe.odd.find(({ text }) => !recipe.words.has(text))?.text;
+    const about =
+      example === undefined
+        ? say`The column "${recipe.name}" holds numbers mixed with other content. How should it be read?`
+        : say`The column "${recipe.name}" holds numbers mixed with other content, such as "${example}". How should it be read?`;
+    return askAbout(['mixed-column', recipe.name], about, recipe);
+  };
+  const aboutMany = say`Many columns hold numbers mixed with other content. How should they be read?`;
+  const questions = [
+    ...aboutUnits,
+    ...(mixed.length > QUESTIONS_MAX ? [askAbout(['mixed-columns'], aboutMany, ...mixed)] : mixed.map(aboutOne)),
+  ];
+  return questions.length > 0 || hasNumbers || texts.some(isAsked) ? questions : unsplitQuestions(plan, texts, readAs);
 }
 
 /** Handles a table without numbers whose cells have digits. Unless a delimiter would yield numbers, they may be codes such as `E01`. */

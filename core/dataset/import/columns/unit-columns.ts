@@ -65,6 +65,7 @@ export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: rea
     if (kind === 'number') lastNumber = position;
     const units = unitsIn(position);
     if (units.length === 0) continue;
+    const origin = { unitColumn: position, hasChangingUnit: units.length > 1 };
     if (unitName.test(name.trim())) {
       const next = columns[position + 1];
       const isNext = next?.kind === 'number' && /^(value|wert)$/i.test(next.name) && columns[position - 1]?.name !== next.name;
@@ -73,7 +74,7 @@ export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: rea
       // If the number column already has a unit, add further units only from an adjacent column in which every text is a known unit.
       const isNeighbour = column !== undefined && Math.abs(column.position - position) === 1 && units.every(isUnit);
       if (column !== undefined && (isNeighbour || (column.stated.length === 0 && units.length === 1)))
-        changed[column.position] = { ...column, unitColumn: position, stated: [...column.stated, ...units.slice(0, UNITS_SHOWN)] };
+        changed[column.position] = { ...column, ...origin, stated: [...column.stated, ...units.slice(0, UNITS_SHOWN)] };
       // A status letter between a value and its unit must not hide that unit.
       const updated = column && changed[column.position];
       if (updated?.sureUnits?.length === 0) changed[updated.position] = { ...updated, sureUnits: units.slice(0, UNITS_SHOWN) };
@@ -83,7 +84,7 @@ export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: rea
     if (column?.stated.length === 0 && summaries[position]?.numbers.count === 0 && areUnits(name, units, column.name)) {
       const stated = units.slice(0, UNITS_SHOWN);
       const doubt = areBareLetters(name, units, column.name) ? { sureUnits: [] } : {};
-      changed[column.position] = { ...column, ...doubt, unitColumn: position, stated, isUnitInferred: true };
+      changed[column.position] = { ...column, ...doubt, ...origin, stated, isUnitInferred: true };
     }
   }
   return changed;

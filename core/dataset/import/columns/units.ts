@@ -14,7 +14,7 @@ import { ask, assume, type Question } from '../plan.ts';
 import type { ColumnRecipe } from '../recipe.ts';
 import { noNumberColumn } from '../refusals.ts';
 import type { Topic } from '../topics.ts';
-import { isAmong } from './renaming.ts';
+import { aboutColumns, isAmong } from './renaming.ts';
 
 const NAMES_SHOWN = 3;
 const EITHER = ' or ';
@@ -59,7 +59,8 @@ export function settleUnits(
     if (unitOfSome === null || stated.length > 1) continue;
     const about = say`Only some cells of "${name}" have the unit ${unitOfSome}. Are the other numbers in that unit too?`;
     const choices = [say`yes`, say`no, keep the column as text`];
-    questions.push(ask(['partial-unit', name, unitOfSome], about, choices, [{}, { kinds: { [id]: 'text' } }]));
+    const answers = (['number', 'text'] as const).map((kind) => ({ kinds: { [id]: kind } }));
+    questions.push({ ...ask(['partial-unit', name, unitOfSome], about, choices, answers), columns: [id] });
   }
   return columns.map((column) => ({ ...column, unit: findings.has(column) ? (findings.get(column) as Finding).unit : column.unit }));
 }
@@ -189,9 +190,7 @@ function unitQuestion(
   { topic, units }: NonNullable<Finding['question']>,
   assumed: string,
 ): Question {
-  const optionOf = (unit: string): ImportOptions => ({
-    units: Object.fromEntries(columns.map((column) => [column.id, { unit, insteadOf: fileUnitOf(column) }])),
-  });
+  const optionOf = (unit: string) => unitOptionFor(columns, unit);
   const choices: LocalizedText[] = units.map(describeUnitChoice);
   const importOptions = units.map(optionOf);
   if (!units.includes(assumed)) {
@@ -202,7 +201,11 @@ function unitQuestion(
   // No unit cannot be wrong, and neither can a spelling that is never converted. Numbers in several units must not share a column.
   const isHarmless = assumed === '' || topic[0] === 'ambiguous-unit' || topic[0] === 'temperature-difference';
   const subjects: Topic = [...topic, ...columns.map(({ name }) => name)];
-  return (isHarmless ? assume : ask)(subjects, about, choices, importOptions, units.indexOf(assumed));
+  return aboutColumns((isHarmless ? assume : ask)(subjects, about, choices, importOptions, units.indexOf(assumed)), columns);
+}
+
+export function unitOptionFor(columns: readonly ColumnRecipe[], unit: string): ImportOptions {
+  return { units: Object.fromEntries(columns.map((column) => [column.id, { unit, insteadOf: fileUnitOf(column) }])) };
 }
 
 function describeUnitChoice(unit: string): Sentence {

@@ -8,8 +8,10 @@ import { type Sentence, say } from '../../../base/sentence.ts';
 import { restsAtZero } from '../../fields/placeholders.ts';
 import { titleList } from '../../table/cut-plan.ts';
 import type { CodeCounts } from '../columns/quality.ts';
+import { aboutColumns } from '../columns/renaming.ts';
 import { nameOf, optionName } from '../decisions.ts';
 import { ask, type CodeTally, type Plan, type Question } from '../plan.ts';
+import type { ColumnRecipe } from '../recipe.ts';
 
 const QUESTIONS_MAX = 12;
 
@@ -49,10 +51,14 @@ function switchesIn({ qualities, layout }: Plan, tallies: readonly CodeTally[]):
 }
 
 /** Returns one question for each unclear code, up to a limit. The remaining codes are asked about once the first ones are answered. */
-export function codeQuestions(plan: Plan, tallies: readonly CodeTally[]): Question[] {
+export function codeQuestions(plan: Plan, tallies: readonly CodeTally[], recipes: readonly ColumnRecipe[]): Question[] {
   const switches = switchesIn(plan, tallies);
   const isOpen = ({ verdict, values, gaps }: CodeTally) => (verdict === 'unclear' && values > 0) || (verdict === 'fault' && values > gaps);
-  const open = tallies.filter((tally) => isOpen(tally) && !switches.has(tally.column));
+  const marksOf = ({ column }: CodeTally) => plan.qualities.filter((quality) => quality.column === column);
+  const isAnswered = (tally: CodeTally) => marksOf(tally).some(({ answers }) => answers[tally.code.toLowerCase()] === 'placeholder');
+  const open = tallies.filter((tally) => isOpen(tally) && !switches.has(tally.column) && !isAnswered(tally));
+  // No value that may be bad is stored if all are placeholders, or if the code is the one that the ordinary readings have.
+  const isHarmless = (tally: CodeTally) => tally.values === tally.gaps || marksOf(tally).some(({ usual }) => usual === tally.code);
   const marks = [...columnsOf(tallies.filter(({ verdict }) => verdict !== null))];
   const good = say`good, so the values are kept`;
   const partly = say`bad only if the value is a placeholder such as 0`;
@@ -63,8 +69,11 @@ export function codeQuestions(plan: Plan, tallies: readonly CodeTally[]): Questi
     const choices = [say`bad, so the values count as missing`, good, say`nothing, the column is ordinary data`];
     const quality = marks.filter((column) => !own.has(column)).map((column) => optionName(plan.layout, column));
     const answers: Question['answers'] = [{ codes: { [code]: 'bad' } }, { codes: { [code]: 'good' } }, { quality }];
-    return hasGaps
-      ? ask(['quality-code', code, 'placeholders'], about, [...choices, partly], [...answers, {}], -1)
+    const question = hasGaps
+      ? ask(['quality-code', code, 'placeholders'], about, [...choices, partly], [...answers, { codes: { [code]: 'placeholder' } }], -1)
       : ask(['quality-code', code, 'good'], about, choices, answers, 1);
+    const targets = new Set(some.flatMap(marksOf).flatMap(({ targets }) => targets));
+    const described = recipes.filter(({ position }) => targets.has(position));
+    return aboutColumns({ ...question, needsAnswer: !some.every(isHarmless) }, described);
   });
 }
