@@ -144,6 +144,7 @@ export type SetAside =
   | 'changed-file'
   | 'changed-row'
   | 'stored-bad'
+  | 'stored-dates'
   | 'long-list'
   | 'no-rate'
   | 'no-birth';

@@ -167,6 +167,10 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
     why: say`The source has already stored values that the file marks as bad. From now on, it skips such values, which leaves gaps.`,
     step: say`If a feed has already delivered the bad values, tell everybody who received them. To get the past readings without the bad values, import the files as a dataset.`,
   },
+  'stored-dates': {
+    why: say`The source has stored rows of this file with day and month swapped. It has stored them again with the right dates, but the wrong ones stay.`,
+    step: say`To get series without the wrong dates, add the folder as a new source. If a feed has already delivered them, tell everybody who received them.`,
+  },
   'long-list': {
     why: say`The message has long lists. A list may hold many samples of one sensor, or one value for each of many sensors.`,
     step: say`Choose how the lists are read.`,

@@ -35,17 +35,14 @@ export function notationOf(recipe: Recipe): Notation {
 }
 
 /** Throws unless the file is read like the earlier ones, or the owner has chosen how to read it. @throws AppError `IMPORT_NEEDS_OWNER` */
-export async function requireNotation(recipe: Recipe, earlier: Notation, importOptions: ImportOptions, isPartlyStored: boolean) {
+export async function requireNotation(recipe: Recipe, earlier: Notation, importOptions: ImportOptions) {
   const { dateOrder, decimalMark } = { ...importOptions.decided, ...importOptions };
-  const chooseOrder = isPartlyStored
-    ? say`If the stored rows of this file have wrong dates, reset its series first. ${chooseDateOrderRemedy}`
-    : chooseDateOrderRemedy;
   const { plan } = recipe;
   const date = orderedDate(plan);
   if (date !== undefined && dateOrder === undefined && isOtherOrder(plan, earlier))
     throw needsOwnerError(
       say`In the date "${date}", day and month seem to be in a different order than in the earlier dates.`,
-      chooseOrder,
+      say`Import the file by hand, choose the order of day and month, and keep the settings. Vouchsafe then uses them for later files too.`,
     );
   const cell = decimalMark === undefined ? await findAmbiguousNumber(recipe, earlier) : undefined;
   if (cell === undefined) return;
@@ -59,8 +56,6 @@ export async function requireNotation(recipe: Recipe, earlier: Notation, importO
 export function isOtherNotation(recipe: Recipe, other: Notation): boolean {
   return isOtherOrder(recipe.plan, other) || columnsWithOtherMark(recipe, other).length > 0;
 }
-
-const chooseDateOrderRemedy = say`Import the file by hand, choose the order of day and month, and keep the settings. Vouchsafe then uses them for later files too.`;
 
 function needsOwnerError(what: Sentence, remedy: Sentence): AppError {
   return new AppError('IMPORT_NEEDS_OWNER', { what, consequence: 'The file is not imported yet.', remedy });
@@ -78,7 +73,7 @@ function orderedDate({ time, layout }: Plan): string | undefined {
   return date !== undefined && scanner.isOrdered ? date.trim() : undefined;
 }
 
-function isOtherOrder(plan: Plan, { order }: Notation): boolean {
+export function isOtherOrder(plan: Plan, { order }: Notation): boolean {
   return order !== undefined && order !== plan.time?.order && orderedDate(plan) !== undefined;
 }
 

@@ -14,11 +14,11 @@ import type { JournalWriter } from '../../journal/journal-writer.ts';
 import { Claims } from './claims.ts';
 import { type Column, eachValue, matchStoredUnit, msOf } from './columns.ts';
 import { differenceFromEarlierFiles, differenceInStoredRows } from './continuity.ts';
-import { countBad, earlierNotation, type Folder, otherMachineIn, requireSameFactors, requireSameKinds } from './history.ts';
+import { countBad, earlierNotation, type Folder, hasFixedKind, otherMachineIn, requireSameFactors, requireSameKinds } from './history.ts';
 import { type FileQuestion, type Inspection, inspect } from './inspection.ts';
 import { stepsIn } from './labels.ts';
 import type { FileMark, Stretch } from './marks.ts';
-import { isOtherNotation, notationOf, requireNotation } from './notation.ts';
+import { isOtherNotation, isOtherOrder, notationOf, requireNotation } from './notation.ts';
 import { compare, overlaps } from './overlap.ts';
 
 const BATCH_BYTES = 1 << 18;
@@ -64,7 +64,10 @@ export async function ingestTable(folder: Folder, table: Table): Promise<boolean
   if (questions.length > 0) return false;
   await requireSameKinds(journal.series, recipe, columns);
   // A journal cannot remove stored values that have proved to be bad, such as placeholders that only later rows reveal.
-  if (newlyBad > 0) await warnOfStored(journal, 'stored-bad', name, newlyBad, affectedBy(journal, { ...inspection, columns }));
+  const affects = affectedBy(journal, { ...inspection, columns });
+  if (newlyBad > 0) await warnOfStored(journal, 'stored-bad', name, newlyBad, affects);
+  if (isOtherOrder(recipe.plan, before?.stretch?.notation ?? {}) && stretch.series.some((series) => hasFixedKind(journal.series, series)))
+    await warnOfStored(journal, 'stored-dates', name, 1, affects);
   let line = before?.line ?? 0;
   if (outcome !== 'repeats')
     await storeRows(journal, recipe, columns, (reached) => {
@@ -102,8 +105,7 @@ async function assignSeries({ context, marks, reader }: Folder, table: Table, in
   const named = claims.named(recipe.plan, inspection.columns, labels, subject, isByFile);
   const all = named.map((column) => matchStoredUnit(column, context.journal.series));
   const hasNewRows = before?.sha256 !== after.sha256 || before.lastRow !== after.lastRow;
-  if (hasNewRows)
-    await requireNotation(recipe, earlierNotation(marks, before, all), inspection.preset?.answers ?? {}, Boolean(before?.line));
+  if (hasNewRows) await requireNotation(recipe, earlierNotation(marks, before, all), inspection.preset?.answers ?? {});
   const { bad, added } = await countBad(recipe, all, hasNewRows ? before : undefined);
   const stretch = { ...stretchOf(inspection, all, subject), bad };
   if (hasNewRows) requireSameFactors({ context, marks, reader }, stretch);

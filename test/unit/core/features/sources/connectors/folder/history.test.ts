@@ -67,13 +67,12 @@ describe('the order of dates', () => {
     expect(read).toMatchObject({ ...quiet, times: { heat: [day(2, 27), day(3, 4), day(4, 4)] } });
   });
 
-  test('stored rows are read again when later rows reveal the order of day and month', async () => {
+  test('stored rows are read again, with a warning, when later rows reveal the order of day and month', async () => {
     const folder = folderJournal([preset('heat', {})]);
     await folder.add({ 'a.csv': `time;heat\n${days('04/03', '04/04')}` });
-    expect(await folder.add({ 'a.csv': days('14/04') })).toMatchObject({ count: 2, error: waits('reset') });
-    await folder.reset('heat');
+    expect(await folder.add({ 'a.csv': days('14/04') })).toMatchObject({ count: 2, error: waits('14/04') });
     const read = await folder.savePreset(preset('heat', { dateOrder: 'day-first' }));
-    expect(read).toMatchObject({ ...quiet, times: { heat: [day(3, 4), day(4, 4), day(4, 14)] } });
+    expect(read).toMatchObject({ open: [{ code: 'stored-dates' }], times: { heat: [day(3, 4), day(4, 3), day(4, 4), day(4, 14)] } });
   });
 
   test('a file that contradicts the preset loses no row', async () => {
