@@ -46,6 +46,10 @@ function readAs(command: Command): Command {
     .option('--shift-names <columns>', 'move the names to the right, or left if negative; 0 puts the first name above the first cell')
     .option('--skip-damaged', 'skip lines with too few or too many cells, an open quote or an invalid time')
     .option(
+      '--short-rows <columns...>',
+      'which columns the rows with too few cells lack: their names, or "last"; "skip" leaves such rows out',
+    )
+    .option(
       '--overlap <which>',
       'if several files cover the same time: "sensors" if they hold different sensors, "correction" if the later file corrects the earlier one, or "keep" to keep all rows',
     )
@@ -55,6 +59,7 @@ function readAs(command: Command): Command {
     .option('--start <time>', 'start time for a column of elapsed times, such as 2026-01-30T08:00:00')
     .option('--interval <length>', 'for rows without times: the time between two rows from --start on, such as 10ms or 50Hz')
     .option('--zone <zone>', 'time zone for times without one, such as Europe/Berlin or +01:00')
+    .option('--offset-column <column>', "the column that gives each row's offset from UTC")
     .option(
       '--repeated-hour <which>',
       'when the clocks go back, one hour occurs twice; say whether unclear times in that hour are "summer" or "standard" time',

@@ -7,7 +7,19 @@ import { shellWord } from '../output/command-hints.ts';
 import { warn } from '../output/output.ts';
 
 type ListFlag =
-  'reading' | 'missing' | 'time' | 'sensor' | 'split' | 'quality' | 'code' | 'kind' | 'unit' | 'rename' | 'match' | 'outliers';
+  | 'reading'
+  | 'missing'
+  | 'time'
+  | 'sensor'
+  | 'split'
+  | 'quality'
+  | 'code'
+  | 'kind'
+  | 'unit'
+  | 'rename'
+  | 'match'
+  | 'outliers'
+  | 'shortRows';
 /** The options whose flags have other names, or take no text. */
 type OtherOption = ListFlag | 'codes' | 'kinds' | 'units' | 'names' | 'matches' | 'readings' | 'dateOrder' | 'skipDamaged';
 type TextFlag = Exclude<FlagName, OtherOption> | 'dates';
@@ -41,10 +53,12 @@ const usageMessages: Readonly<Record<FlagName, string>> = {
   dataLine: '--data-line takes the number of a line',
   shiftNames: '--shift-names takes a whole number from -9 to 9',
   skipDamaged: '--skip-damaged takes no value',
+  shortRows: '--short-rows takes columns, last or skip',
+  offsetColumn: '--offset-column takes a column',
   time: '--time takes columns, or none',
   start: '--start takes a time such as 2026-01-30T08:00:00',
   interval: '--interval takes a length of time such as 10ms, 0.5s or 15min, or a rate such as 50Hz',
-  timePattern: '--time-pattern takes a date, a time of day or both, made of YYYY, YY, MM, MMM, DD, HH, mm, ss, SSS, fff, AM and Z',
+  timePattern: '--time-pattern takes a date, a time of day or both, made of YYYY, YY, MM, MMM, DD, HH, mm, ss, SSS, fff, AM and Z, or unix',
   sensor: '--sensor takes columns, or none',
   value: '--value takes a column',
   split: '--split takes columns, or none',
@@ -82,6 +96,7 @@ export function parseImportOptions(options: ImportFlags): ImportOptions {
     shiftNames: options.shiftNames && Number(options.shiftNames),
     start: undefined,
     zone: options.zone === undefined ? undefined : zoneArgument(options.zone, '--zone').name,
+    shortRows: /^(last|skip)$/.test(options.shortRows?.join() ?? '') ? options.shortRows?.[0] : options.shortRows,
     time: columns(options.time),
     sensor: columns(options.sensor),
     split: columns(options.split),

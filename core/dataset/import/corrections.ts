@@ -4,7 +4,7 @@
  */
 import { say } from '../../base/sentence.ts';
 import { classOf } from './columns/cell-class.ts';
-import { layoutDecisions, layoutQuestions, nameOf } from './decisions.ts';
+import { columnId, layoutDecisions, layoutQuestions, nameOf } from './decisions.ts';
 import { withFactors } from './layout/factors.ts';
 import { columnNamed, isTotal, layoutOf, namedLayout } from './layout/layout.ts';
 import { chosenTables, tablesIn } from './layout/tables.ts';
@@ -14,23 +14,35 @@ import type { Layout, RowSource } from './plan.ts';
 import { optionNotApplicable } from './refusals.ts';
 import { type RowFunction, rewritten } from './rows/rewritten.ts';
 import { isHeader } from './rows/rows.ts';
-import { intervalOf, patternReader } from './time/patterns.ts';
+import { ShortRows } from './rows/short-rows.ts';
+import { compactTimesIn, isCompact } from './time/compact-times.ts';
+import { intervalOf, patternReader, UNIX_PATTERN } from './time/patterns.ts';
 
 const LINES_NAMED = 10;
 
 /** @throws AppError `DATASET_ANSWER_UNFIT` if a correction does not fit the file */
 export async function corrected(source: RowSource, options: ImportOptions): Promise<RowSource> {
-  const whole = await withoutDamagedLines(withTimePattern(source, options), options);
+  const whole = await withoutDamagedLines(withTimePattern(withCompactTimes(source, options), options), options);
   if (options.interval === undefined) return withFactors(whole, options);
   const untimed = { ...options, time: [] };
   const scaled = withFactors(whole, untimed);
   return withSampleTimes(await chosenTables(scaled, await tablesIn(scaled, untimed), untimed), options);
 }
 
+/** Applies the suggested pattern to times such as `2602160600`, unless the owner has said how to get the times. */
+function withCompactTimes(source: RowSource, options: ImportOptions): RowSource {
+  const isChosen = (options.timePattern ?? options.start ?? options.interval) !== undefined;
+  if (isChosen || !source.first.some(({ cells }) => cells.some(isCompact))) return source;
+  const found = compactTimesIn(layoutIn(source, options), options);
+  if (found === null) return source;
+  const asked = { ...source, questions: [...(source.questions ?? []), found.question] };
+  return withTimePattern(asked, { ...options, timePattern: found.pattern, time: [columnId(found.column)] });
+}
+
 /** The pattern applies to the column, or the pair of a date and a time of day, that it fits most often. */
 function withTimePattern(source: RowSource, options: ImportOptions): RowSource {
   const { timePattern } = options;
-  if (timePattern === undefined) return source;
+  if (timePattern === undefined || timePattern === UNIX_PATTERN) return source;
   const layout = layoutIn(source, options);
   const read = patternReader(timePattern);
   const readIn = (cells: readonly string[], columns: readonly number[]) => read(columns.map((column) => cells[column]?.trim()).join(' '));
@@ -98,15 +110,19 @@ function withSampleTimes(source: RowSource, options: ImportOptions): RowSource {
     throw optionNotApplicable(say`A sampling interval is set, but no start time.`, say`Enter the start time of the first row.`);
   const decisions = [...layoutDecisions(layout), say`The rows are taken to be ${options.interval ?? ''} apart, without gaps.`];
   const usual = layout.sample[0]?.length ?? width;
+  const shortRowsOf = () => new ShortRows(source, { layout, mark: '.', time: null, rivals: [], shortRows: options.shortRows });
+  let shortRows = shortRowsOf();
   const timed = rewritten({ ...source, last: [] }, dataLine, decisions, () => {
     let samples = 0n;
-    return (cells) => {
+    shortRows = shortRowsOf();
+    return (cells, line) => {
       // A row such as `OVER,OVER` is a sample, but a repeated header or a shorter line of text is not.
       const isText = classOf(cells[0]?.trim() ?? '') === 'text' && (cells.length < usual || isHeader(cells, layout));
       if (cells.length === 0 || isText || isRemark(cells)) return cells;
       const nanos = (samples++ * step.nanos) / step.divisor;
       const elapsed = nanos % 1000n === 0n ? String(nanos / 1000n) : `${nanos}e-3`;
-      return [...Array.from({ length: width }, (_, column) => cells[column] ?? ''), elapsed, ...cells.slice(width)];
+      const arranged = shortRows.arrange(cells, line) ?? [];
+      return [...Array.from({ length: width }, (_, column) => arranged[column] ?? ''), elapsed, ...cells.slice(width)];
     };
   });
   return {
@@ -117,7 +133,12 @@ function withSampleTimes(source: RowSource, options: ImportOptions): RowSource {
       titles,
       unusedRows: layout.unusedRows,
     },
-    questions: [...(source.questions ?? []), ...layoutQuestions(layout), ...(layout.questions ?? [])],
+    get decisions() {
+      return [...timed.decisions, ...shortRows.decisions];
+    },
+    get questions() {
+      return [...(source.questions ?? []), ...layoutQuestions(layout), ...(layout.questions ?? []), ...shortRows.questions];
+    },
     first: timed.first.filter(({ cells, line }) => line >= dataLine && cells.length > width),
     rows: (sink) => timed.rows((cells, line) => (line < dataLine || cells.length === 0 ? undefined : sink(cells, line))),
   };

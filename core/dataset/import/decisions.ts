@@ -59,15 +59,15 @@ export function layoutDecisions(layout: Layout): Sentence[] {
   return titles.length === 0 ? [header, ...others] : [header, say`Number of rows skipped above the header: ${titles.length}.`, ...others];
 }
 
-export function layoutQuestions({ isHeaderGuessed, headerLine, names, timedLine }: Layout): Question[] {
+export function layoutQuestions({ isHeaderGuessed, headerLine, names, timedLine, dataLine }: Layout): Question[] {
   if (timedLine !== undefined && !isHeaderGuessed) {
     const about = say`The rows between the header and line ${timedLine} have no time. Are they readings, or do they describe the columns?`;
-    return [ask(['untimed-rows', String(timedLine)], about, [say`readings`, say`descriptions`], [{}, { dataLine: timedLine }])];
+    return [ask(['untimed-rows', String(timedLine)], about, [say`readings`, say`descriptions`], [{ dataLine }, { dataLine: timedLine }])];
   }
   if (!isHeaderGuessed || headerLine === null) return [];
   const start = names.slice(0, 4).join(' ').trim();
   const about = say`Line ${headerLine} ("${start}") looks different from the rows below it. Is it the header or a row of data?`;
-  return [ask(['header', String(headerLine), start], about, [say`the header`, say`a row of data`], [{}, { headerLine: 0 }])];
+  return [ask(['header', String(headerLine), start], about, [say`the header`, say`a row of data`], [{ headerLine }, { headerLine: 0 }])];
 }
 
 export function rowDecisions(notes: RowNotes): Sentence[] {
@@ -78,6 +78,7 @@ export function rowDecisions(notes: RowNotes): Sentence[] {
   if (between > 0) decisions.push(say`Number of headers, subtotals and remarks skipped between the rows: ${between}.`);
   if (emptyRecords > 0) decisions.push(say`Number of rows without any value that are left out: ${emptyRecords}.`);
   if (undated > 0) decisions.push(say`Number of rows without a date: ${undated}. Each uses the date of the row above.`);
+  decisions.push(...notes.decisions);
   if (shortRows > 0) decisions.push(say`Number of rows with too few cells: ${shortRows}. They are filled with empty cells.`);
   if (firstMisdated !== null)
     decisions.push(

@@ -81,6 +81,8 @@ const chosenOptions = z.strictObject({
   shiftNames: z.int().min(-9).max(9).exactOptional(),
   /** If true, a line with too few or too many cells, an open quote or an invalid time is skipped (corrections.ts). */
   skipDamaged: z.boolean().exactOptional(),
+  /** Which columns the rows with too few cells lack: these ones, or the `last` ones. With `skip`, such rows are left out. */
+  shortRows: z.union([z.enum(['last', 'skip']), texts]).exactOptional(),
   /** How a row of factors above the data, such as `Divisors,10,10,1`, applies to the numbers. */
   factors: z.enum(['divide', 'multiply', 'ignore']).exactOptional(),
   /** If true, series are told apart and named as in Vouchsafe 0.4.0. The presets and sources of that version depend on their names. */
@@ -96,7 +98,9 @@ const chosenOptions = z.strictObject({
   start: text.refine((start) => /^\d{4}-/.test(start) && new TimeScanner().date(start, 'year-first')).exactOptional(),
   /** The time between two rows of a file without times, such as `10 ms` or `50 Hz`. The first row is at `start`. */
   interval: text.refine((interval) => intervalOf(interval) !== null).exactOptional(),
-  /** How the times are written, such as `DD.MM.YYYY HH:mm:ss.SSS` (time/patterns.ts). */
+  /** The column that gives each row's offset from UTC. */
+  offsetColumn: text.exactOptional(),
+  /** How the times are written, such as `DD.MM.YYYY HH:mm:ss.SSS` or `unix` (time/patterns.ts). */
   timePattern: z.string().max(100).refine(isTimePattern).exactOptional(),
   /** The columns that say which sensor a row belongs to. If the list is empty, the importer does not look for such columns. */
   sensor: texts.exactOptional(),

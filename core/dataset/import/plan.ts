@@ -343,6 +343,7 @@ export interface Plan {
    */
   readonly levels?: ReadonlyMap<string, Level>;
   readonly isWorkbook: boolean;
+  readonly shortRows?: ImportOptions['shortRows'];
   /** The columns that may hold durations, by column index. */
   readonly durations: ReadonlyMap<number, DurationColumn>;
   readonly zoneHint: ZoneHint | null;
@@ -356,7 +357,7 @@ export interface Plan {
   /** How the written times are corrected. Unless the owner chose that, `repairedStep` is an example of what it corrects. */
   readonly repair?: ClockRepair;
   readonly repairedStep?: TimeStep;
-  /** If set, a time outside this range of seconds counts as missing (outliers.ts). */
+  /** If set, a time outside this range of seconds counts as missing (clock-resets.ts). */
   readonly realTimes?: readonly [from: number, to: number];
   /** If set, only the rows in this range of seconds are read. They form one burst, a run of dense samples (bursts.ts). */
   readonly burst?: readonly [first: number, last: number];
@@ -381,6 +382,11 @@ export interface RowNotes {
    * Set only if the sample allowed both orders.
    */
   settledBy: string | null;
+  /** Whether any row has another time in the other order of dates. Set only if the sample allowed both orders. */
+  dependsOnOrder: boolean;
+  /** The notes and questions about rows that lack cells (short-rows.ts). */
+  readonly decisions: readonly Sentence[];
+  readonly questions: readonly Question[];
   firstMisdated: { readonly line: number; readonly text: string } | null;
   /** The first few lines with an invalid time. */
   misdatedLines: number[];

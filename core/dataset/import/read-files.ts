@@ -51,7 +51,7 @@ async function readAsOne(given: Files, chosen: ImportOptions, withScratch: WithS
   const { table: _table, ...sampled } = chosen;
   const importOptions = chosen.interval === undefined ? chosen : { ...sampled, time: scaled[0]?.source.header?.names.slice(-1) ?? [] };
   const files = withNameDates(scaled, importOptions) as typeof given;
-  if (files.length === 1) {
+  if (files.length === 1 && !importOptions.isEachFileSensor) {
     const reading = await withJoinedCounts(await readFile(files[0].source, importOptions, withScratch), withScratch);
     return withSideBySideTables(reading, importOptions, withScratch);
   }

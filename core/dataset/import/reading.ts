@@ -40,7 +40,7 @@ import {
 import { ownText } from './formats/records.ts';
 import { missingInTitles } from './layout/titles.ts';
 import { type ImportOptions, withOptions } from './options.ts';
-import type { Plan, Question, RowSource, SeriesColumns } from './plan.ts';
+import type { Plan, RowSource, SeriesColumns } from './plan.ts';
 import type { ColumnReading, ColumnRecipe, Pass, Reading, Recipe, SeriesSummary, Span } from './recipe.ts';
 import { noBurst } from './refusals.ts';
 import { codeQuestions, gapCount, gapDecisions } from './rows/gap-reports.ts';
@@ -51,6 +51,7 @@ import { repairDecisions } from './time/backward-steps.ts';
 import { burstQuestions, burstsOf } from './time/bursts.ts';
 import { timeQuestions } from './time/candidates.ts';
 import { inOneOrder } from './time/changing-order.ts';
+import { clockResetsOf } from './time/clock-resets.ts';
 import { offsetColumnQuestions } from './time/offset-column.ts';
 import { TimeReader } from './time/reader.ts';
 import { TimeSummary } from './time/summary.ts';
@@ -81,6 +82,11 @@ export async function readTable(
     plan = { ...plan, singleHours };
     pass = await readRows(source, plan, importOptions);
   }
+  const resets = await clockResetsOf(source, { plan, pass }, importOptions);
+  if (resets.realTimes !== undefined) {
+    plan = { ...plan, realTimes: resets.realTimes };
+    pass = await readRows(source, plan, importOptions);
+  }
   const toReading = async (currentPlan: Plan, currentPass: Pass): Promise<Reading> => {
     if (currentPass.times.order === 'unsorted') await withScratch((scratch) => compareUnsorted(source, currentPlan, currentPass, scratch));
     return readingOf(source, currentPlan, currentPass, importOptions);
@@ -99,8 +105,7 @@ export async function readTable(
     plan = { ...plan, burst: seconds };
     reading = await toReading(plan, await readRows(source, plan, importOptions));
   }
-  const decisions: LocalizedText[] = [];
-  const questions: Question[] = [];
+  const { decisions, questions } = resets;
   const { series, columns } = reading.recipe;
   const readWithout = async (tests: ReadonlyMap<string, NumberTest>) => {
     const keyed = series.size > 0 ? [...series] : columns.map((column) => [column.position, column] as const);
@@ -259,9 +264,11 @@ async function compareUnsorted(source: RowSource, plan: Plan, { times, series }:
 function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: ImportOptions): Reading {
   const fileContext = fileContextOf(plan, pass, importOptions);
   const { layout } = plan;
-  const { settledBy } = pass.notes;
-  const time =
-    plan.time === null || settledBy === null || pass.notes.redated > 0 ? plan.time : { ...plan.time, otherOrder: null, example: settledBy };
+  const { settledBy, dependsOnOrder, redated } = pass.notes;
+  // A date such as 04/04/2026 is the same in both orders.
+  const isSame = !dependsOnOrder && plan.time?.otherOrder && plan.time.parts[0]?.part === 'date';
+  const isSettled = redated === 0 && (settledBy !== null || isSame);
+  const time = plan.time !== null && isSettled ? { ...plan.time, otherOrder: null, example: settledBy ?? '' } : plan.time;
   const { times, offset } = pass;
   const decisions: LocalizedText[] = [
     ...source.decisions,
@@ -301,7 +308,7 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
   questions.push(...numberQuestions(plan).map((question) => aboutColumns(question, ambiguous)));
   questions.push(...textQuestions(plan, recorded, importOptions, pass), ...timeQuestions(plan, importOptions));
   questions.push(...durationQuestions(plan, recorded, importOptions));
-  questions.push(...unixTimeQuestions(plan, importOptions), ...offsetColumnQuestions(plan));
+  questions.push(...unixTimeQuestions(plan, importOptions), ...offsetColumnQuestions(plan, importOptions));
   const recipe: Recipe = {
     source,
     plan,

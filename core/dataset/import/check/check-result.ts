@@ -12,7 +12,7 @@ import { isConstant } from '../columns/summary.ts';
 import { nameOf, optionName } from '../decisions.ts';
 import { unusedHeaderQuestions } from '../layout/header-checks.ts';
 import type { ImportOptions } from '../options.ts';
-import { ask, type Plan, type Question } from '../plan.ts';
+import { ask, assume, type Plan, type Question } from '../plan.ts';
 import type { Pass, Recipe } from '../recipe.ts';
 import { backwardStepQuestions } from '../time/backward-steps.ts';
 import { missedTimeQuestions } from '../time/missed-times.ts';
@@ -25,8 +25,8 @@ export function checkResult(recipe: Recipe, pass: Pass, options: ImportOptions, 
   const { source, plan } = recipe;
   const missedTimes = missedTimeQuestions(recipe, options, decisions);
   return [
-    // The layout comes from a sample, so a later row may still fill the whole header.
-    ...(plan.layout.questions ?? []).filter(({ topic }) => topic[1] !== 'wider' || pass.notes.shortRows >= pass.rows),
+    ...(plan.layout.questions ?? []).filter(({ topic }) => topic[1] !== 'wider' || !addsOnlyTexts(pass, Number(topic[3]))),
+    ...pass.notes.questions,
     ...(plan.layout.hasNames || options.headerLine !== undefined || source.header ? [] : unusedHeaderQuestions(plan.layout)),
     ...unusedColumnQuestions(recipe, options),
     ...skippedRowQuestions(plan, options),
@@ -37,6 +37,11 @@ export function checkResult(recipe: Recipe, pass: Pass, options: ImportOptions, 
     ...backwardStepQuestions(source, plan, pass, options),
     ...missedUnitQuestions(recipe, pass, options),
   ];
+}
+
+/** Whether rows beyond the sample fill the columns from `first` on, and only with texts such as remarks. */
+function addsOnlyTexts({ notes, rows, columns }: Pass, first: number): boolean {
+  return notes.shortRows < rows && columns.slice(first).every(({ numbers }) => numbers.count === 0);
 }
 
 /** A table with one row for each sensor and time imports only one column of values. Asks if another column seems to hold readings. */
@@ -51,7 +56,14 @@ function unusedColumnQuestions({ plan, columns }: Recipe, options: ImportOptions
   if (names.length === 0) return [];
   const about = say`These columns seem to hold readings too: ${names.join(', ')}. Which columns should each sensor get?`;
   const all = { sensor: [], split: series.keys.map((column) => optionName(layout, column)) };
-  return [ask(['unused-columns', ...names], about, [say`only "${nameOf(layout, series.value)}"`, say`all columns`], [{}, all])];
+  return [
+    ask(
+      ['unused-columns', ...names],
+      about,
+      [say`only "${nameOf(layout, series.value)}"`, say`all columns`],
+      [{ value: optionName(layout, series.value) }, all],
+    ),
+  ];
 }
 
 /** Asks if the lines that were skipped as titles hold readings, as happens when a later header moves the time column. */
@@ -60,15 +72,24 @@ function skippedRowQuestions({ layout }: Plan, { headerLine, dataLine }: ImportO
   const rows = layout.titles.filter(({ cells }) => isReading(cells.map(classOf)));
   if (rows.length < 2 || (headerLine ?? dataLine) !== undefined) return [];
   const about = say`Lines ${rows[0]?.line ?? 0} to ${rows.at(-1)?.line ?? 0} seem to hold readings, but stand above the table. How should they be read?`;
-  return [ask(['skipped-rows'], about, [say`skip these lines`, say`all tables, joined by their times`], [{}, { table: 'all' }])];
+  return [
+    ask(
+      ['skipped-rows'],
+      about,
+      [say`skip these lines`, say`all tables, joined by their times`],
+      [{ dataLine: layout.dataLine }, { table: 'all' }],
+    ),
+  ];
 }
 
 /** Asks about rows without a time that are too short, such as remarks, or whose time is written in an unknown way. */
-function untimedRowQuestions({ time }: Plan, { rows, times, notes }: Pass, options: ImportOptions): Question[] {
+function untimedRowQuestions({ time, layout }: Plan, { rows, times, notes }: Pass, options: ImportOptions): Question[] {
   const count = Math.min(rows - times.count, notes.misdated - notes.redated + notes.shortRows);
-  if (time === null || count < REPEATS_MIN || options.skipDamaged || options.time !== undefined) return [];
+  if (time === null || count < REPEATS_MIN || options.skipDamaged || options.time !== options.decided?.time) return [];
   const about = say`Number of rows without a valid time: ${count}. If their times are only written differently, enter the pattern, such as YYYY-MM-DD HH:mm:ss:SSS. How should these rows be read?`;
-  return [ask(['invalid-times'], about, [say`keep them without a time`, say`skip these lines`], [{}, { skipDamaged: true }])];
+  const answers = [{ time: time.parts.map(({ column }) => optionName(layout, column)) }, { skipDamaged: true }];
+  const areRemarks = notes.misdated - notes.redated <= notes.shortRows && !/\d\D\d/.test(notes.firstMisdated?.text ?? '');
+  return [(areRemarks ? assume : ask)(['invalid-times'], about, [say`keep them without a time`, say`skip these lines`], answers)];
 }
 
 /** Asks if a series has the same time again and again, and a column tells those rows apart. Without such a column, a note is enough. */
@@ -92,7 +113,10 @@ function repeatedTimeQuestions({ source, plan, series, columns }: Recipe, pass: 
   const about = say`"${example.name}" has the same time again and again (rows that repeat a time: ${example.repeats}). The rows may belong to several sensors, or their times may be too coarse. How should they be read?`;
   const choices = splits.map((more) => say`split them by "${more.map((column) => nameOf(plan.layout, column)).join(', ')}"`);
   const answers = splits.map((more) => ({ split: [...more, ...keys].map((column) => optionName(plan.layout, column)) }));
-  return [ask(['repeated-times'], about, [say`keep all values in one series`, ...choices], [{}, ...answers])];
+  // A table with one row for each sensor and time imports no other columns, so nothing would tell the mixed sensors apart.
+  const isLost = plan.series !== null && plan.series.values === undefined;
+  const kept: ImportOptions = plan.series === null ? { split: [] } : { overlap: 'keep' };
+  return [(isLost ? ask : assume)(['repeated-times'], about, [say`keep all values in one series`, ...choices], [kept, ...answers])];
 }
 
 /** Returns the columns, or else the pairs of columns, that tell most rows of the sample with the same sensor and time apart. */

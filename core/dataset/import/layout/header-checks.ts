@@ -6,7 +6,7 @@ import { say, verbatim } from '../../../base/sentence.ts';
 import { type Decimal, parseDecimal } from '../../decimal.ts';
 import { type CellClass, classOf, timeName } from '../columns/cell-class.ts';
 import type { ImportOptions } from '../options.ts';
-import { ask, type Layout, type Question, type Row } from '../plan.ts';
+import { ask, assume, type Layout, type Question, type Row } from '../plan.ts';
 import type { Topic } from '../topics.ts';
 import { propertyLabel, unitsLabel } from './property-rows.ts';
 
@@ -83,7 +83,9 @@ export function unusedHeaderQuestions({ unusedRows, width }: Layout): Question[]
   const choices = rows.map(({ line, cells }) => say`line ${line} ("${cells.slice(0, CELLS_SHOWN).join(' ')}")`);
   const answers = rows.map(({ line }) => ({ headerLine: line }));
   const about = say`The columns have no names. Does a line above them give the names?`;
-  return rows.length === 0 ? [] : [ask(['unused-header'], about, [say`number the columns`, ...choices], [{}, ...answers])];
+  return rows.length === 0
+    ? []
+    : [assume(['unused-header'], about, [say`number the columns`, ...choices], [{ headerLine: 0 }, ...answers])];
 }
 
 /**
@@ -113,5 +115,8 @@ export function widthQuestions({ sample, hasNames }: Layout, written: readonly s
   const topic: Topic = differs ? ['header-width', names > cells ? 'wider' : 'narrower', String(names), String(cells)] : ['shifted-names'];
   const about = say`The header has ${own - Number(hasLabel)} names, but the rows have ${filled} values. Which name belongs to which value?`;
   const choices = [describe(assumed, 0), ...shifts.map((shift) => describe(written, shift)), say`number the columns`];
-  return [ask(topic, about, choices, [{}, ...shifts.map((shiftNames) => ({ shiftNames })), { headerLine: 0 }])];
+  const isShift = assumed.slice(guess).join() === written.join();
+  return [
+    ask(topic, about, choices, [isShift ? { shiftNames: guess } : {}, ...shifts.map((shiftNames) => ({ shiftNames })), { headerLine: 0 }]),
+  ];
 }

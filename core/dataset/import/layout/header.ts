@@ -14,6 +14,8 @@ import { namesLabel, propertyLabel, unitsLabel } from './property-rows.ts';
 import { recorderHeader } from './recorder-header.ts';
 
 const HEADER_ROWS_MAX = 10;
+/** Words that say how a value was made, and do not name a sensor. */
+const qualifier = /^(raw|roh|clean(ed)?|filtered|measured|actual|ist|pv|mean|avg|average|median|sum|first|last|inst|smp)$/i;
 const endsWithMark = (above: readonly Row[]) => /^[^\w,]*(?:begin|start)?[ _]?dat(?:a|en)[^\w,]*$/i.test(above.at(-1)?.cells.join() ?? '');
 
 export interface Header {
@@ -46,7 +48,8 @@ function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Ro
   };
   const score = ({ cells, line }: Row) =>
     new Set(cells.filter((cell, column) => cell !== '' && classes[column] !== 'empty')).size -
-    (cells.some((cell) => /^-?\d/.test(cell)) ? 0.25 : 0) +
+    (cells.some((cell) => /^-?\d/.test(cell)) ? 0.25 : 0) -
+    (cells.length > 1 && cells.slice(1).every((cell) => qualifier.test(cell)) ? 0.4 : 0) +
     // Prefer a row that names the time column.
     // If the data has only elapsed times, a line such as `Time, 09:00:00` gets no bonus, because it gives the start time of the recording.
     (timeName.test(cells[Math.max(0, time)] ?? '') && (time >= 0 || cells.every((cell) => classOf(cell) !== 'time')) ? 0.5 : 0) +
@@ -139,8 +142,9 @@ export function headerOf(above: readonly Row[], classes: readonly CellClass[], u
     );
   };
   const chosen = userChoice === undefined ? namesRow(candidates.filter(mayBeHeader), classes) : userChoice;
-  const ofRecorder = userChoice === undefined && !endsWithMark(above) ? recorderHeader(above, classes, chosen) : null;
-  if (ofRecorder !== null) return { ...ofRecorder, groups: null };
+  const isDetected = userChoice === undefined && !endsWithMark(above);
+  const ofLevels = isDetected ? (levelsHeader(above, classes) ?? recorderHeader(above, classes, chosen)) : null;
+  if (ofLevels !== null) return { ...ofLevels, groups: null };
   if (chosen === null) return { names: null, units: null, groups: null };
   const isSetting = (row: Row) => row.line < chosen.line && isUnitSetting(row, chosen, classes);
   const unitRows = candidates.filter((row) => row !== chosen && row.line > chosen.line - 2 && isUnitRow(row, classes) && !isSetting(row));
@@ -154,6 +158,25 @@ export function headerOf(above: readonly Row[], classes: readonly CellClass[], u
   const groups =
     candidates.findLast((row) => row.line < chosen.line && isGroups(row) && row.cells.some((cell) => unitInName(cell) !== null)) ?? null;
   return { names: chosen, units, groups };
+}
+
+/**
+ * Reads a header of pandas, which has a row for each level of names, and the name of the time column alone below them.
+ * If several levels tell all columns apart, a name is put together from them. Returns null for any other header.
+ */
+function levelsHeader(above: readonly Row[], classes: readonly CellClass[]): Omit<Header, 'groups'> | null {
+  const [time = '', ...others] = above.at(-1)?.cells ?? [];
+  if (classes[0] !== 'time' || others.length !== classes.length - 1 || others.some(Boolean)) return null;
+  const block = above.slice(above.findLastIndex(({ cells }) => cells.length !== classes.length) + 1, -1);
+  const isLevel = ({ cells: [label = '', ...names] }: Row) =>
+    !propertyLabel.test(label) &&
+    !/^(ch|channels?|kanal)\W*$/i.test(label) &&
+    new Set(names.filter((name) => classOf(name) === 'text')).size === others.length;
+  const levels = block.filter((row) => isLevel(row) && !isUnitRow(row, classes));
+  if (levels[0] === undefined || levels.length < 2) return null;
+  const names = others.map((_, index) => levels.map(({ cells }) => cells[index + 1] as string));
+  const cells = names.map((parts) => parts.filter((part) => !qualifier.test(part)).join(' ') || parts.join(' '));
+  return { names: levels[0], units: block.find((row) => isUnitRow(row, classes)) ?? null, cells: [time, ...cells] };
 }
 
 /** Whether a row is a setting such as `Pressure unit,bar` or `CH2,Oil,bar`, whose unit stands above a column only by chance. */

@@ -8,7 +8,7 @@ import { timeName } from '../columns/cell-class.ts';
 import { layoutDecisions } from '../decisions.ts';
 import type { RowSink } from '../formats/records.ts';
 import type { ImportOptions } from '../options.ts';
-import { ask, type Plan, type RowSource, type TimePlan } from '../plan.ts';
+import { ask, assume, type Plan, type RowSource, type TimePlan } from '../plan.ts';
 import { noTable } from '../refusals.ts';
 import { timeNamePenalty, timeTitle } from '../time/candidates.ts';
 import { zonesIn } from '../time/zone-hints.ts';
@@ -85,7 +85,7 @@ export async function timesDiffer(source: RowSource, { plan, pieces }: Sides): P
 
 /** Joins the tables by their times, selects one of them, or leaves the lines as they are. @throws AppError `DATASET_ANSWER_UNFIT` */
 export function sideBySideRows(source: RowSource, { plan, pieces, isSure }: Sides, importOptions: ImportOptions): RowSource {
-  const choice = importOptions.sideBySide ?? (isSure && importOptions.time === undefined ? 'all' : 'none');
+  const choice = importOptions.sideBySide ?? (isSure && importOptions.time === importOptions.decided?.time ? 'all' : 'none');
   const choices = [
     say`keep each value at the time of its own table`,
     say`use one time for the whole line`,
@@ -93,7 +93,7 @@ export function sideBySideRows(source: RowSource, { plan, pieces, isSure }: Side
   ];
   const about = say`The file seems to hold tables side by side, each with its own times. How should they be read?`;
   const answers = (['all', 'none', ...pieces.map((_, index) => index + 1)] as const).map((sideBySide) => ({ sideBySide }));
-  const question = ask(['side-by-side'], about, choices, answers, choice === 'all' ? 0 : 1);
+  const question = choice === 'all' ? assume(['side-by-side'], about, choices, answers) : ask(['side-by-side'], about, choices, answers, 1);
   const sourceWithQuestion = {
     ...source,
     questions: [...(source.questions ?? []), ...(importOptions.sideBySide === undefined ? [question] : [])],

@@ -1,13 +1,14 @@
 /**
  * Decides what to import from a file that has several tables below each other.
  * The user can choose one table by its number, join all tables by time (`all`), or read all rows as one table (`none`).
- * Without a choice, we suggest one and ask. This file also limits an import to a range of cells.
+ * Without a choice, we suggest one, and ask if it could mix sensors or lose readings.
+ * This file also limits an import to a range of cells.
  */
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { classOf } from '../columns/cell-class.ts';
 import type { RowSink } from '../formats/records.ts';
 import type { ImportOptions } from '../options.ts';
-import { ask, type Row, type RowSource } from '../plan.ts';
+import { ask, assume, type Row, type RowSource } from '../plan.ts';
 import { noTable, notJoinable } from '../refusals.ts';
 import { withTitleDates } from '../time/title-dates.ts';
 import { SAMPLE_ROWS } from './layout.ts';
@@ -43,7 +44,8 @@ export async function chosenTables(source: RowSource, tables: readonly FoundTabl
   const joins = [...(pieces === null ? [] : (['all'] as const)), ...(isAlike ? (['none'] as const) : [])];
   const choices = [...new Set([...joins, ...listed.map((_, index) => index + 1), choice])];
   const answers = choices.map((each) => ({ table: each }));
-  const question = ask(['table'], say`Which table holds the data?`, choices.map(describeChoice), answers, choices.indexOf(choice));
+  const about = say`Which table holds the data?`;
+  const question = (isSafe(choice, tables) ? assume : ask)(['table'], about, choices.map(describeChoice), answers, choices.indexOf(choice));
   const withDecision = (decision: LocalizedText): RowSource => ({
     ...source,
     tables: listed,
@@ -90,6 +92,13 @@ function suggestion(
   if (tableOfHeaderLine === 0 && canJoin) return 'all';
   const most = Math.max(...tables.map(({ rows }) => rows));
   return tableOfHeaderLine || tables.findIndex(({ rows }) => rows === most) + 1;
+}
+
+/** Whether a choice keeps every reading in a series of its own. Other titles may name other machines, and a table without times is a summary. */
+function isSafe(choice: NonNullable<ImportOptions['table']>, tables: readonly FoundTable[]): boolean {
+  if (choice === 'all') return true;
+  if (choice === 'none') return tables.slice(1).every(({ titles }) => titles.every((title) => tables[0]?.titles.includes(title)));
+  return tables.every(({ firstRow }, index) => firstRow.some((cell) => classOf(cell) === 'time') === (index + 1 === choice));
 }
 
 /** Limits the source to the chosen range, if there is one. */

@@ -12,6 +12,7 @@ import type { Plan, Question, Row, RowSource, TimePlan } from '../plan.ts';
 import { codeQuestions, gapDecisions } from '../rows/gap-reports.ts';
 import { Gaps } from '../rows/gaps.ts';
 import { isHeader } from '../rows/rows.ts';
+import { ShortRows } from '../rows/short-rows.ts';
 import { isElapsed } from '../time/columns.ts';
 import { TimeReader } from '../time/reader.ts';
 import { isoTime } from '../time/times.ts';
@@ -58,19 +59,24 @@ export function unfoldedRows(source: RowSource, pieces: readonly Piece[], import
     );
   }
   let skipped = 0;
+  let shortRows: readonly ShortRows[] = [];
   let gaps: readonly Gaps[] = [];
   const tallies = () => gaps.flatMap((each) => each.tallies);
   let levels: Promise<readonly Gaps['levels'][]> | undefined;
   const unfolder = (sink: RowSink, known: readonly Gaps['levels'][] = []): RowSink => {
     gaps = pieces.map((piece, index) => gapsOf(piece, known[index]));
+    // Tables side by side share their lines, which get shorter as tables end.
+    shortRows = pieces[1]?.top === model.top ? [] : pieces.map(({ plan }) => new ShortRows(source, plan));
     const writers = pieces.map((piece) => writerOf(piece, isAsWritten, sink));
     let next = 0;
     skipped = 0;
     return (cells, line) => {
       while (line > (pieces[next]?.bottom ?? line)) next++;
       if (next > 0 && line < (pieces[next]?.top ?? 0) && cells.some((cell) => cell.trim() !== '')) skipped++;
-      for (let index = next; line >= (pieces[index]?.top ?? line + 1); index++)
-        if (!writers[index]?.((gaps[index] as Gaps).apply(cells), line)) skipped++;
+      for (let index = next; line >= (pieces[index]?.top ?? line + 1); index++) {
+        const arranged = shortRows[index] === undefined || isTotal(cells) ? cells : shortRows[index]?.arrange(cells, line);
+        if (arranged && !writers[index]?.((gaps[index] as Gaps).apply(arranged), line)) skipped++;
+      }
     };
   };
   const first: Row[] = [];
@@ -80,11 +86,11 @@ export function unfoldedRows(source: RowSource, pieces: readonly Piece[], import
     ...source,
     isUnfolded: true,
     get questions() {
-      return [...questions, ...codeQuestions(model.plan, tallies())];
+      return [...questions, ...shortRows.flatMap((each) => each.questions).slice(0, 1), ...codeQuestions(model.plan, tallies())];
     },
     get decisions() {
       const between = skipped === 0 ? [] : [say`Number of headers, subtotals and remarks skipped between the rows: ${skipped}.`];
-      return [...decisions, ...between, ...gapDecisions(model.plan, tallies())];
+      return [...decisions, ...between, ...shortRows.flatMap((each) => each.decisions), ...gapDecisions(model.plan, tallies())];
     },
     header: { names: [...names, 'sensor', 'value', 'unit'], units: [...units, null, null, null], titles: model.plan.layout.titles },
     first,

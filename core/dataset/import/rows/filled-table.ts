@@ -5,6 +5,7 @@
 
 import { BLOCK_ROWS, COLUMNS_MAX, ROWS_MAX } from '../../table/constants.ts';
 import type { Cells } from '../../table/exported.ts';
+import { UNKNOWN_ZONE } from '../../table/exported.ts';
 import type { ColumnOutliers } from '../../table/outliers.ts';
 import { type Column, EMPTY, type Table } from '../../table/table.ts';
 import { ColumnCells, TimeCells } from '../columns/cells.ts';
@@ -150,6 +151,8 @@ function addOutlier(outliers: Map<number, ColumnOutliers>, position: number, row
 
 async function eachRowInOrder(recipe: Recipe, scratch: Scratch, visit: RowSorter['add'], visitBlock?: BlockVisitor): Promise<void> {
   const sorter = recipe.times.isInOrder ? null : new RowSorter(scratch);
+  // Without a zone, only the order of the rows tells the repeated hour apart. A file with the newest row first has summer time last.
+  if (sorter !== null) sorter.reversesTies = recipe.zone === UNKNOWN_ZONE && recipe.times.stepsBack > recipe.times.reversals.count;
   const visitRow: RowVisitor = (cells, _line, time) => (sorter === null ? visit(cells, time) : sorter.add(cells, time));
   await eachRow(recipe.source, recipe.plan, visitRow, sorter === null ? visitBlock : undefined);
   await sorter?.drain(visit);

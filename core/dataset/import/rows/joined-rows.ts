@@ -16,7 +16,7 @@ import { layoutDecisions, layoutQuestions, nameOf, rowDecisions } from '../decis
 import { legendOf } from '../layout/layout.ts';
 import { zoneInTitles } from '../layout/titles.ts';
 import { asWritten, type ImportOptions } from '../options.ts';
-import type { NamedSource, Plan, RowSource } from '../plan.ts';
+import type { NamedSource, Plan, Question, RowSource } from '../plan.ts';
 import { inFile, otherColumn, otherUnit, otherZone, tooManyGaps } from '../refusals.ts';
 import { isElapsed } from '../time/columns.ts';
 import { TimeReader } from '../time/reader.ts';
@@ -86,7 +86,7 @@ export function joinedRows(
     .map((part, index) => ({ part, fileIndex: index, begin: earliestTime(part) }))
     .toSorted((left, right) => left.begin - right.begin);
   const decisions = [
-    say`The ${files.length} files are combined in the order of their times.`,
+    ...(files.length > 1 ? [say`The ${files.length} files are combined in the order of their times.`] : []),
     ...(sharesTime ? [say`The time columns of the files have different names. They are joined as "${timeName}".`] : []),
     ...lackingDecisions(parts, names),
     // Files without a header need no report here. Later, `readTable` reports the missing header once for all files.
@@ -94,12 +94,17 @@ export function joinedRows(
   ];
   /** The reports on each file's skipped rows. A file's entry is added after the file has been read. */
   const leftOut = new Map<Part, readonly Sentence[]>();
+  const aboutRows = new Map<Part, readonly Question[]>();
   const joined = ordered.map(({ part, fileIndex }, index): JoinedFile => {
     const { name, source, plan, places } = part;
     const arrange = withMark(part, mark, arrangerOf(part, sharesTime));
     const rows: RowSource['rows'] = async (sink) => {
       const notes = await withFileNameInErrors(name, () => eachRow(source, plan, (cells, line) => sink(arrange(cells), line)));
       const skipped = rowDecisions({ ...notes, shortRows: 0, firstMisdated: null, hasSpans: false });
+      aboutRows.set(
+        part,
+        notes.questions.map((question) => ({ ...question, about: say`${name}: ${question.about}` })),
+      );
       leftOut.set(
         part,
         skipped.map((decision) => say`${name}: ${decision}`),
@@ -118,9 +123,10 @@ export function joinedRows(
     ...firstFile.source,
     get questions() {
       const allQuestions = parts
-        .flatMap(({ source, plan }) => [...(source.questions ?? []), ...(plan.layout.questions ?? [])])
+        .flatMap(({ source, plan }) => [...(source.questions ?? []), ...(plan.layout.questions ?? []), ...layoutQuestions(plan.layout)])
+        .concat(...aboutRows.values())
         .toReversed();
-      return [...new Map(allQuestions.map((question) => [question.topic.join(), question])).values(), ...layoutQuestions(layout)];
+      return [...new Map(allQuestions.map((question) => [question.topic.join(), question])).values()];
     },
     get decisions() {
       const own = new Map(parts.flatMap(({ source }) => source.decisions).map((decision) => [english(decision), decision]));

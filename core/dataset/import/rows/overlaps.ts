@@ -10,7 +10,7 @@ import { isValueName, labelIn, SERIES_MAX } from '../columns/series.ts';
 import { isNamedAsRevision, subjectOf, withoutEnding } from '../formats/file-names.ts';
 import { ownText } from '../formats/records.ts';
 import { type ImportOptions, overlaps } from '../options.ts';
-import { ask, type Plan, type Question, type RowSource } from '../plan.ts';
+import { ask, assume, type Plan, type Question, type RowSource } from '../plan.ts';
 import type { Recipe } from '../recipe.ts';
 import { tooManyCorrections } from '../refusals.ts';
 import { secondsOf } from '../time/times.ts';
@@ -52,7 +52,8 @@ export async function withOverlaps(
     [...(values.get(left) ?? [])].some((column) => values.get(right)?.has(column));
   const pair = overlapIn(survey.spans.values(), haveCommonQuantity);
   // If the options say that each file is one sensor, that also applies to files that happen not to overlap.
-  const areSensors = options.overlap === 'sensors' && new Set(source.files.map(({ name }) => subjectOf(name))).size > 1;
+  const subjects = new Set(source.files.map(({ name }) => subjectOf(name)));
+  const areSensors = options.isEachFileSensor || (options.overlap === 'sensors' && subjects.size > 1);
   if (areSensors) return changed(source, asSensors(survey, haveCommonQuantity), () => [asSensorsDecision]);
   if (pair === undefined)
     return overlapIn(survey.spans.values(), () => true) === undefined ? null : changed(source, { keys: [] }, () => []);
@@ -159,7 +160,10 @@ function questionOf(pair: Pair, suggested: (typeof overlaps)[number]): Question 
   const about = say`${earlier.name} and ${later.name} cover the same time. Do such files hold other sensors, or a correction?`;
   const choices = overlaps.map((choice) => choiceTexts[choice]);
   const answers = overlaps.map((overlap) => ({ overlap }));
-  return ask(['overlap', suggested], about, choices, answers, overlaps.indexOf(suggested));
+  // A correction discards values, and keeping all rows could mix two sensors unless the names differ only in their dates.
+  const isSameSensor = earlier.name !== later.name && subjectOf(earlier.name) === subjectOf(later.name);
+  const isSafe = suggested === 'sensors' || (suggested === 'keep' && isSameSensor);
+  return (isSafe ? assume : ask)(['overlap', suggested], about, choices, answers, overlaps.indexOf(suggested));
 }
 
 /** Adds a column that names the sensor of each file. */

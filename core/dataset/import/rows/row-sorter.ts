@@ -1,6 +1,6 @@
 /**
  * Sorts rows by time in bounded memory, with an external merge sort.
- * Rows with equal times keep their order, and rows without a time come last.
+ * Rows with equal times keep their order unless `reversesTies` is set, and rows without a time come last.
  */
 import { utf8 } from '../../../base/bytes.ts';
 import type { Moment } from '../time/times.ts';
@@ -25,6 +25,8 @@ export class RowSorter {
   readonly #runs: Run[] = [];
   #rows: TimedRow[] = [];
   #length = 0;
+  /** Set it before the first `add`. */
+  reversesTies = false;
 
   constructor(scratch: Scratch, runLength = RUN_LENGTH) {
     this.#scratch = scratch;
@@ -52,9 +54,10 @@ export class RowSorter {
 
   #storeRun(): void {
     const run = new Run(this.#scratch);
+    if (this.reversesTies) this.#rows.reverse();
     for (const row of this.#rows.sort(byTime)) run.add(row);
     run.flush();
-    this.#runs.push(run);
+    this.#runs.splice(this.reversesTies ? 0 : this.#runs.length, 0, run);
     this.#rows = [];
     this.#length = 0;
   }

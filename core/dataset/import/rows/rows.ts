@@ -22,11 +22,12 @@ import { createClockRepairer, fractionIn } from '../time/clock-repair.ts';
 import { datesBeside, findOtherTimeColumns, inZone, timePlanOf } from '../time/columns.ts';
 import { withOffsetColumn } from '../time/offset-column.ts';
 import { TimeReader } from '../time/reader.ts';
-import type { DateOrder } from '../time/times.ts';
+import { type DateOrder, secondsOf } from '../time/times.ts';
 import { ZoneClock } from '../time/zone-clock.ts';
 import { meaningsIn, zoneHintOf } from '../time/zone-hints.ts';
 import { Zone } from '../time/zones.ts';
 import { Gaps } from './gaps.ts';
+import { ShortRows } from './short-rows.ts';
 
 /** Receives each data row and its time. The time is null if the row has none. */
 export type RowVisitor = (cells: readonly string[], line: number, time: TimeReader | null) => void;
@@ -46,6 +47,9 @@ const noNotes = {
   misdated: 0,
   redated: 0,
   settledBy: null,
+  dependsOnOrder: false,
+  decisions: [],
+  questions: [],
   firstMisdated: null,
   hasSpans: false,
 };
@@ -54,14 +58,14 @@ const noNotes = {
 export function planOf(source: RowSource, given: ImportOptions): Plan {
   // If the rows were made by joining several tables (`unfoldedRows`), ignore the time options, because the joining has already applied
   // them.
-  const { time: _, start: __, ...others } = given;
+  const { time: _, start: __, offsetColumn: ___, ...others } = given;
   const importOptions: ImportOptions = source.isUnfolded ? others : given;
   const found =
     source.header === undefined ? layoutOf(source, importOptions) : namedLayout(source.header, [...source.first, ...source.last]);
   const layout = withMatches(found, importOptions);
   const marks = marksOf(notationsOf(layout.sample), source, importOptions.decimalMark);
   const { mark } = marks;
-  const { dateOrder } = importOptions;
+  const { dateOrder, offsetColumn, shortRows } = importOptions;
   const main = timePlanOf(layout, mark, source.delimiter, importOptions);
   const zoneHint = importOptions.zone === undefined && zoneInTitles(layout) !== null ? null : zoneHintOf(layout, main);
   const named = importOptions.zone === undefined ? zoneInTitles(layout) : Zone.named(importOptions.zone);
@@ -70,7 +74,8 @@ export function planOf(source: RowSource, given: ImportOptions): Plan {
   const zone = named ?? (assumed === null ? null : Zone.named(assumed));
   const ordered = (each: TimePlan) => inZone({ ...each, meanings, ...(dateOrder && { order: dateOrder, otherOrder: null }) }, zone);
   const isZoneKnown = named !== null || (zoneHint?.zones.length === 1 && !zoneHint.isPartial);
-  const time = main && (isZoneKnown ? ordered(main) : withOffsetColumn(layout, ordered(main), mark));
+  const time =
+    main && (isZoneKnown && offsetColumn === undefined ? ordered(main) : withOffsetColumn(layout, ordered(main), mark, offsetColumn));
   const dates = importOptions.time?.length === 0 ? [] : datesBeside(layout, time, mark, source.delimiter).map(ordered);
   const isWorkbook = source.sheets !== undefined;
   const plan = {
@@ -82,6 +87,7 @@ export function planOf(source: RowSource, given: ImportOptions): Plan {
       time === null || source.isUnfolded
         ? []
         : findOtherTimeColumns(layout, [time, ...dates], mark, source.delimiter, importOptions).map(ordered),
+    shortRows,
     isWorkbook,
     durations: durationsOf(layout, time, mark, isWorkbook, importOptions),
     zoneHint: time?.offsetColumn === undefined ? zoneHint : null,
@@ -136,15 +142,17 @@ export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVis
   };
   const otherReader = time === null ? null : new TimeReader({ ...time, order: otherOrderOf(time) }, mark);
   const repair = plan.repair && createClockRepairer(plan.repair);
+  const shortRows = new ShortRows(source, plan);
   let rows = 0;
   let absentCells = 0;
   const held: Row[] = [];
   let isOrderAmbiguous = time !== null && time.otherOrder !== null;
   const emit = (cells: readonly string[], line: number, hasTime: boolean): void => {
     rows++;
-    if (isOrderAmbiguous && hasTime && otherReader?.read(cells) === 'other') {
-      isOrderAmbiguous = false;
-      notes.settledBy = (cells[time?.parts[0]?.column ?? 0] ?? '').trim();
+    if (isOrderAmbiguous && hasTime) {
+      isOrderAmbiguous = otherReader?.read(cells) !== 'other';
+      if (!isOrderAmbiguous) notes.settledBy = (cells[time?.parts[0]?.column ?? 0] ?? '').trim();
+      notes.dependsOnOrder ||= otherReader?.seconds !== reader?.seconds;
     }
     if (repair !== undefined && hasTime && reader !== null) {
       const offset = (reader.offset ?? 0) * 60;
@@ -153,9 +161,25 @@ export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVis
       reader.seconds = repair(reader.seconds + offset, series === null ? '' : labelIn(cells, series)) - offset;
     }
     if (hasTime && reader !== null && reader.offset === null && clock !== null)
-      reader.settle(clock.offsetOf(reader.seconds, series === null ? '' : labelIn(cells, series)));
+      reader.settle(clock.offsetOf(secondsOf(reader), series === null ? '' : labelIn(cells, series)));
     const isReal = realTimes === undefined || (reader !== null && reader.seconds > realTimes[0] && reader.seconds < realTimes[1]);
     visit(cells, line, hasTime && isReal ? reader : null);
+  };
+  const timeColumn = time?.parts[0]?.column ?? 0;
+  const addOddRow = (cells: readonly string[], line: number): void => {
+    if (cells.length < layout.width) {
+      notes.shortRows++;
+      absentCells += layout.width - cells.length;
+      requireFilled(layout.width, absentCells);
+    }
+    const found = reader?.read(cells);
+    if (found === 'other') {
+      notes.misdated++;
+      if (otherReader?.read(cells) === 'time') notes.redated++;
+      notes.firstMisdated ??= { line, text: (cells[timeColumn] ?? '').trim() };
+      if (notes.misdatedLines.length < MISDATED_LINES_MAX) notes.misdatedLines.push(line);
+    }
+    emit(cells, line, found === 'time');
   };
   const flushHeldRows = (): void => {
     const released = held.splice(0);
@@ -171,23 +195,11 @@ export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVis
         notes.between++;
         continue;
       }
-      const timeColumn = time?.parts[0]?.column ?? 0;
       if (time !== null && layout.names[timeColumn] !== '' && (cells[timeColumn] ?? '').trim() === layout.names[timeColumn])
         throw secondTable(line);
       requireWidth(cells, line, layout.width, source.delimiter);
-      if (cells.length < layout.width) {
-        notes.shortRows++;
-        absentCells += layout.width - cells.length;
-        requireFilled(layout.width, absentCells);
-      }
-      const found = reader?.read(cells);
-      if (found === 'other') {
-        notes.misdated++;
-        if (otherReader?.read(cells) === 'time') notes.redated++;
-        notes.firstMisdated ??= { line, text: (cells[timeColumn] ?? '').trim() };
-        if (notes.misdatedLines.length < MISDATED_LINES_MAX) notes.misdatedLines.push(line);
-      }
-      emit(cells, line, found === 'time');
+      const arranged = shortRows.arrange(cells, line);
+      if (arranged !== null) addOddRow(arranged, line);
     }
   };
   const isSum = sumTest(plan);
@@ -213,17 +225,23 @@ export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVis
       reader.seconds = times[3 * row] as number;
       reader.nanos = times[3 * row + 1] as number;
       reader.offset = Number.isNaN(times[3 * row + 2]) ? null : (times[3 * row + 2] as number);
-      if (reader.offset === null && clock !== null) reader.settle(clock.offsetOf(reader.seconds, ''));
+      if (reader.offset === null && clock !== null) reader.settle(clock.offsetOf(secondsOf(reader), ''));
       return reader;
     });
     return true;
   };
   const format = visitBlock && blockFormatOf(plan, source.delimiter);
   await eachFilledRow(source, plan, notes, addRow, format && { format, take });
-  const footers = held.splice(footersStart(held, plan, reader, rows === 0 || notes.shortRows > 0 || plan.rivals.length > 0));
+  const isRagged = rows === 0 || notes.shortRows > 0 || plan.rivals.length > 0;
+  const doubtful = held.filter(({ cells }) => shortRows.isDoubtful(cells) && (reader === null || reader.read(cells) === 'time'));
+  // If only the last line is short, the file was cut off there.
+  const isCutOff = doubtful[0] === held.at(-1) && shortRows.skipped === 0 && typeof plan.shortRows !== 'object';
+  const cutOff = isCutOff ? held.splice(-1) : [];
+  const lastDoubtful = reader === null ? -1 : held.findLastIndex((row) => doubtful.includes(row));
+  const footers = [...held.splice(Math.max(lastDoubtful + 1, footersStart(held, plan, reader, isRagged))), ...cutOff];
   flushHeldRows();
   if (rows === 0) throw noRows();
-  return { ...notes, footers, hasSpans: reader?.hasSpans ?? false };
+  return { ...notes, footers, decisions: shortRows.decisions, questions: shortRows.questions, hasSpans: reader?.hasSpans ?? false };
 }
 
 /** Returns undefined if the table must be read row by row, because its plan needs more than each cell by itself and the row's time. */

@@ -1,11 +1,11 @@
 /**
  * Checks whether the times of an imported file step backwards in a regular pattern. Sorting such rows would hide that their times are wrong.
  * The size of the steps suggests a correction (clock-repair.ts), and another pass over the file shows whether it puts the rows in order.
- * The owner is always asked. A file without such steps needs no further pass.
+ * The owner is asked unless the corrected times are steady. A file without such steps needs no further pass.
  */
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import type { ImportOptions } from '../options.ts';
-import { ask, type Plan, type Question, type RowSource } from '../plan.ts';
+import { ask, assume, type Plan, type Question, type RowSource } from '../plan.ts';
 import type { Checked, Job, Pass } from '../recipe.ts';
 import type { JoinedSource } from '../rows/joined-rows.ts';
 import type { Topic } from '../topics.ts';
@@ -28,7 +28,7 @@ const repairs: Readonly<Record<Kind, { readonly explains: (hours: number) => boo
 };
 
 /** Returns the times of each sensor, because a file may list one sensor after another. */
-function timelines({ series, times }: Pass): readonly TimeSummary[] {
+export function timelines({ series, times }: Pass): readonly TimeSummary[] {
   return series.size > 0 ? [...series.values()].map((sensor) => sensor.times) : [times];
 }
 
@@ -103,6 +103,12 @@ function isRegular(steps: readonly TimeStep[]): boolean {
   return isWithinPeriod && Math.abs(period) <= 7 * 24 * HOUR && alike.length >= 0.9 * steps.length;
 }
 
+/** Whether the times cover at least this many days, in order and without a hole. */
+function isSteady({ earliest, latest, count, gap, repeated, reversals }: TimeSummary, days: number): boolean {
+  const span = (latest?.seconds ?? 0) - (earliest?.seconds ?? 0);
+  return reversals.count + repeated === 0 && span >= days * 24 * HOUR && gap * (count - 1) <= 1.5 * span;
+}
+
 export function repairDecisions({ repair }: Plan): LocalizedText[] {
   return repair === undefined ? [] : [say`The times are corrected for this reason: ${repairs[repair.kind].description}.`];
 }
@@ -129,5 +135,8 @@ export function backwardStepQuestions(source: RowSource, plan: Plan, pass: Pass,
   // If no correction fits, the only other way is to distrust the times.
   if (kinds.length === 0)
     return [ask(topic, about, [...choices, say`without times, in the order of the file`], [...answers, { time: [] }])];
-  return [ask(topic, about, choices, answers, plan.repair ? 0 : -1)];
+  if (plan.repair === undefined) return [ask(topic, about, choices, answers, -1)];
+  // The other corrections can also turn two recordings of the same day into one.
+  const days = plan.repair.kind === 'midnight-ends-day' ? 0 : 2;
+  return [(timelines(pass).every((times) => isSteady(times, days)) ? assume : ask)(topic, about, choices, answers)];
 }

@@ -5,7 +5,7 @@
 import { say, verbatim } from '../../../base/sentence.ts';
 import { columnId, nameOf } from '../decisions.ts';
 import type { ImportOptions } from '../options.ts';
-import { ask, type Plan, type Question, type TimePlan } from '../plan.ts';
+import { ask, assume, type Plan, type Question, type TimePlan } from '../plan.ts';
 import { TimeReader } from './reader.ts';
 
 /** Patterns for the names of columns that say when the file was made, when a value peaked, or which period was queried. */
@@ -15,6 +15,7 @@ const peakTimeName =
 /** These columns say when a database handled the row. They are the time of the row only if no other column varies. */
 const databaseTimeName =
   /creat|updat|modif|import|insert|receiv|upload|process|ingest|sync|publish|calibrat|install|erstellt|geändert|更新/i;
+const endName = /(?<![a-z])(end|ende|stop|until|bis)(?![a-z])|end(time|date|zeit)/i;
 const plainTime = /^(date.?)?time.?(stamp)?$|^zeit(stempel|punkt)?$/i;
 
 /** Returns 0 for a name that may be the time of a measurement. A higher number makes that less likely. */
@@ -64,7 +65,9 @@ export function timeQuestions(plan: Plan, importOptions: ImportOptions): Questio
   });
   const about = say`Which column says when the values of a row were measured?`;
   const answers = times.map(({ parts }) => ({ time: parts.map(({ column }) => columnId(column)) }));
-  return [ask(['time-column'], about, [...choices, say`no column`], [...answers, { time: [] }])];
+  const isSecondary = (title: string) => timeNamePenalty(title) > 0 || endName.test(title);
+  const isSure = times.every((each) => isSecondary(timeTitle(plan, each)) === (each !== time));
+  return [(isSure ? assume : ask)(['time-column'], about, [...choices, say`no column`], [...answers, { time: [] }])];
 }
 
 /** Returns whether a column only repeats the time of the row: in another zone or notation, as its date, or as the end of its interval. */

@@ -1,14 +1,14 @@
 /**
  * Finds the places at which day and month change places in the files, as they do when the region of a computer is changed.
  * There, the dates jump by weeks or become invalid, although the other order would continue them.
- * The dates are then rewritten in the order of the last rows, and the owner is asked.
+ * The dates are then rewritten in the order of the last rows. The owner is asked unless they then continue without a jump.
  * After a year of four digits, `month-first` is the order of ISO 8601, and the dates are always rewritten in that order.
  */
 import { DAY_SECONDS } from '../../../base/durations.ts';
 import { say } from '../../../base/sentence.ts';
 import { ownText } from '../formats/records.ts';
 import type { ImportOptions } from '../options.ts';
-import { ask, type Row, type RowSource } from '../plan.ts';
+import { ask, assume, type Row, type RowSource } from '../plan.ts';
 import type { Checked } from '../recipe.ts';
 import type { JoinedSource } from '../rows/joined-rows.ts';
 import { swapDayAndMonth } from './clock-repair.ts';
@@ -77,7 +77,9 @@ export async function inOneOrder(source: RowSource, { plan, pass }: Checked, opt
   const change = say`Day and month seem to change places in line ${line} ("${text}").`;
   const choices = [say`so that the dates continue`, say`in one order throughout`];
   const answers = [{ clock: 'changing-order' }, { clock: 'as-written' }] as const;
-  const question = ask(['changing-order'], say`${change} How should the dates be read?`, choices, answers);
+  const days = byFile.flat().map((run, index) => run.days[found[index] as Order]);
+  const isSteady = days.length > 2 && days.every((day, index) => Math.abs(day - (days[index - 1] ?? day)) <= PAUSE_DAYS);
+  const question = (isSteady ? assume : ask)(['changing-order'], say`${change} How should the dates be read?`, choices, answers);
   const swap = (cells: readonly string[]) => cells.with(column, swapIn(cells[column] as string));
   // The sample only serves the detection, so it is enough that its dates are valid.
   const needsSwap = (date = '') => Number.isNaN(dayIn(date, dateOrder)) && !Number.isNaN(dayIn(date, otherThan(dateOrder)));

@@ -1,7 +1,7 @@
 /**
  * Detects whether the dates in an imported file start with the day, the month or the year.
  * Each order is tried on a sample of the rows, and the order that parses the most dates wins.
- * If several orders are equally good, the size of the steps between dates and the file's regional style decide.
+ * If several orders are equally good, a column with the same time as a number, the steps between dates or the regional style decide.
  */
 
 import { DAY_MS } from '../../../base/durations.ts';
@@ -41,6 +41,13 @@ export function orderOf(
   const [best, second] = open as [(typeof orders)[number], ...typeof orders];
   if (second === undefined || !best.isOrdered) return { order: best.order, otherOrder: null, example: best.settling };
   const example = dates[0] as string;
+  // Another column may repeat the time as a Unix time or an Excel date, which Siemens WinCC multiplies by a million.
+  const numbers = cells.map(([cell = '']) => Number(cell.replace(',', '.')));
+  const days = numbers.flatMap((number) => [number - 25_569, number / 1e6 - 25_569, number / 86_400, number / DAY_MS]);
+  const confirmed = open.filter(
+    ({ order }) => scanner.date(example, order) && days.some((day) => day > 0 && Math.abs(day - scanner.days - 0.5) < 1),
+  );
+  if (confirmed[0] !== undefined && confirmed.length === 1) return { order: confirmed[0].order, otherOrder: null, example };
   // Dates with dots, such as 01.02.2024, never start with the month.
   if (/^\D*\d+\./.test(example) && open.some(({ order }) => order === 'day-first'))
     return { order: 'day-first', otherOrder: best.order === 'year-first' ? best.order : null, example };

@@ -76,7 +76,8 @@ async function laterRows(source: RowSource, plan: Plan): Promise<readonly Row[]>
  */
 export function missedTimeQuestions({ plan, source }: Recipe, importOptions: ImportOptions, notes: LocalizedText[]): Question[] {
   const { layout, time, mark } = plan;
-  if (importOptions.time !== undefined || (time !== null && !lacksClock(plan, time))) return [];
+  const isChosen = importOptions.time !== undefined && importOptions.time !== importOptions.decided?.time;
+  if (isChosen || (time !== null && !lacksClock(plan, time))) return [];
   const optionFor = (columns: readonly number[]) => ({ time: columns.map((column) => optionName(layout, column)) });
   const own = time?.parts.map(({ column }) => column) ?? [];
   const planWith = (...columns: number[]): TimePlan | null => {
@@ -87,13 +88,13 @@ export function missedTimeQuestions({ plan, source }: Recipe, importOptions: Imp
       throw error;
     }
   };
-  // The assumed "no" sets no option. The app saves assumed answers for later files, which would then not get their times.
+  // An assumed "no" sets no option, because a preset would keep it, and later files would not get their times.
   const offer = (topic: Topic, about: LocalizedText, columns: readonly number[]) => [
     (topic[2] === 'timeless' ? assume : ask)(
       topic,
       about,
       [time === null ? say`no, the rows have no time` : say`no, use only the date`, say`yes`],
-      [{}, optionFor(columns)],
+      [topic[2] === 'timeless' ? {} : optionFor(own), optionFor(columns)],
     ),
   ];
   const candidates = likeliestColumns(plan, (column) => looksLikeTimes(plan, column));

@@ -1,12 +1,14 @@
 /**
- * Finds a column that gives each row's UTC offset, such as `UTC Offset (minutes)`. The owner is always asked about it, because the times
+ * Finds a column that gives each row's UTC offset, such as `UTC Offset (minutes)`. The owner is asked about it, because the times
  * beside it may already be in UTC, and because some programs write the offset with the opposite sign. The column itself stays data.
  */
 import { say } from '../../../base/sentence.ts';
 import type { DecimalMark } from '../../decimal.ts';
 import { isMissingMark } from '../columns/cell-class.ts';
-import { nameOf } from '../decisions.ts';
-import { ask, type Layout, type Plan, type Question, type TimePlan } from '../plan.ts';
+import { nameOf, optionName } from '../decisions.ts';
+import { columnNamed } from '../layout/layout.ts';
+import type { ImportOptions } from '../options.ts';
+import { ask, assume, type Layout, type Plan, type Question, type TimePlan } from '../plan.ts';
 import { isElapsed } from './columns.ts';
 import { offsetInCell } from './offsets.ts';
 import { TimeReader } from './reader.ts';
@@ -20,7 +22,8 @@ function offsetCells({ sample }: Layout, column: number): string[] {
 }
 
 /** Adds the column of offsets to a plan whose times have no zone of their own. */
-export function withOffsetColumn(layout: Layout, time: TimePlan, mark: DecimalMark): TimePlan {
+export function withOffsetColumn(layout: Layout, time: TimePlan, mark: DecimalMark, chosen?: string): TimePlan {
+  if (chosen !== undefined) return { ...time, offsetColumn: columnNamed(layout, chosen) };
   const offsetColumn = layout.names.findIndex((name, column) => {
     // `Tz` is a torque, whereas a zone is written `tz` or `TZ`.
     const isNamed = offsetName.test(name.replace(/\bTz\b(?! ?offset)/, ''));
@@ -34,14 +37,16 @@ export function withOffsetColumn(layout: Layout, time: TimePlan, mark: DecimalMa
   return layout.sample.some((cells) => reader.read(cells) === 'time' && reader.offset === null) ? { ...time, offsetColumn } : time;
 }
 
-export function offsetColumnQuestions({ layout, time }: Plan): Question[] {
-  if (time?.offsetColumn === undefined) return [];
+export function offsetColumnQuestions({ layout, time }: Plan, options: ImportOptions): Question[] {
+  if (time?.offsetColumn === undefined || options.offsetColumn !== undefined) return [];
   const name = nameOf(layout, time.offsetColumn);
   const [first = 0, ...later] = offsetCells(layout, time.offsetColumn).map((cell) => offsetInCell(cell) ?? 0);
   const opposite = first !== 0 && first <= 12 * 60 && later.length === 0 ? [isoOffset(-first)] : [];
   const suggested = say`local time with the offset of each row, such as ${first === 0 ? 'UTC' : `UTC${isoOffset(first)}`}`;
   const about = say`The column "${name}" seems to hold offsets from UTC. In which zone are the times?`;
   const choices = [suggested, ...['', ...opposite].map((offset) => say`${`UTC${offset}`} all year`)];
-  // The first answer sets no zone, because a saved zone would be wrong for the files of another season.
-  return [ask(['offset-column', name], about, choices, [{}, ...['UTC', ...opposite].map((zone) => ({ zone }))])];
+  const answers = [{ offsetColumn: optionName(layout, time.offsetColumn) }, ...['UTC', ...opposite].map((zone) => ({ zone }))];
+  const isLocal = time.parts.some(({ column }) => /lo[ck]al|ortszeit/i.test(layout.names[column] ?? '')) && /utc|gmt/i.test(name);
+  const isSure = (isLocal && !/bias/i.test(name)) || (first === 0 && later.length === 0);
+  return [(isSure ? assume : ask)(['offset-column', name], about, choices, answers)];
 }

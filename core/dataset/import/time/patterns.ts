@@ -19,12 +19,16 @@ const token = new RegExp(`${Object.keys(fields).join('|')}| +|.`, 'gs');
 const nanosIn: Readonly<Record<string, number>> = { ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9, min: 6e10, h: 36e11, d: 864e11 };
 const hertzIn: Readonly<Record<string, number>> = { Hz: 1, kHz: 1e3, MHz: 1e6 };
 
+/** Stands in place of a pattern for numbers that are Unix times, although they could be dates without separators. */
+export const UNIX_PATTERN = 'unix';
+
 function tokensOf(pattern: string): readonly string[] {
   return pattern.replace(/yy|dd|hh/g, (field) => field.toUpperCase()).match(token) ?? [];
 }
 
 /** Whether a pattern has a whole date, a time of day or both, and no field twice. */
 export function isTimePattern(pattern: string): boolean {
+  if (pattern === UNIX_PATTERN) return true;
   const parts = tokensOf(pattern).flatMap((each) => /<(\w+)>/.exec(fields[each] ?? '')?.[1] ?? []);
   const order = ['year', 'month', 'day', 'hour', 'minute', 'second', 'milliseconds', 'fraction'];
   const letters = order.flatMap((part) => parts.filter((each) => each === part).map(() => part[0])).join('');

@@ -6,7 +6,7 @@ import { say } from '../../../base/sentence.ts';
 import { classOf, isMissingMark } from '../columns/cell-class.ts';
 import { nameOf, optionName } from '../decisions.ts';
 import type { ImportOptions } from '../options.ts';
-import { ask, type Layout, type Plan, type Question } from '../plan.ts';
+import { ask, type Layout, type Plan, type Question, type TimePlan } from '../plan.ts';
 import { isoTime } from './times.ts';
 
 interface UnixColumn {
@@ -17,7 +17,8 @@ interface UnixColumn {
 }
 
 const EARLIEST = Date.UTC(2005, 0) / 1000;
-const LATEST = Date.UTC(2040, 0) / 1000;
+/** Times from here on count as the future. The import does not use the clock, so a file is read in the same way on every day. */
+export const FUTURE = Date.UTC(2036, 0) / 1000;
 const counterName =
   /seri[ae]|count|total|meter|energ|z(?:ä|ae)hler|compteur|contador|number|nummer|order|auftrag|batch|code|byte|octet|puls|cycle|freq|volum|(?:run|up|operating).?time|elapsed|(?:lauf|betriebs)zeit|(?<![a-z])(?:id|no|nr|s\/?n|seq|lot|part|[km]?wh|hz)(?![a-z])/i;
 const timeUnit = /^(?:[mnuµ]?s(?:ec(?:ond)?s?)?|d|days?|utc|unix.*|posix)?$/i;
@@ -50,7 +51,7 @@ export function orderedNumbers({ sample }: Layout, column: number): number[] {
 }
 
 export function isPlausibleTime(seconds: number): boolean {
-  return seconds >= EARLIEST && seconds < LATEST;
+  return seconds >= EARLIEST && seconds < FUTURE;
 }
 
 function examineColumn(layout: Layout, column: number): UnixColumn | null {
@@ -66,12 +67,23 @@ function examineColumn(layout: Layout, column: number): UnixColumn | null {
   return isUsual && sizes.filter(isNear).length >= 0.75 * sizes.length ? { column, decimals, firstSeconds: times[0] as number } : null;
 }
 
+/** Returns a column that is read as Excel dates, although it may count seconds, such as 28800 for 08:00 under the name `Time`. */
+function doubtfulDays(layout: Layout, { parts: [first, second] }: TimePlan): Omit<UnixColumn, 'decimals'> | undefined {
+  if (first?.part !== 'days since 1900' || second !== undefined) return undefined;
+  const { column } = first;
+  const days = layout.sample.map((cells) => Number(plainDays(cells[column] ?? ''))).filter(Boolean);
+  const firstSeconds = Math.round(((days[0] ?? 0) - 25_569) * 86_400);
+  const isDate = /dat[eu]|day|fecha|дата|日/i.test(layout.names[column] ?? '');
+  return isDate || (isPlausibleTime(firstSeconds) && !days.every(Number.isInteger)) ? undefined : { column, firstSeconds };
+}
+
 export function unixTimeQuestions({ layout, time }: Plan, options: ImportOptions): Question[] {
-  const found = options.time === undefined && time?.isGuessed ? findUnixColumn(layout) : undefined;
+  if (time === null || options.time !== undefined) return [];
+  const found = time.isGuessed ? findUnixColumn(layout) : doubtfulDays(layout, time);
   if (found === undefined) return [];
   const name = nameOf(layout, found.column);
-  const first = isoTime({ seconds: Math.floor(found.firstSeconds), nanos: 0 }, 0);
-  const about = say`The numbers in "${name}" look like Unix times, beginning at ${first}. Do they give the time of a row?`;
+  const first = isoTime({ seconds: Math.floor(found.firstSeconds), nanos: 0 }, time.isGuessed ? 0 : null);
+  const about = say`The numbers in "${name}" look like times, beginning at ${first}. Do they give the time of a row?`;
   const answers = [{ time: [optionName(layout, found.column)] }, { time: [] }];
   return [ask(['unix-time', name], about, [say`yes`, say`no, the rows have no time`], answers)];
 }
