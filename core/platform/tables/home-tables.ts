@@ -17,7 +17,7 @@ import { createKeyedQueue } from '../../base/task-queue.ts';
 import type { FileLabel } from '../../crypto/file-stream.ts';
 import type { FieldHash } from '../../dataset/field.ts';
 import { type BeyondTable, beyondTable, readingKey } from '../../dataset/import/beyond-table.ts';
-import { choosableOf, isAmong, namesForLater } from '../../dataset/import/columns/renaming.ts';
+import { choosableOf, doubtsAbout, isAmong, namesForLater } from '../../dataset/import/columns/renaming.ts';
 import { type Consent, requireSettled } from '../../dataset/import/doubts.ts';
 import { type ImportOptions, withExpectedUnits } from '../../dataset/import/options.ts';
 import { optionsForPreset } from '../../dataset/import/preset-options.ts';
@@ -199,9 +199,10 @@ export class HomeTables extends HomeFolders {
     );
     isInspected = true;
     reportHalf(0, 1);
-    requireSettled(reading, consent);
-    const found = choosableOf(reading.recipe);
     const chosen = picked ?? indexesOfColumns(reading, names);
+    const doubts = doubtsAbout(reading, chosen);
+    requireSettled(doubts, consent);
+    const found = choosableOf(reading.recipe);
     if (chosen?.some((index) => found[index] === undefined)) throw fileChanged();
     const columnSelection = chosen === undefined ? {} : { columns: new Set(chosen) };
     const original = originalOf(files);
@@ -215,9 +216,10 @@ export class HomeTables extends HomeFolders {
     };
     const document = await writeTableFolder(folder, fill, keepsFile ? named : null, signal);
     await confirmUnitsIn(folder);
-    const { header, decisions, losses } = reading;
+    const { header, decisions } = reading;
+    const { losses } = doubts;
     // The table's mark takes the place of the question about the zone.
-    const questions = reading.questions.filter(({ topic }) => topic[0] !== 'zone');
+    const questions = doubts.questions.filter(({ topic }) => topic[0] !== 'zone');
     const pickedIds = found.filter((_, index) => picked?.includes(index) !== false).map(({ id }) => id);
     const hasSeries = reading.recipe.series.size > 0;
     const report = {
