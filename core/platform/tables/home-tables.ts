@@ -275,7 +275,7 @@ export class HomeTables extends HomeFolders {
   async prepareZone(datasetId: Hex, choice: ZoneChoice, { signal }: TransferOptions): Promise<ZonedTable> {
     const { writeZoned } = await import('./table-zone.ts');
     const folder = this.ownFiles(datasetId);
-    return writeZoned(folder, { ...folder, path: datasetPaths.draft(this.home, datasetId) }, choice, [notationName], signal);
+    return writeZoned(folder, { ...folder, path: datasetPaths.draft(this.home, datasetId) }, choice, signal);
   }
 
   finishZone(datasetId: Hex): Promise<void> {

@@ -5,7 +5,7 @@ import { Zone } from '../../dataset/import/time/zones.ts';
 import { type Period, planCut } from '../../dataset/table/cut-plan.ts';
 import { convertToZone, planZone } from '../../dataset/table/zoned.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
-import { fileIn, type KeyedFolder, readNote, writeNote } from './keyed-folder.ts';
+import { fileIn, type KeyedFolder } from './keyed-folder.ts';
 import { withTable, writeTableFolder } from './table-folder.ts';
 import { misreadUnitsIn, saveMisreadUnits } from './unit-check.ts';
 
@@ -21,16 +21,10 @@ export interface ZonedTable {
 }
 
 /**
- * Of the folder's notes, the copy gets only the check of its units and `keptNotes`, because the others depend on the times.
+ * Of the folder's notes, the copy gets only the check of its units, because the others depend on the times.
  * @throws AppError `DATASET_HOUR_UNCLEAR`, `DATASET_ZONE_NOT_SET`
  */
-export async function writeZoned(
-  source: KeyedFolder,
-  target: KeyedFolder,
-  choice: ZoneChoice,
-  keptNotes: readonly string[],
-  signal?: AbortSignal,
-): Promise<ZonedTable> {
+export async function writeZoned(source: KeyedFolder, target: KeyedFolder, choice: ZoneChoice, signal?: AbortSignal): Promise<ZonedTable> {
   const zone = Zone.named(choice.zone);
   assert(zone !== null, 'the caller has checked the zone');
   const { skipped } = await withTable(
@@ -44,9 +38,5 @@ export async function writeZoned(
     signal,
   );
   await saveMisreadUnits(target, await misreadUnitsIn(source));
-  for (const name of keptNotes) {
-    const text = readNote(source, name);
-    if (text !== undefined) await writeNote(target, name, text);
-  }
   return { skipped, period: (await withTable(target, (table) => planCut(table, {}), signal)).period };
 }
