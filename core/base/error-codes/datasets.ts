@@ -17,7 +17,8 @@ export const datasetCodes = {
   DATASET_NOTHING_ADDED: 'The dataset already has all readings of the file that you want to add.',
   DATASET_HOUR_UNCLEAR: 'The dataset has the hour that repeats when summer time ends only once. Say which of the two is meant.',
   DATASET_ZONE_NOT_SET: 'The stored times cannot be converted to this time zone, for example because two hours are mixed.',
-  DATASET_ZONE_UNKNOWN: 'The time zone of the dataset is unknown, so it cannot leave the home.',
+  DATASET_ZONE_UNKNOWN:
+    'The time zone of the dataset is unknown, so it cannot leave the home. An update also fails with it if only the dataset or only the new file has a zone.',
   DATASET_NOT_READY: 'The dataset is not fully recorded yet, or this home lacks its data or its key.',
   DATASET_NOT_SOUND: 'The encrypted file does not match the dataset.',
   DATASET_NOT_TEXT: 'The file has a format or a text encoding that Vouchsafe cannot read.',

@@ -12,8 +12,9 @@ import { withMember } from '../homes/unlock.ts';
 import { id32 } from '../input/arguments.ts';
 import { suspensionLines } from '../listings/listing-text.ts';
 import { looksStandalone } from '../member/standalone-home.ts';
-import { command } from '../output/command-hints.ts';
+import { command, publishCommand, zoneUnknownLine } from '../output/command-hints.ts';
 import { addResult, formatMs, print, printFields, printMessage, warn, warnUnlessJson } from '../output/output.ts';
+import { settleZone } from './dataset-zone.ts';
 import { buildImportRequest, type ImportCommandOptions, withImportFiles } from './import-actions.ts';
 import { readingLines } from './import-flags.ts';
 import { withAnswers } from './import-questions.ts';
@@ -26,7 +27,7 @@ interface UpdateOptions extends Omit<ImportCommandOptions, 'pseudonym'> {
 
 export async function update(mode: UpdateMode, text: string, paths: readonly string[], options: UpdateOptions): Promise<void> {
   const { home, dryRun, acceptChanges, newSettings } = options;
-  const { made, changes, report, exclusiveSale, listings, shares } = await withMember(options, async (call) => {
+  const { made, isZoneUnknown, changes, report, exclusiveSale, listings, shares } = await withMember(options, async (call) => {
     const { datasetId, settings, refusals } = await call('dataset.importSettings', { datasetId: id32(text, 'dataset') });
     if (refusals[mode] !== null) throw errorOf(refusals[mode]);
     if (settings === null) printMessage('This dataset has no stored import settings. If its import needed options, give them again.');
@@ -41,27 +42,30 @@ export async function update(mode: UpdateMode, text: string, paths: readonly str
         const proposal = await call('dataset.proposeUpdate', { ...choices, datasetId }, caller);
         if (proposal.mode !== mode) printMessage(`For these files, Vouchsafe proposes dataset ${proposal.mode}.`);
       }
-      if (dryRun) return { made: undefined, listings: [], shares: [], ...(await call('dataset.previewUpdate', request, caller)) };
+      if (dryRun) {
+        const { isZoneUnknown } = await call('dataset.get', { datasetId });
+        return { made: undefined, isZoneUnknown, listings: [], shares: [], ...(await call('dataset.previewUpdate', request, caller)) };
+      }
       const importVersion = () => withAnswers({ ...importing, ...request }, (answered) => call('dataset.import', answered, caller));
       const dataset = await importVersion().catch(async (error: unknown) => {
         // If the dataset's zone is unknown, --zone applies to its stored times too.
-        const { zone, repeatedHour } = answers;
-        if (!isAppError(error, 'DATASET_ZONE_UNKNOWN') || zone === undefined) throw error;
-        const { notes } = await call('dataset.setZone', { datasetId, zone, ...(repeatedHour && { repeatedHour }) }, caller);
-        printMessage(...notes.map(english));
+        if (!isAppError(error, 'DATASET_ZONE_UNKNOWN') || options.zone === undefined) throw error;
+        await settleZone(call, datasetId, options);
         return importVersion();
       });
       const listings = looksStandalone(home) ? [] : (await call('listing.mine', {})).items;
       const shares = await call('share.list', {});
-      return { made: dataset, listings, shares, changes: dataset.changes as Changes, report: dataset.report, exclusiveSale: undefined };
+      return { ...dataset, made: dataset, listings, shares, changes: dataset.changes as Changes, exclusiveSale: undefined };
     });
   });
 
   const version = made?.versions.at(-1)?.number ?? null;
   const withdrawnOffers = made?.withdrawnOffers ?? [];
-  addResult(`dataset ${mode}`, { datasetId: made?.datasetId ?? null, version, rows: changes.after.rows, changes, report, withdrawnOffers });
+  const result = { datasetId: made?.datasetId ?? null, version, rows: changes.after.rows, isZoneUnknown };
+  addResult(`dataset ${mode}`, { ...result, changes, report, withdrawnOffers });
   if (made !== undefined) print(`dataset ${made.datasetId}`);
-  printChanges(changes);
+  printChanges(changes, (ms) => (isZoneUnknown ? formatMs(ms).replace(' UTC', '') : formatMs(ms)));
+  if (isZoneUnknown) print(zoneUnknownLine);
   printMessage(...readingLines(report));
   if (changes.addedColumns.length > 0) printMessage('If a new column was only renamed, match it with --match NEW=OLD.');
   if (mode === 'replace' && changes.readings.removed > 0)
@@ -86,11 +90,11 @@ export async function update(mode: UpdateMode, text: string, paths: readonly str
       `The share ${shareId}${partner && ` with ${partner}`} is suspended, because you have corrected its readings before they were delivered.`,
       `Share the new version instead, and end this share with: ${command(`share end ${shareId}`, home)}`,
     );
-  print(`Publish it with: ${command(`dataset publish ${made.datasetId}`, home)}`);
+  print(`Publish it with: ${publishCommand(made, home)}`);
 }
 
-function printChanges({ before, after, readings, addedColumns, removedColumns, units }: Changes): void {
-  const periodOf = ({ period }: Changes['before']) => (period ? `${formatMs(period.firstMs)} to ${formatMs(period.lastMs)}` : 'none');
+function printChanges({ before, after, readings, addedColumns, removedColumns, units }: Changes, timeOf: (ms: number) => string): void {
+  const periodOf = ({ period }: Changes['before']) => (period ? `${timeOf(period.firstMs)} to ${timeOf(period.lastMs)}` : 'none');
   const unitOf = (unit: string) => (unit === '' ? 'no unit' : unitForPeople(unit));
   printFields({
     rows: `${after.rows}, before ${before.rows}`,

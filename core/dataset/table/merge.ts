@@ -304,7 +304,7 @@ function otherKind(title: string, kind: Column['kind']): AppError {
   return new AppError('DATASET_COLUMNS_DIFFER', sentences, { data: { title, kind } });
 }
 
-function otherUnit(title: string, stored: string, added: string): AppError {
+export function otherUnit(title: string, stored: string, added: string): AppError {
   const inFile = added === '' ? say`no unit` : unitForPeople(added);
   return new AppError('DATASET_COLUMNS_DIFFER', {
     what: say`The column "${title}" has the unit ${unitForPeople(stored)} in the dataset, but the new file gives ${inFile}.`,

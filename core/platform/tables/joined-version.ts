@@ -12,9 +12,11 @@ import { type ImportOptions, overlaps } from '../../dataset/import/options.ts';
 import { ask, type Question } from '../../dataset/import/plan.ts';
 import { type Period, planCut, titleList } from '../../dataset/table/cut-plan.ts';
 import { isZoneUnknown } from '../../dataset/table/exported.ts';
-import { columnsDiffer, type InputTable, type Merged, mergeTables } from '../../dataset/table/merge.ts';
+import { columnsDiffer, type InputTable, type Merged, mergeTables, otherUnit } from '../../dataset/table/merge.ts';
 import type { ColumnOutliers } from '../../dataset/table/outliers.ts';
 import type { Column } from '../../dataset/table/table.ts';
+import { isSameUnit, readUnit } from '../../dataset/units/spelling.ts';
+import { unitInName } from '../../dataset/units/titles.ts';
 import type { TransferOptions } from '../rules/messages/service-ports.ts';
 import { writing } from '../system/atomic-file.ts';
 import type { HomeTables, ImportChoices, ImportedTable, ImportReport } from './home-tables.ts';
@@ -49,8 +51,12 @@ interface Join {
  * Works like `importTable`. The report's questions and losses include those of the join, which the caller must settle.
  * The version has an original only if the earlier one has it too.
  */
-export function importJoined(join: Join, options: TransferOptions): Promise<ImportedTable> {
+export async function importJoined(join: Join, options: TransferOptions): Promise<ImportedTable> {
   const { tables, source, datasetId, earlier, choices } = join;
+  for (const headings of Object.entries(choices.answers?.matches ?? {})) {
+    const [unit, earlierUnit] = headings.map((heading) => readUnit(unitInName(heading) ?? '', heading).recorded);
+    if (unit && earlierUnit && !isSameUnit(unit, earlierUnit)) throw otherUnit(headings[1], earlierUnit, unit);
+  }
   const scratch = `${tables.ownFolder(datasetId)}.inputs`;
   return withTable(
     join.stored,

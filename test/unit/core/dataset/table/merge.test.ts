@@ -1,5 +1,5 @@
 /** Tests the merge of a stored table with an added one, on tables in memory. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { numberCells, timeCells } from '../../../../../core/dataset/table/cells.ts';
 import { BLOCK_ROWS } from '../../../../../core/dataset/table/constants.ts';
