@@ -1,7 +1,7 @@
 /**
  * Reads LabVIEW measurement files, which consist of segments.
- * Each segment's header gives the start time, the units and the sampling interval.
- * If a row has no time, the time is computed from the sampling interval.
+ * Each segment's header gives the start time, the unit and the sampling interval of each channel.
+ * If a row has no time, the time is computed from the sampling interval. If the channels' times differ, each value becomes its own row.
  */
 import { say } from '../../../base/sentence.ts';
 import type { DecimalMark } from '../../decimal.ts';
@@ -9,6 +9,7 @@ import { unitInCell, unitInName } from '../../units/titles.ts';
 import { startOf } from '../layout/titles.ts';
 import type { Row, RowSource } from '../plan.ts';
 import { noRows, secondTable } from '../refusals.ts';
+import { convertedLines } from './converted-lines.ts';
 import type { RowSink } from './records.ts';
 
 /**
@@ -16,8 +17,18 @@ import type { RowSink } from './records.ts';
  * Otherwise X0 is measured from the start of the measurement.
  */
 const RELATIVE_MAX = 1e9;
-const entryNames = new Set(['Date', 'Time', 'X0', 'Delta_X', 'X_Dimension', 'Y_Unit_Label', 'X_Value']);
+const entryNames = new Set(['Date', 'Time', 'X0', 'Delta_X', 'X_Dimension', 'Y_Unit_Label', 'X_Value', 'X_Columns', 'Samples']);
 type Entries = ReadonlyMap<string, Row>;
+
+/** The times of a column in one segment, in seconds. `shift` makes them relative to the first segment. */
+interface Clock {
+  readonly x0: number;
+  readonly step: number;
+  readonly shift: number;
+}
+
+/** Receives a row, and the time of each of its cells. `isShared` is false if the header gives the channels different times. */
+type TimedSink = (cells: readonly string[], line: number, timeOf: (column: number) => string, isShared: boolean) => void;
 
 /** Returns the file's delimiter, or undefined if the text is not a LabVIEW file. */
 export function labviewDelimiter(beginning: string): string | undefined {
@@ -30,8 +41,10 @@ export function labviewDelimiter(beginning: string): string | undefined {
  */
 export function labviewRows(source: RowSource): RowSource {
   const mark = source.first.some(({ cells }) => cells.some((cell) => /^-?\d+,\d+(E[-+]\d+)?$/.test(cell))) ? ',' : '.';
-  const first: Row[] = [];
-  const sample = new Segments(mark, (cells, line) => first.push({ cells, line }));
+  let hasOwnTimes = false;
+  const sample = new Segments(mark, (_cells, _line, _timeOf, isShared) => {
+    hasOwnTimes ||= !isShared;
+  });
   for (const { cells, line } of source.first) sample.add(cells, line);
   const { entries } = sample;
   const names = entries?.get('X_Value')?.cells;
@@ -40,29 +53,31 @@ export function labviewRows(source: RowSource): RowSource {
     name === 'X_Value' ? null : (unitInCell(entries.get('Y_Unit_Label')?.cells[column] ?? '') ?? unitInName(name)),
   );
   const isTimed = /^(time|zeit|temps|$)/i.test(entries.get('X_Dimension')?.cells[1] ?? '');
-  return {
-    ...source,
-    decimals: { mark, open: null },
-    decisions: [
-      ...source.decisions,
-      say`The file is a LabVIEW measurement. The start time, the sampling interval and the units come from its header.`,
-    ],
-    header: { names, units, titles: isTimed ? startRows(entries) : [] },
-    first,
-    last: [],
-    rows: (sink) => {
-      const segments = new Segments(mark, sink);
-      return source.rows((cells, line) => segments.add(cells, line));
-    },
+  const isUnfolded = isTimed && hasOwnTimes;
+  const convert = (sink: RowSink): RowSink => {
+    const segments = new Segments(mark, (cells, line, timeOf, isShared) => {
+      if (isUnfolded) {
+        for (const [column, name] of names.entries())
+          if (name !== 'X_Value' && cells[column]) sink([timeOf(column), name, cells[column], units[column] ?? ''], line);
+        return;
+      }
+      if (isTimed && !isShared) throw secondTable(line);
+      const timed = cells.map((cell, column) => (names[column] === 'X_Value' && (column === 0 || cell) ? timeOf(column) : cell));
+      // The last column is for comments. Most rows omit that cell, so add an empty cell.
+      sink(cells.length === names.length - 1 ? [...timed, ''] : timed, line);
+    });
+    return (cells, line) => segments.add(cells, line);
   };
+  const columns = isUnfolded ? { names: ['X_Value', 'sensor', 'value', 'unit'], units: [null, null, null, null] } : { names, units };
+  const note = say`The file is a LabVIEW measurement. The start time, the sampling interval and the units come from its header.`;
+  const rows = convertedLines(source, convert, { ...columns, titles: isTimed ? startRows(entries, 1) : [] }, note);
+  return { ...rows, delimiter: source.delimiter, decimals: { mark, open: null }, ...(isUnfolded && { isUnfolded: true }) };
 }
 
-/**
- * Returns the header rows `Date` and `Time`, which say when the segment starts.
- * These rows have one value for each measurement channel. Only the first channel's value is kept.
- */
-function startRows(entries: Entries): readonly Row[] {
-  return ['Date', 'Time'].flatMap((name) => entries.get(name) ?? []).map(({ cells, line }) => ({ cells: cells.slice(0, 2), line }));
+/** Returns the header rows `Date` and `Time`, which say when a channel starts in a segment. */
+function startRows(entries: Entries, column: number): readonly Row[] {
+  const rows = ['Date', 'Time'].flatMap((name) => entries.get(name) ?? []);
+  return rows.map(({ cells, line }) => ({ cells: [cells[0] ?? '', cells[column] || (cells[1] ?? '')], line }));
 }
 
 function toNumber(text = ''): number {
@@ -74,40 +89,60 @@ class Segments {
   entries: Entries | null = null;
   readonly #latest = new Map<string, Row>();
   readonly #mark: DecimalMark;
-  readonly #sink: RowSink;
-  #segment: { readonly width: number; readonly x0: number; readonly step: number; readonly shift: number; rows: number } | null = null;
+  readonly #sink: TimedSink;
+  #segment: { readonly names: readonly string[]; readonly clocks: readonly Clock[]; readonly counts: number[] } | null = null;
 
-  constructor(mark: DecimalMark, sink: RowSink) {
+  constructor(mark: DecimalMark, sink: TimedSink) {
     this.#mark = mark;
     this.#sink = sink;
   }
 
   add(cells: readonly string[], line: number): void {
-    const [x = ''] = cells;
-    if (x === 'Channels') this.#segment = null;
-    if (entryNames.has(x)) this.#latest.set(x, { cells, line });
-    const segment = this.#segment;
-    if (x === 'X_Value') this.#begin(cells, line);
-    else if (segment !== null && cells.some((cell) => cell !== '')) {
-      const { width, x0, step, shift } = segment;
-      const seconds = x === '' ? x0 + shift + step * segment.rows : toNumber(x) + shift;
-      segment.rows++;
-      const time = x !== '' && shift === 0 ? x : seconds.toFixed(x !== '' && x0 > RELATIVE_MAX ? 6 : 9).replace('.', this.#mark);
-      // The last column is for comments. Most rows omit that cell, so add an empty cell.
-      this.#sink([time, ...cells.slice(1), ...(cells.length === width - 1 ? [''] : [])], line);
+    const [name = ''] = cells;
+    if (name === 'Channels') this.#segment = null;
+    if (entryNames.has(name)) this.#latest.set(name, { cells, line });
+    if (name === 'X_Value') this.#begin(cells, line);
+    else if (this.#segment !== null && cells.some((cell) => cell !== '')) {
+      const { names, clocks, counts } = this.#segment;
+      const isShared = clocks.every((clock) => isSameClock(clock, clocks[0]));
+      const timeOf = (column: number): string => {
+        const clock = clocks[column] as Clock;
+        const xColumn = names.lastIndexOf('X_Value', column);
+        // A written time belongs to the channel beside it, and to those with the same clock.
+        const x = isSameClock(clock, clocks[xColumn]) ? (cells[xColumn] ?? '') : '';
+        if (x !== '' && clock.shift === 0) return x;
+        const seconds = x === '' ? clock.x0 + clock.shift + clock.step * (counts[column] ?? 0) : toNumber(x) + clock.shift;
+        return seconds.toFixed(x !== '' && clock.x0 > RELATIVE_MAX ? 6 : 9).replace('.', this.#mark);
+      };
+      this.#sink(cells, line, timeOf, isShared);
+      // A slower channel has empty cells where the others go on. These are no samples.
+      for (const [column, title] of names.entries())
+        if (isShared || cells[column] || title === 'Comment') counts[column] = (counts[column] ?? 0) + 1;
     }
   }
 
   #begin(names: readonly string[], line: number): void {
     this.entries ??= new Map(this.#latest);
     if (names.join() !== this.entries.get('X_Value')?.cells.join()) throw secondTable(line);
-    const [x0 = 0, step = 0] = ['X0', 'Delta_X'].map((name) => toNumber(this.#latest.get(name)?.cells[1]));
-    const [first, own] = [this.entries, this.#latest].map((entries) => startOf({ titles: startRows(entries) }, {}, false));
-    const later = first && own ? own.seconds - first.seconds + (own.nanos - first.nanos) / 1e9 : 0;
-    // Make the times relative to the first segment.
-    // If X0 is 0, this segment measures its times from its own start.
-    // In that case, add the time between the start of the first segment and the start of this segment.
-    const shift = x0 > RELATIVE_MAX ? -toNumber(this.entries.get('X0')?.cells[1]) : x0 === 0 ? later : 0;
-    this.#segment = { width: names.length, x0, step, shift, rows: 0 };
+    const [xColumns, samples] = ['X_Columns', 'Samples'].map((name) => this.#latest.get(name)?.cells.slice(1).filter(Boolean));
+    // If LabVIEW writes one sample of each channel at a time, the X column gives the time of the whole line.
+    const isOneMoment = xColumns?.[0] === 'One' && samples?.every((count) => count === '1');
+    const clocks = names.map((name, column) => this.#clockOf(isOneMoment ? 1 : column + Number(name === 'X_Value')));
+    this.#segment = { names, clocks, counts: [] };
   }
+
+  /** A column without entries of its own, such as that of the comments, has the clock of the first channel. */
+  #clockOf(column: number): Clock {
+    const entries = this.entries as Entries;
+    const rows = ['X0', 'Delta_X'].map((name) => this.#latest.get(name)?.cells ?? []);
+    const [x0 = 0, step = 0] = rows.map((cells) => toNumber(cells[column] || cells[1]));
+    const [first, own] = [startRows(entries, 1), startRows(this.#latest, column)].map((titles) => startOf({ titles }, {}, false));
+    const later = first && own ? own.seconds - first.seconds + (own.nanos - first.nanos) / 1e9 : 0;
+    // If X0 is 0, the channel measures its times from its own start, which may be later than that of the first segment.
+    return { x0, step, shift: x0 > RELATIVE_MAX ? -toNumber(entries.get('X0')?.cells[1]) : x0 === 0 ? later : 0 };
+  }
+}
+
+function isSameClock({ x0, step, shift }: Clock, other: Clock | undefined): boolean {
+  return x0 === other?.x0 && step === other.step && shift === other.shift;
 }
