@@ -5,6 +5,7 @@
  */
 
 import { say } from '../../../base/sentence.ts';
+import { classOf } from '../../../dataset/import/columns/cell-class.ts';
 import { decimalMarkOf } from '../../../dataset/import/columns/decimal-marks.ts';
 import { sampleRows } from '../../../dataset/import/layout/layout.ts';
 import { requireFilled } from '../../../dataset/import/limits.ts';
@@ -15,19 +16,26 @@ import { COLUMNS_MAX } from '../../../dataset/table/constants.ts';
 import type { SourceFile } from './input-file.ts';
 import type { NumberMark } from './typed-numbers.ts';
 import { type Archive, withArchive } from './workbook/archive.ts';
-import { readWorkbook, type Sheet } from './workbook/book.ts';
+import { readWorkbook, type Sheet, type Workbook } from './workbook/book.ts';
 import { CellReader } from './workbook/cell-reader.ts';
 import { rowReader } from './workbook/merged-cells.ts';
 import { type Cell, mergedRanges, readSheet } from './workbook/sheet.ts';
 import { SheetNotes } from './workbook/sheet-notes.ts';
 
+const SHEETS_TRIED = 50;
+const ROWS_TRIED = 100;
+/** A sheet of notes has at most this many rows with a single number or time, such as `Interval, 60`. */
+const NOTES_MAX = 9;
+
 /** @throws AppError `DATASET_FILE_DAMAGED`, `DATASET_NOT_TEXT`, `DATASET_EMPTY`, and file system errors */
 export function workbookRows(file: SourceFile, importOptions: ImportOptions): Promise<RowSource> {
   return withArchive(file, async (archive) => {
     const book = await readWorkbook(archive);
-    const sheet = chooseSheet(archive, book.sheets, importOptions.sheet);
+    const likely = importOptions.sheet === undefined ? await likelySheets(archive, book) : [sheetNamed(book.sheets, importOptions.sheet)];
+    const [sheet] = likely;
+    if (sheet === undefined) throw noRows();
     const notes = new SheetNotes();
-    const sheets = describeSheets(book.sheets, sheet, importOptions, notes);
+    const sheets = describeSheets(book.sheets, sheet, likely.length > 1, notes);
     const merged = await mergedRanges(archive, sheet.part);
     const stored: { readonly cells: readonly Cell[]; readonly line: number }[] = [];
     let width = 0;
@@ -86,31 +94,43 @@ function hasNoResult({ hasFormula, value }: Cell): boolean {
   return !hasFormula || value === '0' || value === '';
 }
 
-/** Returns the sheet with the given name or number. Hidden sheets have no number. The default is the largest visible sheet. */
-function chooseSheet(archive: Archive, sheets: readonly Sheet[], chosen: string | undefined): Sheet {
-  const visible = sheets.filter(({ isHidden }) => !isHidden);
-  const sizes = visible.map(({ part }) => archive.sizeOf(part));
-  const largest = visible[sizes.indexOf(sizes.reduce((most, size) => Math.max(most, size), 0))];
-  const sheet = chosen === undefined ? largest : (sheets.find(({ name }) => name === chosen) ?? visible[Number(chosen) - 1]);
-  if (sheet !== undefined) return sheet;
-  throw chosen === undefined ? noRows() : noSheet(chosen, namesOf(sheets));
+/** Returns the sheet with the given name or number. Hidden sheets have no number. */
+function sheetNamed(sheets: readonly Sheet[], chosen: string): Sheet {
+  const sheet = sheets.find(({ name }) => name === chosen) ?? sheets.filter(({ isHidden }) => !isHidden)[Number(chosen) - 1];
+  if (sheet === undefined) throw noSheet(chosen, namesOf(sheets));
+  return sheet;
+}
+
+/** Returns the two largest visible sheets that hold data. If there is none, returns the largest visible sheet. */
+async function likelySheets(archive: Archive, book: Workbook): Promise<readonly Sheet[]> {
+  const visible = book.sheets.filter(({ isHidden }) => !isHidden);
+  const bySize = visible.toSorted((left, right) => archive.sizeOf(right.part) - archive.sizeOf(left.part));
+  const found: Sheet[] = [];
+  for (const sheet of bySize.slice(0, SHEETS_TRIED))
+    if (bySize.length > 1 && found.length < 2 && (await holdsData(archive, book, sheet))) found.push(sheet);
+  return found.length > 0 ? found : bySize.slice(0, 1);
+}
+
+/** Tells data from notes. A row of data has several numbers or times, or begins with one. */
+async function holdsData(archive: Archive, { texts }: Workbook, { part }: Sheet): Promise<boolean> {
+  const rows: boolean[][] = [];
+  const isTyped = ({ type, value }: Cell) => /number|time/.test(classOf(type === 's' ? (texts[Number(value)] ?? '') : value));
+  const add = (cells: readonly Cell[]) => rows.push(cells.filter(({ value }) => value !== '').map(isTyped));
+  await readSheet(archive, part, new SheetNotes(), add, () => rows.length >= ROWS_TRIED);
+  const typed = rows.filter((row) => row.includes(true));
+  const isReading = (row: readonly boolean[]) => row[0] || row.filter(Boolean).length > 1;
+  return typed.length > NOTES_MAX || typed.filter(isReading).length * 2 > typed.length;
 }
 
 /** Reports the sheets that are not read, and returns the names of the sheets to choose from. */
-function describeSheets(
-  all: readonly Sheet[],
-  read: Sheet,
-  importOptions: ImportOptions,
-  { decisions, questions }: SheetNotes,
-): readonly string[] {
+function describeSheets(all: readonly Sheet[], read: Sheet, isOpen: boolean, { decisions, questions }: SheetNotes): readonly string[] {
   const { name } = read;
   const hidden = all.filter((sheet) => sheet.isHidden && sheet !== read);
   const choices = namesOf(all.filter((sheet) => !sheet.isHidden || sheet === read));
   if (choices.length > 1) decisions.push(say`Only the sheet "${name}" is read. Number of other sheets: ${choices.length - 1}.`);
   if (hidden.length > 0) decisions.push(say`These hidden sheets are not read: ${namesOf(hidden).join(', ')}.`);
   const answers = choices.map((sheet) => ({ sheet }));
-  if (choices.length > 1 && importOptions.sheet === undefined)
-    questions.push(ask(['sheet'], say`Which sheet holds the data?`, choices, answers, choices.indexOf(name)));
+  if (isOpen) questions.push(ask(['sheet'], say`Which sheet holds the data?`, choices, answers, choices.indexOf(name)));
   return choices;
 }
 
