@@ -1,18 +1,24 @@
 /**
  * Reads the rows of a JSON file for the import.
- * The records are the elements of the longest list, or the lines of a JSON Lines file, and are streamed without parsing the whole text.
+ * The records are the elements of a list, or the lines of a JSON Lines file, and are streamed without parsing the whole text.
  * JSON that is organised by columns, as pandas can write it, is parsed as a whole by `columnLists`.
  */
 
 import { JSON_LENGTH_MAX, requireCellLength, requireDepth, requireJsonValues, requireNameLength, requireReadable } from '../limits.ts';
 import { jsonTooLong } from '../refusals.ts';
 
-interface List {
-  /** The offset of the first element. */
-  readonly start: number;
+/** A list of records, or a group of lists with one for each column. */
+export interface JsonList {
   /** The keys that lead to the list, such as `energy.values`. Empty for a top-level list. */
   readonly path: string;
-  /** The nearest enclosing list. */
+  /** Whether any value is a number or a time. A list without such values only describes the file. */
+  hasNumbers: boolean;
+}
+
+interface List extends JsonList {
+  /** The offset of the first element. */
+  readonly start: number;
+  /** The outermost enclosing list. */
   readonly outer: List | null;
   elements: number;
   /** The first character of the first element. */
@@ -20,11 +26,10 @@ interface List {
 }
 
 /** The location of the records in the text. */
-export interface RecordLocation {
+export interface RecordLocation extends JsonList {
   /** The number of characters before the first record. */
   readonly start: number;
-  /** The keys that lead to the list. */
-  readonly path: string;
+  readonly areArrays: boolean;
   /** The keys that lead from an element of the list to an inner list of records. Null if the elements themselves are the records. */
   readonly inner: readonly string[] | null;
 }
@@ -32,6 +37,8 @@ export interface RecordLocation {
 /** Matches the JSON that the Python library pandas writes with `orient="split"`, but only if the rows are indexed by time. */
 const pandasSplit = /^\s*\{\s*"columns":\s*\[[^\]]*\],\s*"index":\s*\[\s*(\d{10}|"\d{4}-)/;
 const QUOTE = '"';
+const LISTS_MAX = 100;
+const KEY_LENGTH_MAX = 1000;
 
 /** Receives the text of each record, and the number of the line on which the record starts. */
 export type RecordSink = (text: string, line: number) => void;
@@ -120,75 +127,111 @@ export class RecordReader {
   }
 }
 
-/** Finds where the records are, given the beginning of a JSON file. Returns null if there is no list of records to stream. */
-export function locateRecords(text: string): RecordLocation | null {
-  if (/^\s*\{[^\n]*\}[^\S\n]*\n\s*\{/.test(text) || /^\s*\[[^\n]*\][^\S\n]*\n\s*\[/.test(text)) return { start: 0, path: '', inner: null };
-  if (pandasSplit.test(text)) return null;
-  const lists = listsIn(text).filter(({ first }) => first === '{' || first === '[');
-  const longest = lists.toSorted((left, right) => right.elements - left.elements)[0];
-  if (longest === undefined) return null;
-  let outermost = longest;
-  while (outermost.outer !== null) outermost = outermost.outer;
-  if (outermost === longest) return { start: longest.start, path: longest.path, inner: null };
-  const inner = longest.path.slice(outermost.path.length).split('.').filter(Boolean);
-  return { start: outermost.start, path: outermost.path, inner };
+/** Returns the lists of records that can be streamed, the longest first. `pieces` is the whole text, and `beginning` its start. */
+export async function locateRecords(beginning: string, pieces: AsyncIterable<string>): Promise<readonly RecordLocation[]> {
+  const isList = /^\s*\[/.test(beginning);
+  if (/^\s*\{[^\n]*\}[^\S\n]*\n\s*\{/.test(beginning) || /^\s*\[[^\n]*\][^\S\n]*\n\s*\[/.test(beginning))
+    return [{ start: 0, path: '', hasNumbers: true, areArrays: isList, inner: null }];
+  const early = pandasSplit.test(beginning) ? [] : await listsIn([beginning]);
+  // In an object, a further list may follow anywhere.
+  const lists = isList || early.length === 0 ? early : await listsIn(pieces);
+  const isWithin = (inner: List, outer: List) => outer.path === '' || inner.path.startsWith(`${outer.path}.`);
+  // A list inside or around a longer one is read together with it.
+  const separate: List[] = [];
+  for (const list of lists.slice(0, LISTS_MAX))
+    if (!separate.some((longer) => isWithin(list, longer) || isWithin(longer, list))) separate.push(list);
+  return separate.map(({ start, path, outer, first, hasNumbers }) => {
+    if (outer === null) return { start, path, hasNumbers, areArrays: first === '[', inner: null };
+    const inner = path.slice(outer.path.length).split('.').filter(Boolean);
+    const isAlone = separate.filter((other) => other.outer === outer).length === 1;
+    return { start: outer.start, path: isAlone ? outer.path : path, hasNumbers, areArrays: false, inner };
+  });
 }
 
-function listsIn(text: string): readonly List[] {
-  const lists: List[] = [];
-  /** The stack of open lists and objects. `name` is an object's most recent key. */
-  const open: (Pick<List, 'path' | 'outer'> & { readonly list: List | null; name: string })[] = [];
+/** Returns the longest list of objects or lists at each path, the longest first. */
+async function listsIn(pieces: AsyncIterable<string> | readonly string[]): Promise<readonly List[]> {
+  const longest = new Map<string, List>();
+  const keep = (list: List | null | undefined): void => {
+    if (list && /[[{]/.test(list.first) && list.elements >= (longest.get(list.path)?.elements ?? 0)) longest.set(list.path, list);
+  };
+  /** The stack of open lists and objects. `name` is an object's most recent key, and `around` the nearest list. */
+  const open: { readonly path: string; readonly list: List | null; readonly around: List | null; name: string }[] = [];
   let lastText = '';
-  for (let at = 0; at < text.length; at++) {
-    const character = text[at] as string;
-    if (/\s/.test(character)) continue;
-    const inside = open.at(-1);
-    const list = inside?.list ?? null;
-    if (list !== null && list.elements === 0 && character !== ']') {
-      list.first = character;
-      list.elements = 1;
+  let isInText = false;
+  let isEscaped = false;
+  let offset = 0;
+  for await (const piece of pieces)
+    for (let at = 0; at < piece.length; at++, offset++) {
+      const character = piece[at] as string;
+      const inside = open.at(-1);
+      if (inside?.around && character >= '0' && character <= '9' && !(isInText && lastText)) inside.around.hasNumbers = true;
+      if (isInText) {
+        isInText = isEscaped || character !== QUOTE;
+        isEscaped = !isEscaped && character === '\\';
+        if (isInText && lastText.length < KEY_LENGTH_MAX) lastText += character;
+        continue;
+      }
+      const list = inside?.list;
+      if (list?.elements === 0 && character > ' ' && character !== ']') {
+        list.first = character;
+        list.elements = 1;
+      }
+      if (character === QUOTE) {
+        isInText = true;
+        lastText = '';
+      } else if (character === ':' && inside !== undefined) inside.name = lastText;
+      else if (character === ',' && list) list.elements++;
+      else if (character === '{' || character === '[') {
+        const path = joinKeys(inside?.path ?? '', inside?.name ?? '');
+        const around = inside?.around ?? null;
+        const outer = around?.outer ?? around;
+        const begun = character === '[' ? { start: offset + 1, path, outer, elements: 0, first: '', hasNumbers: false } : null;
+        requireDepth(open.push({ path, list: begun, around: begun ?? around, name: '' }) - 1);
+      } else if (character === '}' || character === ']') {
+        keep(open.pop()?.list);
+        const around = open.at(-1)?.around;
+        if (around && list?.hasNumbers) around.hasNumbers = true;
+      }
     }
-    if (character === QUOTE) {
-      const begin = at + 1;
-      for (at++; at < text.length && text[at] !== QUOTE; at++) if (text[at] === '\\') at++;
-      lastText = text.slice(begin, at);
-    } else if (character === ':' && inside !== undefined) inside.name = lastText;
-    else if (character === ',' && list !== null) list.elements++;
-    else if (character === '{' || character === '[') {
-      const path = joinKeys(inside?.path ?? '', inside?.name ?? '');
-      const outer = list ?? inside?.outer ?? null;
-      const begun = character === '[' ? { start: at + 1, path, outer, elements: 0, first: '' } : null;
-      if (begun !== null) lists.push(begun);
-      open.push({ list: begun, path, outer, name: '' });
-    } else if (character === '}' || character === ']') open.pop();
-  }
-  return lists;
+  for (const { list } of open) keep(list);
+  return [...longest.values()].toSorted((left, right) => right.elements - left.elements || left.start - right.start);
 }
 
 function joinKeys(path: string, key: string): string {
   return path === '' || key === '' ? path + key : `${path}.${key}`;
 }
 
+export interface JsonTable {
+  readonly names: readonly string[];
+  readonly units: readonly (string | null)[];
+  readonly rows: readonly (readonly Json[])[];
+  /** The time from which the first column counts, if it holds elapsed time. */
+  readonly start?: string;
+}
+
 /**
- * Reads JSON that has one list per column, or that uses row numbers or times as keys. Returns null for other shapes.
+ * Reads JSON that has one list per column, or that uses row numbers or times as keys. Returns its tables, the longest first.
  * @throws SyntaxError
  */
-export function columnLists(
-  text: string,
-): { readonly names: readonly string[]; readonly units: readonly (string | null)[]; readonly rows: readonly (readonly Json[])[] } | null {
+export function columnLists(text: string): readonly (JsonTable & JsonList)[] {
   const value = parseExactly(text);
-  const found = pandasSplit.test(text) ? pandasSplitLists(value) : (longestLists(value, null) ?? indexedLists(value));
-  if (found === null) return null;
-  const { lists, units } = found;
+  const groups = pandasSplit.test(text) ? [pandasSplitLists(value)] : listGroups(value, null, '');
+  const tables = (groups.length > 0 ? groups : [indexedLists(value)]).filter((group) => group !== null).map(tableOf);
+  return tables.toSorted((left, right) => right.rows.length - left.rows.length);
+}
+
+function tableOf({ lists, units, path = '' }: Lists): JsonTable & JsonList {
   const names = Object.keys(lists);
   requireReadable(names.length);
   const firstList = Object.values(lists)[0] as readonly Json[];
   requireJsonValues(firstList.length * names.length);
   const rows = firstList.map((_, row) => names.map((name) => lists[name]?.[row] ?? null));
-  return { names, units: names.map((name) => (typeof units?.[name] === 'string' ? units[name] : null)), rows };
+  const hasNumbers = rows.some((row) => row.some((value) => /^"?-?\d/.test(JSON.stringify(value))));
+  return { path, hasNumbers, names, units: names.map((name) => (typeof units?.[name] === 'string' ? units[name] : null)), rows };
 }
 
 interface Lists {
+  readonly path?: string;
   readonly lists: Readonly<Record<string, readonly Json[]>>;
   /** The unit of each list. The units come from a sibling object, such as `hourly_units`, that has the same keys as `lists`. */
   readonly units: JsonObject | null;
@@ -205,16 +248,14 @@ function pandasSplitLists(value: Json): Lists | null {
   return { lists: { [columns.includes('time') ? 'index time' : 'time']: index, ...Object.fromEntries(lists) }, units: null };
 }
 
-function longestLists(value: Json, units: Lists['units']): Lists | null {
-  if (!isObject(value)) return null;
+function listGroups(value: Json, units: Lists['units'], path: string): readonly Lists[] {
+  if (!isObject(value)) return [];
   const parts = Object.entries(value);
   const lists = parts.filter((part): part is [string, readonly Json[]] => Array.isArray(part[1]));
   const length = lists[0]?.[1].length ?? 0;
   if (lists.length > 1 && length > 0 && lists.every(([, list]) => list.length === length))
-    return { lists: Object.fromEntries(lists), units };
-  const inner = parts.map(([name, part]) => longestLists(part, (value[`${name}_units`] as Lists['units']) ?? null));
-  const lengths = inner.map((found) => (found === null ? 0 : (Object.values(found.lists)[0]?.length ?? 0)));
-  return inner[lengths.indexOf(lengths.reduce((most, each) => Math.max(most, each), 0))] ?? null;
+    return [{ path, lists: Object.fromEntries(lists), units }];
+  return parts.flatMap(([name, part]) => listGroups(part, (value[`${name}_units`] as Lists['units']) ?? null, joinKeys(path, name)));
 }
 
 /**

@@ -5,7 +5,7 @@
  * The start and the unit of a channel are the nearest ones in the objects around it. The start may also be in a head beside them.
  */
 
-import { isObject, type Json, type JsonObject, parseExactly } from '../../../dataset/import/formats/json-records.ts';
+import { isObject, type Json, type JsonObject, type JsonTable, parseExactly } from '../../../dataset/import/formats/json-records.ts';
 import { startOf } from '../../../dataset/import/layout/titles.ts';
 import { requireJsonValues } from '../../../dataset/import/limits.ts';
 import type { ImportOptions } from '../../../dataset/import/options.ts';
@@ -25,14 +25,6 @@ const timeUnitKey = /^(?:time(?:stamp)?|offset|elapsed|key|zeit|[tx]).?(?:units?
 const nameKey = /^(?:(?:channel|sensor|signal|tag)_?(?:name|id)?|name|label|kanal)$/i;
 /** Keys that only hold the values, and name nothing. */
 const containerKey = /^(?:body|data|daten|values?|samples|points|readings|channels|series|werte)$/i;
-
-export interface JsonTable {
-  readonly names: readonly string[];
-  readonly units: readonly (string | null)[];
-  readonly rows: readonly (readonly Json[])[];
-  /** The time from which the first column counts, if it holds elapsed time. */
-  readonly start?: string;
-}
 
 interface Moment {
   readonly micros: number;

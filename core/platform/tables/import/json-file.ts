@@ -9,18 +9,22 @@ import {
   columnLists,
   isObject,
   type Json,
+  type JsonList,
+  type JsonTable,
   LongNumber,
   locateRecords,
+  type RecordLocation,
   RecordReader,
   rowsOfRecord,
 } from '../../../dataset/import/formats/json-records.ts';
 import { SAMPLE_ROWS, sampleRows } from '../../../dataset/import/layout/layout.ts';
 import { JSON_LENGTH_MAX, requireCellLength, requireFilled, requireReadable } from '../../../dataset/import/limits.ts';
 import type { ImportOptions } from '../../../dataset/import/options.ts';
-import type { RowSource } from '../../../dataset/import/plan.ts';
-import { brokenJson, jsonTooLong, noRecords, noRows } from '../../../dataset/import/refusals.ts';
+import { ask, type RowSource } from '../../../dataset/import/plan.ts';
+import { brokenJson, jsonTooLong, noRecords, noRows, optionNotApplicable } from '../../../dataset/import/refusals.ts';
+import { titleList } from '../../../dataset/table/cut-plan.ts';
 import { noChannelStart } from './format-refusals.ts';
-import { channelTable, type JsonTable, mayListChannels } from './json-channels.ts';
+import { channelTable, mayListChannels } from './json-channels.ts';
 import { encodingDecisions, type TextFile, textOf } from './text-file.ts';
 import { type NumberMark, programDecimals, withMark } from './typed-numbers.ts';
 
@@ -31,19 +35,43 @@ export function isJson(text: string): boolean {
 
 /** @throws AppError `DATASET_JSON_MALFORMED`, `DATASET_EMPTY` */
 export async function jsonRows(file: TextFile, importOptions: ImportOptions): Promise<RowSource> {
-  const position = locateRecords(file.beginning);
-  if (position === null) return columnRows(file, importOptions);
+  const lists = await locateRecords(file.beginning, textOf(file));
+  const [longest] = lists;
+  if (longest === undefined) return columnRows(file, importOptions);
   // JSON Lines begin at 0, and are always rows.
-  const canBeChannels = position.start > 0 && file.size <= JSON_LENGTH_MAX;
-  if (canBeChannels && mayListChannels(file.beginning.slice(position.start))) {
+  if (longest.start > 0 && file.size <= JSON_LENGTH_MAX && mayListChannels(file.beginning.slice(longest.start))) {
     const channels = await parseWhole(file, (text) => channelTable(text, importOptions));
     if (channels === 'no-start') throw noChannelStart();
     if (channels !== null) return tableRows(file, channels, importOptions);
   }
-  const decisions = [
-    ...encodingDecisions(file),
-    ...(position.path === '' ? [] : [say`The rows come from the list "${position.path}". The rest of the file is left out.`]),
-  ];
+  return chosenRows(lists, importOptions, (list) => recordRows(file, list, lists.length === 1, importOptions));
+}
+
+/** Reads the list that the option `sheet` names, or the longest with numbers. Another list with numbers needs the user's answer. */
+async function chosenRows<List extends JsonList>(
+  lists: readonly List[],
+  { sheet }: ImportOptions,
+  read: (list: List) => RowSource | Promise<RowSource>,
+): Promise<RowSource> {
+  const paths = lists.map(({ path }) => path);
+  const withData = lists.filter(({ hasNumbers }) => hasNumbers);
+  const list = sheet === undefined ? (withData[0] ?? lists[0]) : lists.find(({ path }) => path === sheet);
+  if (list === undefined) throw optionNotApplicable(say`The file has no list "${sheet ?? ''}". Its lists are: ${titleList(paths)}.`);
+  const source = await read(list);
+  if (list.path === '') return source;
+  const choices = withData.map(({ path }) => path);
+  const answers = choices.map((path) => ({ sheet: path }));
+  const about = say`The file has several lists of records, and only one can be read. Which list holds the data?`;
+  return {
+    ...source,
+    otherSheets: paths.filter((path) => path !== list.path),
+    decisions: [...source.decisions, say`The rows come from the list "${list.path}". The rest of the file is left out.`],
+    questions: sheet === undefined && choices.length > 1 ? [ask(['list', list.path], about, choices, answers)] : [],
+  };
+}
+
+async function recordRows(file: TextFile, position: RecordLocation, isOnlyList: boolean, importOptions: ImportOptions): Promise<RowSource> {
+  const decisions = encodingDecisions(file);
   const eachRecord = async (visit: (cells: ReadonlyMap<string, Json>, line: number) => void): Promise<void> => {
     const reader = new RecordReader(position.start, (text, line) => {
       for (const cells of parseOrReportLine(() => rowsOfRecord(text, position.inner), line)) visit(cells, line);
@@ -81,10 +109,12 @@ export async function jsonRows(file: TextFile, importOptions: ImportOptions): Pr
     importOptions,
   );
   const rowOf = (cells: ReadonlyMap<string, Json>) => textsOf(cells, decimals.mark);
-  const before = file.beginning.slice(0, position.start);
-  const [, columnNamesJson] = /"(?:columns|fields|headers?|names)"\s*:\s*(\["(?:(?!":)[^\]])*\])/.exec(file.beginning) ?? [];
-  const areRecordsArrays = position.inner === null && /^\s*\[/.test(file.beginning.slice(position.start));
-  if (!areRecordsArrays) {
+  const above = position.start > file.beginning.length ? '' : file.beginning.slice(0, position.start);
+  // Among several lists, only the properties directly before a list are known to describe it.
+  const before = isOnlyList ? above : above.slice(Math.max(above.lastIndexOf('{'), above.lastIndexOf('}')));
+  const namesPattern = /"(?:columns|fields|headers?|names)"\s*:\s*(\["(?:(?!":)[^\]])*\])/;
+  const [, columnNamesJson] = namesPattern.exec(isOnlyList ? file.beginning : before) ?? [];
+  if (!position.areArrays) {
     const [, quoted = 'null'] = /"units?"\s*:\s*("(?:[^"\\]|\\.){1,40}")/.exec(before) ?? [];
     const unit = parseOrReportLine(() => JSON.parse(quoted) as string | null, 1);
     return {
@@ -118,16 +148,15 @@ export async function jsonRows(file: TextFile, importOptions: ImportOptions): Pr
 
 /** Reads JSON that stores the table as one entry per column, or as rows keyed by an index. This loads the whole file into memory. */
 async function columnRows(file: TextFile, importOptions: ImportOptions): Promise<RowSource> {
-  const found = await parseWhole(file, (text) => {
-    const columns = columnLists(text);
+  const { tables, channels } = await parseWhole(file, (text) => {
+    const tables = columnLists(text);
     // The seconds 0, 1 and 2 look like the numbers of rows, but their objects are no cells.
-    if (columns !== null && !columns.rows[0]?.some(isObject)) return columns;
-    const channels = channelTable(text, importOptions);
-    return channels === null || channels === 'no-start' ? (columns ?? channels) : channels;
+    const areCells = tables.length > 0 && !tables[0]?.rows[0]?.some(isObject);
+    return { tables, channels: areCells ? null : channelTable(text, importOptions) };
   });
-  if (found === null) throw noRecords();
-  if (found === 'no-start') throw noChannelStart();
-  return tableRows(file, found, importOptions);
+  if (channels !== null && channels !== 'no-start') return tableRows(file, channels, importOptions);
+  if (tables.length === 0) throw channels === null ? noRecords() : noChannelStart();
+  return chosenRows(tables, importOptions, (table) => tableRows(file, table, importOptions));
 }
 
 async function parseWhole<Value>(file: TextFile, parse: (text: string) => Value): Promise<Value> {
