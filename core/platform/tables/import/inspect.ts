@@ -22,6 +22,7 @@ import { requireRecordable, widthOf } from '../../../dataset/import/width.ts';
 import { titleList } from '../../../dataset/table/cut-plan.ts';
 import type { TransferOptions } from '../../rules/messages/service-ports.ts';
 import { FilesProgress } from './files-progress.ts';
+import { isLoneHeader, withoutHeaderOnly } from './header-only.ts';
 import { headOf } from './input-bytes.ts';
 import { headOfSettings, type InputFile, type Inputs, type Listing, loadInputs, type SourceFile } from './input-file.ts';
 import { isJson, jsonRows } from './json-file.ts';
@@ -110,10 +111,10 @@ async function withSources<Result>(
         signal?.throwIfAborted();
         progress.report(index, done, total);
       };
-      const source = await withErrorContext(file.name, () => sourceOf({ ...file, onRead }, importOptions, isAlone));
+      const source = await withErrorContext(file.name, () => sourceOf({ ...file, onRead }, importOptions, files.length === 1));
       if (source !== null) sources.push({ name: file.name, source: wrap?.(source) ?? source });
     }
-    const sourcesWithRows = withoutIdle(sources);
+    const sourcesWithRows = withoutIdle(withoutHeaderOnly(sources, importOptions));
     const names = new Set(sourcesWithRows.map(({ name }) => name));
     const emptyFileNames = files.map(({ name }) => name).filter((name) => !names.has(name));
     const [first, ...others] = sourcesWithRows;
@@ -156,7 +157,7 @@ async function membersOf(file: InputFile): Promise<Listing> {
   return isPacked ? (await import('./archives.ts')).unpacked(file, FILES_MAX) : { files: [file], skipped: [] };
 }
 
-/** Opens a file's rows. An empty file returns null, but is an error if it is the only input (`isAlone`). */
+/** Opens a file's rows. An empty file returns null, but is an error if it is the only file (`isAlone`). */
 async function sourceOf(file: SourceFile & InputFile, importOptions: ImportOptions, isAlone: boolean): Promise<RowSource | null> {
   try {
     const whole = await openRows(file, importOptions);
@@ -171,8 +172,11 @@ async function sourceOf(file: SourceFile & InputFile, importOptions: ImportOptio
 }
 
 /** Refuses import settings that do not apply to the file's format, such as a sheet name for a CSV file. */
-function requireOptionsFitFormat({ header, sheets }: RowSource, { sheet, delimiter, range, headerLine, unitsLine }: ImportOptions): void {
-  const unfit = [sheets === undefined ? sheet : delimiter, header && (range ?? headerLine ?? unitsLine)];
+function requireOptionsFitFormat(
+  { header, sheets, otherSheets }: RowSource,
+  { sheet, delimiter, range, headerLine, unitsLine }: ImportOptions,
+): void {
+  const unfit = [otherSheets === undefined ? sheet : undefined, sheets && delimiter, header && (range ?? headerLine ?? unitsLine)];
   if (unfit.some((option) => option !== undefined)) throw notForFormat();
 }
 
@@ -189,6 +193,7 @@ async function openRows(file: SourceFile & InputFile, importOptions: ImportOptio
     isJson(text.beginning) && importOptions.delimiter === undefined
       ? await jsonRows(text, importOptions)
       : delimitedRows(text, importOptions);
+  if (text.isWhole && importOptions.headerLine !== 0 && isLoneHeader(source, text.beginning)) throw noRows();
   if (text.hasNuls && source.header !== undefined) throw nulBytes(await firstNulLine(text));
   return {
     ...(text.hasNuls ? await withoutPaddedCells(source) : source),
