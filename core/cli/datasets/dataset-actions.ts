@@ -1,9 +1,8 @@
 /** Implements the commands that act on one dataset: `vouchsafe dataset show|history|publish|pause|copy|save|confirm-units|confirm-gaps`. */
 
 import { resolve } from 'node:path';
-import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
-import { english, type LocalizedText } from '../../base/sentence.ts';
+import { english } from '../../base/sentence.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
 import type { Progress } from '../../platform/member/work/progress.ts';
@@ -17,21 +16,23 @@ import { printProgress } from '../output/progress.ts';
 import { warnIfStale } from '../output/stale-index.ts';
 import { settleZone, type ZoneOptions } from './dataset-zone.ts';
 import { loadHolders } from './holders-text.ts';
-import { warnOfMisreadUnits } from './misread-units.ts';
+import { oldImportWarnings } from './old-import.ts';
 
 /** Shows what a dataset holds, how far it is published, and who has its data. */
 export async function show(text: string, options: HomeOptions): Promise<void> {
-  const { dataset, removed, holders } = await withMember(options, async (call) => {
+  const { dataset, holders } = await withMember(options, async (call) => {
     const found = await call('dataset.get', { datasetId: id32(text, 'dataset') });
-    return { dataset: found, removed: await removedReadingsOf(call, found), holders: await loadHolders(call, found.datasetId) };
+    return { dataset: found, holders: await loadHolders(call, found.datasetId) };
   });
   const { datasetId, name, state, publishing, owner, rows, part, hasOriginal, recordedInBlock: block } = dataset;
   const { overallState, overallOffers, offerParts, tags, versions } = dataset;
   const file = { name: dataset.fileName, bytes: dataset.fileBytes, sha256: dataset.fileSha256 };
+  const warnings = oldImportWarnings(options.home, dataset);
   addResult('dataset show', {
     ...dataset,
     ...holders,
-    removedReadings: removed,
+    warnings,
+    removedReadings: warnings,
     file,
     partOf: part?.sourceId,
   });
@@ -60,13 +61,7 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
   printColumns(dataset);
   if (dataset.isZoneUnknown) print(zoneUnknownLine);
   print(...holders.lines);
-  print(...[...dataset.misreadUnits, ...removed].map((warning) => `! ${english(warning)}`));
-  if (removed.length > 0)
-    print(
-      'These readings are missing from the dataset, so proofs do not cover them and buyers do not get them. A new import keeps them, or asks you.',
-      `Import the file again, and take back any open offers. To get the file, run: ${command(`dataset save ${datasetId} FILE`, options.home)}`,
-      `If these readings should stay out of the dataset, run: ${command(`dataset confirm-gaps ${datasetId}`, options.home)}`,
-    );
+  print(...warnings.map((warning) => `! ${warning}`));
   if (dataset.uploadedBeyond !== undefined)
     print(
       '! This dataset was uploaded with its original file. Besides the table, that file holds:',
@@ -77,21 +72,6 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
   if (state === 'ready' || dataset.sealed) return;
   const begin = publishing || state !== 'imported' ? 'Publishing has begun. Continue it with' : 'Publish it with';
   print(`${begin}: ${publishCommand(dataset, options.home)}`);
-}
-
-/**
- * Returns warnings about readings that are in the original file, but that an earlier import removed.
- * A failure of this check only prints a warning, so the dataset is still shown.
- */
-async function removedReadingsOf(call: Call, { datasetId, hasOriginal }: DatasetView): Promise<readonly LocalizedText[]> {
-  if (!hasOriginal) return [];
-  try {
-    return await call('dataset.removedReadings', { datasetId });
-  } catch (error) {
-    if (!isAppError(error)) throw error;
-    warn(`The dataset was not compared with its original file. ${english(error.sentences.what)}`);
-    return [];
-  }
 }
 
 function printColumns({ columns }: DatasetView): void {
@@ -113,11 +93,11 @@ export async function history(text: string, options: HomeOptions): Promise<void>
     print(`${formatSeconds(atSeconds)}  block ${blockNumber}  ${event}${offerId === null ? '' : `  offer ${offerId}`}`);
 }
 
-/** Returns the dataset's id for new trades, and warns of doubtful units. It differs if the dataset is offered as a copy. */
+/** Returns the dataset's id for new trades, and warns of an old import. It differs if the dataset is offered as a copy. */
 export async function currentId(call: Call, text: string, home: string): Promise<Hex> {
   const asked = id32(text, 'dataset');
   const dataset = await call('dataset.current', { datasetId: asked });
-  warnOfMisreadUnits(home, dataset);
+  for (const warning of oldImportWarnings(home, dataset)) warn(warning);
   if (dataset.datasetId !== asked) printMessage(`dataset ${dataset.datasetId}`, 'This is the same data, imported again for version 2.');
   return dataset.datasetId as Hex;
 }
@@ -182,18 +162,12 @@ export async function copy(text: string, options: HomeOptions & { readonly for: 
   print(`The copy is named "${name}". Publish it with: ${publishCommand(dataset, options.home)}`);
 }
 
-/** Confirms that a dataset's recorded units are right, which turns off the warnings about them. */
-export async function confirm(text: string, options: HomeOptions): Promise<void> {
-  await withMember(options, (call) => call('dataset.confirm-units', { datasetId: id32(text, 'dataset') }));
-  addResult('dataset confirm-units', { datasetId: id32(text, 'dataset'), confirmed: true });
-  print('You have confirmed that the recorded units are correct. The dataset is unchanged.');
-}
-
-/** Confirms that an earlier import was right to remove some readings, which turns off the warnings about them. */
-export async function confirmGaps(text: string, options: HomeOptions): Promise<void> {
-  await withMember(options, (call) => call('dataset.confirm-gaps', { datasetId: id32(text, 'dataset') }));
-  addResult('dataset confirm-gaps', { datasetId: id32(text, 'dataset'), confirmed: true });
-  print('You have confirmed that the removed readings should stay out. The dataset is unchanged.');
+/** Confirms that an old version has imported a dataset rightly, which removes the notice about it. */
+export async function confirm(name: 'confirm-units' | 'confirm-gaps', text: string, options: HomeOptions): Promise<void> {
+  const datasetId = id32(text, 'dataset');
+  await withMember(options, (call) => call('dataset.confirm-import', { datasetId }));
+  addResult(`dataset ${name}`, { datasetId, confirmed: true });
+  print('You have confirmed that the units and the gaps are right. The dataset is unchanged.');
 }
 
 /** Saves the file from which a dataset was imported. */

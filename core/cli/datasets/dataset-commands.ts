@@ -189,14 +189,10 @@ export function datasetCommand(): Command {
     deletionActions.discard,
   );
   addTidyingCommands(dataset);
-  onDataset(
-    dataset,
-    'confirm-units',
-    'confirm that the recorded units of a dataset are correct, although its original file names other units',
-  ).action(datasetActions.confirm);
-  onDataset(dataset, 'confirm-gaps', 'confirm that the readings which an earlier import removed should stay out of the dataset').action(
-    datasetActions.confirmGaps,
-  );
+  for (const name of ['confirm-units', 'confirm-gaps'] as const)
+    onDataset(dataset, name, 'confirm that an old version has imported the units and readings of a dataset rightly').action(
+      (text, options) => datasetActions.confirm(name, text, options),
+    );
   onDataset(dataset, 'save', 'save a copy of the original file from which a dataset was imported')
     .argument('<file>', 'the new file')
     .action(datasetActions.save);

@@ -7,7 +7,7 @@ import type { HomeOptions } from '../homes/unlock.ts';
 import { command } from '../output/command-hints.ts';
 import { addEntries, print, warn } from '../output/output.ts';
 import { continuationLines, nodeLines } from './deletion-text.ts';
-import { warnOfMisreadUnits } from './misread-units.ts';
+import { oldImportWarnings } from './old-import.ts';
 
 const marker = (part: StoredDataset['part']) =>
   part?.depth ? `${'  '.repeat(part.depth)}${part.forOffer ? 'part for an offer' : 'part'}: ` : '';
@@ -27,12 +27,11 @@ export async function listDatasets(options: HomeOptions & { readonly archived?: 
   // After a crash, a dataset that is being deleted may still be stored.
   const deletedIds = new Set(deletions.map(({ datasetId }) => datasetId));
   const all = stored.filter((dataset) => dataset.archived === archived && !deletedIds.has(dataset.datasetId));
-  const entries = all.map(({ misreadUnits, part, version, ...dataset }) => ({
+  const entries = all.map(({ part, version, ...dataset }) => ({
     ...dataset,
     version: version?.number,
     firstVersion: version?.firstId,
     partOf: part?.sourceId,
-    misreadUnits: misreadUnits.length > 0 ? misreadUnits : undefined,
   }));
   addEntries('dataset list', [...entries, ...deletions]);
 
@@ -45,7 +44,7 @@ export async function listDatasets(options: HomeOptions & { readonly archived?: 
     print(
       `${dataset.datasetId}  ${dataset.overallState.padEnd(9)}  ${marker(dataset.part)}${dataset.name}${version}${seal}${readable}${zone}${tags}`,
     );
-    warnOfMisreadUnits(home, dataset);
+    for (const warning of oldImportWarnings(home, dataset)) warn(warning);
   }
   if (all.some(({ isZoneUnknown }) => isZoneUnknown))
     print(

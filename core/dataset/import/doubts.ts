@@ -7,7 +7,6 @@ import { AppError } from '../../base/app-error.ts';
 import { english, say, sentenceOf } from '../../base/sentence.ts';
 import type { ImportOptions } from './options.ts';
 import type { Loss, Question } from './plan.ts';
-import type { Preset } from './preset.ts';
 import type { Reading } from './recipe.ts';
 import { isAccepted, keyOf, type Topic } from './topics.ts';
 
@@ -43,13 +42,11 @@ function doubtsOf({ questions, losses }: Doubtful): Question[] {
   return [...questions, ...losses.map(asQuestion)];
 }
 
-/** Returns the topics that the owner accepts for later files too, by importing the file as it was read. */
-export function topicsOf(reading: Doubtful): string[] {
-  return doubtsOf(reading).flatMap(({ topic }) => (topic[0] === 'zone' || topic[0] === 'misfit' ? [] : keyOf(topic)));
-}
-
-export function acceptedBy({ accepted = [] }: Pick<Preset, 'accepted'>): readonly string[] {
-  return accepted;
+/** Returns the topics that the owner accepts for later files too, by importing the file as it was read, and the `earlier` ones. */
+export function topicsOf(reading: Doubtful, earlier: readonly string[] = []): string[] {
+  const keys = new Set([...earlier, ...doubtsOf(reading).map(({ topic }) => keyOf(topic))]);
+  // The next file that does not fit must stop again.
+  return [...keys].filter((key) => key !== keyOf(['zone']) && !key.startsWith('["misfit",'));
 }
 
 /** Returns the doubts that stop the import. */

@@ -66,8 +66,6 @@ const chosenOptions = z.strictObject({
   range: text.refine((range) => rangeOf(range) !== null).exactOptional(),
   /** Which table to read, if the file has several below each other. `none` reads their rows as one table. */
   table: tableChoice.exactOptional(),
-  /** Set for a preset of Vouchsafe 0.5.0 or earlier, which read only the largest of tables with different headers. */
-  largestTable: z.literal(true).exactOptional(),
   /** Which table to read, if several stand side by side with their own times. `none` gives all cells of a line the same time. */
   sideBySide: tableChoice.exactOptional(),
   /** A workbook's number format can show 1500 as 1.5 kW. This option says which of the two numbers is read. The default is `shown`. */
@@ -85,13 +83,6 @@ const chosenOptions = z.strictObject({
   shortRows: z.union([z.enum(['last', 'skip']), texts]).exactOptional(),
   /** How a row of factors above the data, such as `Divisors,10,10,1`, applies to the numbers. */
   factors: z.enum(['divide', 'multiply', 'ignore']).exactOptional(),
-  /** If true, series are told apart and named as in Vouchsafe 0.4.0. The presets and sources of that version depend on their names. */
-  legacySeries: z.boolean().exactOptional(),
-  /**
-   * If true, a file that Vouchsafe 0.6.0 could read gets the values, units and names that it got there.
-   * The presets, datasets and sources of that version set it. It is never stored (`DETECTION_2` in topics.ts).
-   */
-  legacyDetection: z.boolean().exactOptional(),
   /** The columns that together give the time of a row, such as a date and a time of day. An empty list means that rows have no time. */
   time: texts.exactOptional(),
   /** The date and time at which the measurement started. It is needed if the file gives only the time elapsed since the start. */
@@ -112,15 +103,6 @@ const chosenOptions = z.strictObject({
   quality: texts.exactOptional(),
   /** What the codes in those columns mean. With `placeholder`, a value is bad only if it is a placeholder such as 0. */
   codes: z.record(text, z.enum(['good', 'bad', 'placeholder'])).exactOptional(),
-  /**
-   * These quality codes count as bad if their meaning is unclear.
-   * The option exists for import settings that were saved with Vouchsafe 0.3.0, which treated such codes as bad.
-   */
-  badUnknowns: texts.exactOptional(),
-  /** Whether units are read as in Vouchsafe 0.4.0. That is the default for presets (`optionsOfPreset`). */
-  earlierRules: z.boolean().exactOptional(),
-  /** Numbers such as 999 that a preset has accepted as missing. Outside the range of the readings, they are missing even if plausible. */
-  knownSentinels: texts.exactOptional(),
   /**
    * How to treat several files that cover the same time: as different `sensors`, as a `correction`, or `keep` all their rows in the same
    * columns.
@@ -166,8 +148,6 @@ const chosenOptions = z.strictObject({
    * Any other such option comes from a preset, and only causes a note (unused-options.ts).
    */
   explicit: texts.exactOptional(),
-  /** Set in a preset whose owner has seen times that Vouchsafe 0.4.0 read differently (time/earlier-rules.ts). */
-  acceptsNewTimes: z.literal(true).exactOptional(),
 });
 
 /** The options that an import can decide by itself, and that then hold for later files of the same kind. */
@@ -181,6 +161,8 @@ const decidableOptions = chosenOptions.pick({
   shiftNames: true,
   factors: true,
   time: true,
+  timePattern: true,
+  offsetColumn: true,
   dateOrder: true,
   clock: true,
   decimalMark: true,
@@ -235,11 +217,8 @@ export const checkedOptions = [
   'codes',
 ] as const;
 
-/**
- * Options that turn off four automatic steps: splitting the rows by machine, correcting times, removing values with a bad quality code,
- * and joining different tables. They are needed, for example, to reread the original file of data that was stored without them.
- */
-export const asWritten: ImportOptions = { split: [], quality: [], clock: 'as-written', largestTable: true };
+/** Options that plan only the layout and the times of a file. They turn off the split by machine, quality codes and corrections of times. */
+export const asWritten: ImportOptions = { split: [], quality: [], clock: 'as-written' };
 
 /**
  * Adds the units that a buyer's request or a preset (saved import settings) expects.

@@ -11,11 +11,12 @@ import { isSameUnit, unambiguousSpelling } from '../units/spelling.ts';
 import { otherThan } from './columns/decimal-marks.ts';
 import { markIn } from './columns/quality.ts';
 import { choosableOf, isAmong } from './columns/renaming.ts';
+import { toNumber } from './columns/summary.ts';
 import { fileUnitOf } from './columns/units.ts';
 import { type Decided, type ImportOptions, withOptions } from './options.ts';
 import { ask, type Question } from './plan.ts';
 import { type DecidedColumn, describeColumns, isNearReadings, numberColumnsOf, orderedDate } from './preset-options.ts';
-import type { Reading } from './recipe.ts';
+import type { ColumnRecipe, Reading } from './recipe.ts';
 import { orderOf } from './time/date-order.ts';
 
 type Name = keyof Decided;
@@ -29,6 +30,8 @@ const layoutNames: readonly Name[] = [
   'sideBySide',
   'shiftNames',
   'time',
+  'timePattern',
+  'offsetColumn',
   'quality',
   'kinds',
   ...seriesNames,
@@ -52,8 +55,13 @@ export async function readFitting(options: ImportOptions, read: (options: Import
     reading = await read(withDecisions(options, decided));
   }
   const expected = without(stored, overriddenBy(options));
-  const misfits = [...notationMisfits(reading, expected), ...columnMisfits(reading, expected, options)];
-  return { ...reading, decided, questions: [...misfits, ...reading.questions] };
+  reading = { ...reading, decided };
+  const misfits = [
+    ...notationMisfits(reading, expected),
+    ...markMisfits(reading, expected, options),
+    ...columnMisfits(reading, expected, options),
+  ];
+  return { ...reading, questions: [...misfits, ...reading.questions] };
 }
 
 function without(decided: Decided, names: readonly string[]): Decided {
@@ -66,6 +74,7 @@ function overriddenBy({ codes: _codes, kinds: _kinds, missing: _missing, ...opti
     ...Object.keys(options),
     ...(seriesNames.some((name) => name in options) ? [...seriesNames, 'kinds'] : []),
     ...(options.interval || options.timePattern ? ['time', 'dateOrder'] : []),
+    ...(options.time ? ['timePattern'] : []),
   ];
 }
 
@@ -135,6 +144,18 @@ function notationMisfits({ recipe, questions }: Reading, decided: Decided): Ques
     found.push(misfit(['numbers', mark], about, { decimalMark: plan.mark }));
   }
   return found;
+}
+
+/** Asks about a mark for missing values that lies just beside the readings. Among the readings, it is a reading. */
+function markMisfits({ recipe, decided }: Reading, { missing = [] }: Decided, options: ImportOptions): Question[] {
+  const answered = [...(options.missing ?? []), ...(options.readings ?? []), ...(decided?.missing ?? [])];
+  return missing.flatMap((mark) => {
+    const isExtreme = ({ numbers }: ColumnRecipe) => [numbers.least, numbers.greatest].some((end) => end && toNumber(end) === Number(mark));
+    const column = answered.includes(mark) ? undefined : choosableOf(recipe).find(isExtreme);
+    if (column === undefined) return [];
+    const about = say`In the earlier files, ${mark} stood for a missing value. In "${column.name}", it is near the readings. Is it a reading?`;
+    return ask(['misfit', 'missing', mark], about, [say`a reading`, say`missing`], [{ readings: [mark] }, { missing: [mark] }]);
+  });
 }
 
 function hasTitleOf(found: FoundColumn, { title }: DecidedColumn): boolean {

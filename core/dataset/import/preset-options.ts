@@ -33,7 +33,7 @@ export function optionsForPreset(reading: Reading, given: ImportOptions): Import
 /** Returns what the import has decided, beyond the owner's choices in `given`. An earlier decision stays unless this file replaces it. */
 export function decisionsOf(reading: Reading, given: ImportOptions): Decided {
   const { recipe, decided: earlier = {} } = reading;
-  const { sheet, table, sideBySide, cellValues, shiftNames, factors, codes } = suggestedOptions(reading);
+  const { sheet, table, sideBySide, cellValues, shiftNames, factors, timePattern, offsetColumn, codes } = suggestedOptions(reading);
   const missing = [...new Set([...(earlier.missing ?? []), ...missingMarks(recipe)])];
   const shown: Shown = {
     ...layoutOf(reading, given),
@@ -44,6 +44,8 @@ export function decisionsOf(reading: Reading, given: ImportOptions): Decided {
     cellValues,
     shiftNames,
     factors,
+    timePattern,
+    offsetColumn,
     encoding: recipe.source.encoding,
     dateOrder: orderedDate(recipe.plan) === undefined ? undefined : recipe.plan.time?.order,
     // A later file may be too short to show that its times need the same correction.

@@ -8,7 +8,6 @@
 import { existsSync, statSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { z } from 'zod';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
@@ -38,8 +37,6 @@ import type { ColumnOutliers } from '../../dataset/table/outliers.ts';
 import { manifestHashOf } from '../../dataset/table/payload.ts';
 import { previewOf } from '../../dataset/table/preview.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
-import type { RemovedReadings } from '../../dataset/table/removed-readings.ts';
-import type { MisreadUnit } from '../../dataset/units/misread.ts';
 import type { ColumnMapping } from '../../proofs/conditions/column-mapping.ts';
 import { findFalseColumns } from '../../proofs/conditions/further-columns.ts';
 import type { Requirement } from '../../proofs/conditions/requirement.ts';
@@ -60,7 +57,6 @@ import { nodeAead } from '../system/node-aead.ts';
 import { releaseGarbage } from '../system/small-heap.ts';
 import { copyToNewFile, saveOriginal } from './copy-to-new-file.ts';
 import { type Exported, type ExportFile, type ExportTarget, exportJoined, exportTable, type JoinedOffer } from './export/export-table.ts';
-import { confirmGapsIn, type EarlierImport, removedReadingsIn } from './gap-check.ts';
 import { datasetPaths, type FolderKeys, finishImport, HomeFolders, removeFiles, replaceWithDraft } from './home-folders.ts';
 import { type HashedFiles, hashedFiles, hashOfInput } from './import/file-hashes.ts';
 import { type Inputs, listInputs, loadInputs, originalOf } from './import/input-file.ts';
@@ -86,7 +82,6 @@ import {
 } from './table-folder.ts';
 import { previewOfReceived } from './table-preview.ts';
 import type { ZoneChoice, ZonedTable } from './table-zone.ts';
-import { confirmUnitsIn, misreadUnitsIn } from './unit-check.ts';
 
 /** The two values that the file operations need to know about a dataset: its id and the seed of its commitment. */
 export interface TableFacts {
@@ -171,7 +166,6 @@ export interface TableWorker extends PlainTables {}
 export class HomeTables extends HomeFolders {
   readonly hash: () => Promise<FieldHash>;
   readonly #committing = createKeyedQueue<Hex>();
-  readonly #checking = createKeyedQueue<Hex>();
 
   constructor(home: string, hash: () => Promise<FieldHash>, keys: FolderKeys) {
     super(home, keys);
@@ -215,7 +209,6 @@ export class HomeTables extends HomeFolders {
       return { ...filled, columns: withZoneMarks(filled.columns, reading.recipe) };
     };
     const document = await writeTableFolder(folder, fill, keepsFile ? named : null, signal);
-    await confirmUnitsIn(folder);
     const { header, decisions } = reading;
     const { losses } = doubts;
     // The table's mark takes the place of the question about the zone.
@@ -308,7 +301,6 @@ export class HomeTables extends HomeFolders {
       return table;
     };
     await writeTableFolder(folder, fill, null, signal);
-    await confirmUnitsIn(folder);
   }
 
   /** Finds the rows and columns of a part. @throws AppError `PART_INVALID`, `PART_EMPTY` */
@@ -335,24 +327,6 @@ export class HomeTables extends HomeFolders {
   /** Writes a part into a temporary folder. `finishImport` completes the part. */
   cut(datasetId: Hex, partId: Hex, choice: CutChoice, withOriginal: boolean, options: TransferOptions): Promise<void> {
     return writeCut(this.ownFiles(datasetId), this.importedFiles(partId), choice, withOriginal, options);
-  }
-
-  /** Returns the columns whose recorded unit disagrees with the original file. */
-  misreadUnits(datasetId: Hex): Promise<readonly MisreadUnit[]> {
-    return misreadUnitsIn(this.ownFiles(datasetId));
-  }
-
-  confirmUnits(datasetId: Hex): Promise<void> {
-    return confirmUnitsIn(this.ownFiles(datasetId));
-  }
-
-  /** Returns the readings that an earlier import removed. Concurrent calls wait for each other, so only the first reads the file. */
-  removedReadings(datasetId: Hex, earlier: EarlierImport, options: TransferOptions): Promise<readonly RemovedReadings[]> {
-    return this.#checking(datasetId, () => removedReadingsIn(this.ownFiles(datasetId), earlier, options), options.signal);
-  }
-
-  confirmGaps(datasetId: Hex): Promise<void> {
-    return confirmGapsIn(this.ownFiles(datasetId));
   }
 
   /** Saves the file from which a dataset was imported. @throws AppError `DATASET_WITHOUT_FILE`, `FILE_EXISTS`, `FILE_NOT_WRITABLE` */

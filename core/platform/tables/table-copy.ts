@@ -9,7 +9,6 @@ import { writing } from '../system/atomic-file.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
 import { fileIn, type KeyedFolder } from './keyed-folder.ts';
 import { readTableDocument, writeTableDocument } from './table-folder.ts';
-import { confirmUnitsIn, misreadUnitsIn } from './unit-check.ts';
 
 /**
  * Copies the table to the new folder `target`, and deletes that folder if the copy fails.
@@ -30,7 +29,6 @@ export async function copyTable(source: KeyedFolder, target: KeyedFolder, column
     }
     if (document.original !== null) document.isOriginalPrivate = true;
     await writeTableDocument(target, { ...document, columns: [...columns], seed: null });
-    if ((await misreadUnitsIn(source)).length === 0) await confirmUnitsIn(target);
   } catch (error) {
     await rm(target.path, { recursive: true, force: true });
     throw error;

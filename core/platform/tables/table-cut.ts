@@ -14,7 +14,6 @@ import type { TransferOptions } from '../rules/messages/service-ports.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
 import { fileIn, type KeyedFolder } from './keyed-folder.ts';
 import { pausing, withTable, writeTableFolder } from './table-folder.ts';
-import { misreadUnitsIn, saveMisreadUnits } from './unit-check.ts';
 
 const FIRST_ROWS = 5;
 
@@ -105,12 +104,7 @@ export function writeCut(
       const blocks = cutBlocks(table, plan, onProgress);
       const file = withOriginal ? fileIn(source, 'original') : null;
       const originalToCopy = file && original && { name: original.name, isSent: true, pieces: () => KeyedFile.pieces(file) };
-      const misread = await misreadUnitsIn(source);
       await writeTableFolder(target, ({ put }) => cutInto(blocks, put), originalToCopy, signal);
-      const inherited = plan.columns.flatMap(({ source: position, column: { title } }) =>
-        misread.filter((unit) => unit.title === table.columns[position]?.title).map((unit) => ({ ...unit, title })),
-      );
-      await saveMisreadUnits(target, inherited);
     },
     signal,
   );

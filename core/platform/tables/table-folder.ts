@@ -47,10 +47,7 @@ const documentShape = z.object({
   seed: z.custom<Hex>(isHex).nullable(),
   /** Set if the payload was sealed, which means that its owner signed it and encrypted it for chosen partners only. */
   seal: checkedSealSchema.exactOptional(),
-  /**
-   * The import of Vouchsafe 0.3.0 and earlier could drop readings. Its tables lack this flag, so gap-check.ts checks them.
-   * The flag is stored here, because backups omit the check's result file.
-   */
+  /** Set by the versions 0.4.0 to 0.7.0. Only the migration reads it, to find older tables. */
   areGapsChecked: z.literal(true).exactOptional(),
   /** Set if a migration made the table from data of another format. A root on the chain may belong to that format. */
   isConverted: z.literal(true).exactOptional(),
@@ -120,7 +117,7 @@ export async function writeTableFolder(
       }
     });
     const kept = original && { name: truncateFileName(original.name), ...(await writeOriginal(folder, original.pieces(), signal)) };
-    const document: TableDocument = { columns: [...columns], rows, original: kept, seed: null, areGapsChecked: true };
+    const document: TableDocument = { columns: [...columns], rows, original: kept, seed: null };
     if (original !== null && !original.isSent) document.isOriginalPrivate = true;
     await writeTableDocument(folder, document);
     return document;

@@ -7,7 +7,6 @@ import { convertToZone, planZone } from '../../dataset/table/zoned.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
 import { fileIn, type KeyedFolder } from './keyed-folder.ts';
 import { withTable, writeTableFolder } from './table-folder.ts';
-import { misreadUnitsIn, saveMisreadUnits } from './unit-check.ts';
 
 export interface ZoneChoice {
   readonly zone: string;
@@ -37,6 +36,5 @@ export async function writeZoned(source: KeyedFolder, target: KeyedFolder, choic
     },
     signal,
   );
-  await saveMisreadUnits(target, await misreadUnitsIn(source));
   return { skipped, period: (await withTable(target, (table) => planCut(table, {}), signal)).period };
 }

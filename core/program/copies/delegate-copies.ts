@@ -16,10 +16,9 @@ import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { copyTable } from '../../platform/tables/table-copy.ts';
 import { readTableDocument } from '../../platform/tables/table-folder.ts';
-import { misreadUnitsIn } from '../../platform/tables/unit-check.ts';
-import { confirmUnits, datasets } from '../../trade/datasets/datasets.ts';
+import { datasets } from '../../trade/datasets/datasets.ts';
 import { loadDeletion } from '../../trade/datasets/deletion-records.ts';
-import { knownParts, lineageOf, partsOf } from '../../trade/datasets/lineage.ts';
+import { confirmImport, knownParts, lineageOf, partsOf } from '../../trade/datasets/lineage.ts';
 import { addDataset, newDataset } from '../../trade/datasets/tables.ts';
 import { attachTerms } from '../../trade/datasets/terms-of-use.ts';
 import { withdrawCorrected } from '../../trade/owner/corrected-offers.ts';
@@ -60,13 +59,12 @@ export async function copyOf(openHome: LocalHome, datasetId: string): Promise<He
   return (await heldCopies(openHome)).find(({ sourceId, isPart, isDeleted }) => sourceId === datasetId && !isPart && !isDeleted)?.datasetId;
 }
 
-/** Copies the granted dataset unless its copy exists. Then applies the current terms, and the owner's confirmation of the units. */
+/** Copies the granted dataset unless its copy exists. Then applies the current terms, and the owner's confirmation of an old import. */
 export function takeCopy(openHome: LocalHome, grant: CopyGrant): Promise<Hex> {
   return mutexOf(openHome, async () => {
     const copyId = (await copyOf(openHome, grant.lineage.datasetId)) ?? (await makeCopy(openHome, grant));
     await attachTerms(openHome, copyId, grant.terms);
-    if ((await misreadUnitsIn(grant.folder)).length === 0)
-      for (const id of [copyId, ...(await partsOf(openHome, copyId))]) await confirmUnits(openHome, id);
+    if (!grant.lineage.isOldImport) for (const id of [copyId, ...(await partsOf(openHome, copyId))]) await confirmImport(openHome, id);
     return copyId;
   });
 }

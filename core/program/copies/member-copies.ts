@@ -26,8 +26,6 @@ export async function grantCopy(openHome: TradingHome, datasetId: Hex): Promise<
   await requireVersion2Dataset(openHome, datasetId);
   await requireKnownZone(openHome, datasetId);
   await reserveForCopy(openHome, datasetId);
-  // Check the units now. The result is stored in the dataset's folder, so the delegate need not parse the original file.
-  await (await openHome.tables).misreadUnits(datasetId);
   const terms = await termsOfDataset(openHome, datasetId);
   return {
     name: (await requireDataset(openHome, datasetId)).name,

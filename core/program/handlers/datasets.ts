@@ -14,7 +14,6 @@ import { replacing } from '../../platform/system/atomic-file.ts';
 import { isUnconverted } from '../../platform/tables/table-folder.ts';
 import { askedPeriod, crossesPeriod } from '../../proofs/conditions/asked-period.ts';
 import {
-  confirmUnits,
   datasetOverview,
   datasets,
   READS_AT_ONCE,
@@ -24,9 +23,9 @@ import {
 } from '../../trade/datasets/datasets.ts';
 import { importDataset, previewImport, proposeUpdate } from '../../trade/datasets/import.ts';
 import { importSettingsDocument } from '../../trade/datasets/import-settings.ts';
+import { confirmImport, lineageOf } from '../../trade/datasets/lineage.ts';
 import { datasetNameOf } from '../../trade/datasets/offer-parts.ts';
 import { makePart, planPart } from '../../trade/datasets/parts.ts';
-import { confirmGaps, removedReadings } from '../../trade/datasets/removed-readings.ts';
 import { nameAdoptedPart } from '../../trade/datasets/rename-and-archive.ts';
 import { similarFinder } from '../../trade/datasets/similar.ts';
 import { changeTags, tagsInUse } from '../../trade/datasets/tags.ts';
@@ -77,8 +76,8 @@ export function datasetHandlers(
     'dataset.current': async ({ datasetId }, { signal }) => {
       if (!openHome.isStandalone) requireUpgraded(openHome);
       const work = await tableOfDataset(openHome, datasetId as Hex, { signal });
-      const misreadUnits = await (await openHome.tables).misreadUnits(work.datasetId);
-      return { datasetId: work.datasetId, state: work.state, name: work.name, misreadUnits };
+      const { isOldImport } = await lineageOf(openHome, work.datasetId);
+      return { datasetId: work.datasetId, state: work.state, name: work.name, ...(isOldImport && { isOldImport }) };
     },
     'dataset.import': async (request, caller) => {
       const { signal, onProgress } = caller;
@@ -131,14 +130,8 @@ export function datasetHandlers(
       await member.agenda.pause(jobOf(datasetId as Hex));
       return describeDatasetById(member, datasetId as Hex);
     },
-    'dataset.confirm-units': async ({ datasetId }) => {
-      await confirmUnits(openHome, datasetId as Hex);
-      member.changed('datasets');
-      return {};
-    },
-    'dataset.removedReadings': ({ datasetId }, { signal }) => removedReadings(openHome, datasetId as Hex, { signal }),
-    'dataset.confirm-gaps': async ({ datasetId }, { signal }) => {
-      await confirmGaps(openHome, datasetId as Hex, { signal });
+    'dataset.confirm-import': async ({ datasetId }) => {
+      await confirmImport(openHome, datasetId as Hex);
       member.changed('datasets');
       return {};
     },

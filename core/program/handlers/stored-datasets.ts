@@ -10,7 +10,6 @@ import type { RequestOf } from '../../platform/operations/table.ts';
 import { type Documents, loadAll } from '../../platform/rules/documents/documents.ts';
 import type { HomeFolders } from '../../platform/tables/home-folders.ts';
 import { hasUnknownZone } from '../../platform/tables/table-folder.ts';
-import { misreadUnitsIn } from '../../platform/tables/unit-check.ts';
 import { importPresets, loadPresetFile, removePreset, savePresetFile } from '../../trade/datasets/import-presets.ts';
 import { readableDatasetFinder } from '../../trade/datasets/unsealed-uploads.ts';
 import { furthestState, type StoredDataset } from '../../trade/operations/datasets.ts';
@@ -37,7 +36,7 @@ export function storedHandlers(folders: HomeFolders, documents: Documents, datas
         const lineage = parts.get(datasetId);
         const part = lineage && { part: { sourceId: lineage.sourceId, depth, forOffer: lineage.forOffer } };
         const overallState = furthestState([state, ...offerPartsOf(datasetId).flatMap((id) => works.get(id)?.state ?? [])]);
-        const misreadUnits = await misreadUnitsIn(folders.ownFiles(datasetId));
+        const { isOldImport } = (await documents.load(lineageDocument(datasetId))) ?? {};
         const { firstId, all: versions } = historyOf(datasetId);
         const number = versions.find((each) => each.datasetId === datasetId)?.number ?? 1;
         const version = versions.length > 1 && { version: { number, firstId } };
@@ -47,7 +46,18 @@ export function storedHandlers(folders: HomeFolders, documents: Documents, datas
         // Only a dataset that was never sent can lack its zone. A damaged one must not stop the list, and its own page reports the error.
         const isZoneUnknown = state === 'imported' && (await hasUnknownZone(folders.ownFiles(datasetId)).catch(ignoreAppError));
         const zone = isZoneUnknown && { isZoneUnknown };
-        all.push({ datasetId, state, overallState, name, tags, misreadUnits, ...marks, ...readable, ...zone, ...part });
+        all.push({
+          datasetId,
+          state,
+          overallState,
+          name,
+          tags,
+          ...(isOldImport && { isOldImport }),
+          ...marks,
+          ...readable,
+          ...zone,
+          ...part,
+        });
       }
       return all;
     },

@@ -1,11 +1,13 @@
 /** Defines what a migration's step gets and promises. */
 
 import type { z } from 'zod';
-import type { AppError } from '../../base/app-error.ts';
+import { type AppError, isAppError } from '../../base/app-error.ts';
 import type { HomeStore } from '../../platform/home/home-store.ts';
 import type { Documents, StoredDocument } from '../../platform/rules/documents/documents.ts';
 import { isDamage } from '../../platform/rules/workflows/finished-steps.ts';
 import type { TableWorker } from '../../platform/tables/home-tables.ts';
+import type { KeyedFolder } from '../../platform/tables/keyed-folder.ts';
+import { holdsTable, readTableDocument, type TableDocument } from '../../platform/tables/table-folder.ts';
 
 export interface MigrationContext {
   /** The unlocked home. `store.folder` is its path, and `store.folderKey` gives the keys of its dataset folders. */
@@ -38,6 +40,17 @@ export async function loadUnlessDamaged<Schema extends z.ZodType>(
   } catch (error) {
     if (!isDamage(error)) throw error;
     warn(error as AppError);
+    return undefined;
+  }
+}
+
+/** Reads the description of a folder's table, if it has one. Damage is handled as in {@link loadUnlessDamaged}. */
+export async function readTableUnlessDamaged({ warn }: MigrationContext, folder: KeyedFolder): Promise<TableDocument | undefined> {
+  try {
+    return holdsTable(folder.path) ? await readTableDocument(folder) : undefined;
+  } catch (error) {
+    if (!isAppError(error, 'STORED_DATA_DAMAGED')) throw error;
+    warn(error);
     return undefined;
   }
 }

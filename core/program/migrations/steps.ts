@@ -27,9 +27,12 @@ export const migrations: readonly Migration[] = [
       () => import('./unsealed-uploads.ts'),
       // The steps that work on tables must come after this one.
       () => import('./encrypt-folders.ts'),
+      // The steps that read presets or import settings must come after this one.
+      () => import('./preset-decisions.ts'),
       () => import('./first-format/migrate.ts'),
       () => import('./private-originals.ts'),
       () => import('./unchosen-charts.ts'),
+      () => import('./old-imports.ts'),
     ],
   },
 ];

@@ -84,12 +84,6 @@ const choices = z.object({
   original: z.boolean().exactOptional(),
 });
 const names = z.array(z.string());
-const earlierImport = z.object({
-  answers: importOptionsSchema,
-  presets: z.array(z.object({ header: names, answers: importOptionsSchema })),
-  outliers: z.array(columnOutliersShape),
-  leftOut: names.nullable(),
-});
 const earlierVersion = z.object({
   headings: z.array(z.string()),
   names: z.record(z.string(), z.string()),
@@ -158,10 +152,6 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsO
   cutBlankRows: { takes: [id, cutChoice] },
   cutFacts: { takes: [id, cutChoice] },
   cut: { takes: [id, id, cutChoice, z.boolean()], writes: (_, partId) => partId },
-  misreadUnits: { takes: [id] },
-  confirmUnits: { takes: [id] },
-  removedReadings: { takes: [id, earlierImport] },
-  confirmGaps: { takes: [id] },
   saveOwn: { takes: [id, path] },
   header: { takes: [inputs, importOptionsSchema] },
   document: { takes: [id] },

@@ -10,7 +10,6 @@ import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { ErrorCode } from '../../base/error-codes/index.ts';
 import { say } from '../../base/sentence.ts';
-import { acceptedBy } from '../../dataset/import/doubts.ts';
 import { optionsOfPreset, presetFor } from '../../dataset/import/preset.ts';
 import { repeatsRows } from '../../dataset/table/repeated-rows.ts';
 import type { Table } from '../../dataset/table/table.ts';
@@ -71,7 +70,7 @@ export async function importWatched(
     pseudonymIndex: 0,
     answers: optionsOfPreset(preset),
     needsZone: true,
-    accepted: acceptedBy(preset),
+    accepted: preset.accepted,
     units: new Map(Object.entries(preset.units)),
     ...(preset.columns === null ? {} : { columns: preset.columns }),
   };

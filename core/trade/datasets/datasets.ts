@@ -113,10 +113,3 @@ async function requireUnrecorded(openHome: TradingHome, datasetId: Hex): Promise
   const remedy = 'To take its offers back and delete it at the storage nodes too, use: vouchsafe dataset delete DATASET.';
   throw new AppError('DATASET_ON_CHAIN', { what, consequence, remedy }, { data: { datasetId } });
 }
-
-/** Stores the owner's confirmation that the doubtful units of a dataset are right. @throws AppError `DATASET_UNKNOWN` */
-export async function confirmUnits(openHome: LocalHome, datasetId: Hex): Promise<void> {
-  await requireDataset(openHome, datasetId);
-  const tables = await openHome.tables;
-  if ((await tables.misreadUnits(datasetId)).length > 0) await tables.confirmUnits(datasetId);
-}

@@ -13,6 +13,7 @@ import { type Documents, singleDocument } from '../../platform/rules/documents/d
 import { textFile } from '../../platform/system/text-file.ts';
 import { notWritten } from '../../platform/tables/copy-to-new-file.ts';
 import type { ImportReport } from '../../platform/tables/home-tables.ts';
+import { oldPresetShape, upgradePreset } from './old-presets.ts';
 
 const presetName = z.string().min(1).max(200);
 
@@ -79,7 +80,8 @@ export async function savePresetFile(documents: Documents, name: string, path: s
 
 /** Returns the name. No preset is replaced, because a source may use it. @throws AppError `FILE_*`, `PRESET_FILE_REFUSED` */
 export async function loadPresetFile(documents: Documents, path: string): Promise<string> {
-  const read = presetFile.safeParse(tryParseJson(await textFile(path, say`the preset`)));
+  const old = oldPresetShape.safeParse(tryParseJson(await textFile(path, say`the preset`))).data;
+  const read = presetFile.safeParse(old && upgradePreset(old));
   const refusal = (what: Sentence, remedy: Sentence) =>
     new AppError('PRESET_FILE_REFUSED', { what, consequence: 'Nothing was done.', remedy });
   if (!read.success)

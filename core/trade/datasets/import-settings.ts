@@ -33,7 +33,7 @@ export function settingsOf(choices: ImportChoices, report: ImportReport): z.inpu
     answers: { ...report.answers, decided },
     units: unitsForLater(choices),
     columns: report.chosen && [...report.chosen],
-    accepted: topicsOf(report),
+    accepted: topicsOf(report, choices.accepted),
   };
 }
 

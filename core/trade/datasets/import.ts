@@ -4,7 +4,7 @@
  * with the same columns.
  */
 
-import { acceptedBy, topicsOf } from '../../dataset/import/doubts.ts';
+import { topicsOf } from '../../dataset/import/doubts.ts';
 import { unambiguousSpelling } from '../../dataset/units/spelling.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
@@ -54,7 +54,7 @@ export async function importDataset(
       answers: report.answers,
       units: unitsForLater(choices),
       columns: report.chosen,
-      accepted: [...new Set([...acceptedBy(earlier ?? {}), ...topicsOf(report)])],
+      accepted: topicsOf(report, [...(earlier?.accepted ?? []), ...(choices.accepted ?? [])]),
     });
   }
 
@@ -69,7 +69,7 @@ export async function previewImport(
   request: RequestOf<'dataset.previewUpdate'>,
   watch: Watch,
 ): Promise<Omit<ResponseOf<'dataset.previewUpdate'>, 'exclusiveSale'> & { readonly isCorrection: boolean }> {
-  const choices = choicesOf({ ...request, acceptsAssumed: true });
+  const choices = choicesOf({ ...request, acceptsAssumed: true, original: false });
   const next = { files: filesOf(request), choices, update: request.update };
   return withNextVersion(openHome, next, watch, async (imported, earlier) => {
     const isCorrection = !continuesHistory((await histories(openHome))(earlier.datasetId), imported);

@@ -15,7 +15,7 @@ import { fileIn } from '../../platform/tables/keyed-folder.ts';
 import { sentOriginal, type TableDocument } from '../../platform/tables/table-folder.ts';
 import { datasetDocument, isPeriodDataset } from '../rules/datasets/dataset-record.ts';
 import { type Lineage, lineageDocument, type Parts, underSources } from '../rules/datasets/lineage.ts';
-import { datasets, READS_AT_ONCE } from './datasets.ts';
+import { datasets, READS_AT_ONCE, requireDataset } from './datasets.ts';
 
 /** Stores a lineage. Call this before saving the dataset's own document, so that a crash cannot leave a dataset without a lineage. */
 export function saveLineage({ documents }: LocalHome, lineage: Lineage): Promise<void> {
@@ -59,6 +59,15 @@ export async function lineageOf(openHome: LocalHome, datasetId: Hex): Promise<Li
   const work = await openHome.documents.load(datasetDocument(datasetId));
   if (work === undefined || !isPeriodDataset(work)) known.set(datasetId, lineage);
   return lineage;
+}
+
+/** Removes the notice that an old version has imported a dataset. @throws AppError `DATASET_UNKNOWN` */
+export async function confirmImport(openHome: LocalHome, datasetId: Hex): Promise<void> {
+  await requireDataset(openHome, datasetId);
+  const stored = await openHome.documents.load(lineageDocument(datasetId));
+  if (stored?.isOldImport === undefined) return;
+  const { isOldImport: _, ...lineage } = stored;
+  await saveLineage(openHome, lineage);
 }
 
 /** Says what a dataset's original file holds beyond its table, or beyond a part that lacks the columns `omittedTitles`. */

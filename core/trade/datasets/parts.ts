@@ -135,6 +135,7 @@ export async function addPart(
   await (await openHome.tables).cut(source.datasetId, datasetId, cut, footprint.hasOriginal, transferOf(openHome, watch));
   const part = { sourceId: source.datasetId, cut: hash, forOffer };
   const lineage: Lineage = { version: 1, datasetId, ...footprint, file: null, beyond: null, thinned, part };
+  if ((await lineageOf(openHome, source.datasetId)).isOldImport) lineage.isOldImport = true;
   await addDataset(openHome, work, outliers.length === 0 ? lineage : { ...lineage, outliers });
 }
 

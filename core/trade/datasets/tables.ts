@@ -27,7 +27,6 @@ import {
 } from '../rules/datasets/dataset-record.ts';
 import { datasetMachine } from '../rules/datasets/dataset-workflow.ts';
 import type { Lineage } from '../rules/datasets/lineage.ts';
-import type { Footprint } from '../rules/overlap.ts';
 import { requireDataset } from './datasets.ts';
 import { importSettingsDocument, settingsOf, withHiddenChanges } from './import-settings.ts';
 import { lineageOfTable, saveLineage } from './lineage.ts';
@@ -65,7 +64,7 @@ export async function addImported(
   work: DatasetWork,
   choices: ImportChoices,
   { report, ...table }: ImportedTable,
-  origin: Partial<Footprint> = {},
+  origin: Partial<Lineage> = {},
 ): Promise<void> {
   const { datasetId } = work;
   const stored = { version: 1, datasetId, files: report.source.files, settings: settingsOf(choices, report) } as const;

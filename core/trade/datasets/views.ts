@@ -8,7 +8,6 @@ import { existsSync } from 'node:fs';
 import type { Hex } from '../../base/bytes.ts';
 import type { Sentence } from '../../base/sentence.ts';
 import { isZoneUnknown, zoneOf } from '../../dataset/table/exported.ts';
-import { describeMisreadUnit } from '../../dataset/units/misread.ts';
 import { viewOfError } from '../../platform/hosting/link.ts';
 import { memoized } from '../../platform/member/home/memo.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
@@ -66,6 +65,7 @@ export async function datasetView(member: MemberContext, work: DatasetWork): Pro
     ...noFile,
     ...(work.version === 1 && { isOfVersion1: true }),
     ...file,
+    ...((await openHome.record(lineageDocument(datasetId)))?.isOldImport && { isOldImport: true }),
     ...(uploadedBeyond.length > 0 && { uploadedBeyond }),
     part: await partView(member, datasetId),
     versions: await versionViews(member, datasetId, file?.rows ?? 0),
@@ -125,7 +125,7 @@ async function partView(member: MemberContext, datasetId: Hex): Promise<DatasetV
 
 type FileMetadata = Pick<
   DatasetView,
-  'hasOriginal' | 'zone' | 'isZoneUnknown' | 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns' | 'misreadUnits'
+  'hasOriginal' | 'zone' | 'isZoneUnknown' | 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns'
 >;
 
 /** The placeholder for a dataset whose files are missing. */
@@ -137,7 +137,6 @@ const noFile: FileMetadata = {
   fileSha256: `0x${'00'.repeat(32)}`,
   rows: 0,
   columns: [],
-  misreadUnits: [],
 };
 
 async function readFileMetadata({ openHome }: MemberContext, datasetId: Hex): Promise<FileMetadata | undefined> {
@@ -153,7 +152,6 @@ async function readFileMetadata({ openHome }: MemberContext, datasetId: Hex): Pr
     fileSha256: original?.sha256 ?? noFile.fileSha256,
     rows,
     columns: columns.map(tableColumnView),
-    misreadUnits: (await tables.misreadUnits(datasetId)).map(describeMisreadUnit),
   };
 }
 

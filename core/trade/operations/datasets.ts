@@ -145,8 +145,8 @@ export const datasetView = z.strictObject({
   /** The times of the first and the last reading. Null if the dataset has no times. */
   period: footprintShape.shape.period,
   columns: z.array(columnView),
-  /** One sentence for each column whose recorded unit disagrees with the imported file. */
-  misreadUnits: z.array(localizedText),
+  /** Set if an old version may have misread a unit or removed readings. */
+  isOldImport: z.literal(true).exactOptional(),
   state: datasetStateName,
   /** The furthest state of the dataset and its `offerParts`. */
   overallState: datasetStateName,
@@ -209,11 +209,11 @@ export function resumesAutomatically({ publishing, obstacle }: Pick<DatasetView,
   return publishing && (obstacle === null || transientErrors.includes(obstacle.code));
 }
 
-/** A dataset as it is stored on this computer. `misreadUnits` lists the columns whose recorded unit disagrees with the imported file. */
+/** A dataset as it is stored on this computer. */
 const storedDataset = datasetView.pick({ datasetId: true, state: true, name: true, readableByOperator: true, isZoneUnknown: true }).extend({
   archived: z.literal(true).exactOptional(),
   sealed: z.literal(true).exactOptional(),
-  misreadUnits: z.array(z.strictObject({ title: z.string(), recorded: z.string(), inFile: z.string() })).readonly(),
+  isOldImport: datasetView.shape.isOldImport,
   /** Set if the dataset has, or has had, several versions. */
   version: z.strictObject({ number: z.int(), firstId: id32 }).exactOptional(),
   /** Set for a part. */
@@ -416,12 +416,8 @@ export const datasetOperations = {
     datasetView.extend({ notes: z.array(localizedText) }),
   ),
   'dataset.pause': vault.action(datasetRef, datasetView),
-  /** Records the user's confirmation that the dataset's units are right, although the imported file disagrees. */
-  'dataset.confirm-units': vault.action(datasetRef, done),
-  /** One sentence for each column with readings that an earlier import removed. The first call may read the whole original file. */
-  'dataset.removedReadings': vault.query(datasetRef, z.array(localizedText), ['datasets']),
-  /** Records the user's confirmation that the readings in `dataset.removedReadings` were rightly removed. */
-  'dataset.confirm-gaps': vault.action(datasetRef, done),
+  /** Records the user's confirmation that an old version has imported the dataset rightly. */
+  'dataset.confirm-import': vault.action(datasetRef, done),
   /** Copies the imported file. `keepsExisting` refuses to replace a file. In the app, `path` is null if the user cancels the dialog. */
   'dataset.save': vault.task(
     datasetRef.extend({ path, keepsExisting: z.boolean().exactOptional() }),

@@ -45,8 +45,7 @@ import { DatasetReadings } from './dataset-readings.tsx';
 import { DatasetTags } from './dataset-tags.tsx';
 import { DatasetVersions, EarlierVersionNotice, newestIdOf, versionNumberOf } from './dataset-versions.tsx';
 import { DeletionDetail } from './deletions.tsx';
-import { MisreadUnits } from './misread-units.tsx';
-import { RemovedReadings } from './removed-readings.tsx';
+import { OldImport } from './old-import.tsx';
 import { SellAndShare } from './sell-and-share.tsx';
 import { UnknownZone } from './unknown-zone.tsx';
 
@@ -127,8 +126,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
           </Notice>
         )}
         <LinesNotice kind="warning" title={t('original.uploaded')} lines={dataset.uploadedBeyond ?? []} />
-        <MisreadUnits dataset={dataset} />
-        <RemovedReadings dataset={dataset} />
+        <OldImport dataset={dataset} />
         {tab !== 'holders' && <AskingBuyers buyers={listed?.buyers ?? []} onShow={showHolders} />}
         {tab !== 'holders' && isNewest && onOffer.some(({ version }) => version < number) && (
           <Notice

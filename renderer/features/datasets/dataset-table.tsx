@@ -143,11 +143,11 @@ interface NameCellProps {
 function NameCell({ dataset, page, requests, findings }: NameCellProps) {
   const t = useTexts('library');
   const ofDatasets = useTexts('datasets');
-  const { name, part, tags, versions, misreadUnits } = dataset;
+  const { name, part, tags, versions, isOldImport } = dataset;
   const number = versions.at(-1)?.number ?? 1;
   const notes = [
     ...(number > 1 ? [t('version', { number })] : []),
-    ...(misreadUnits.length > 0 ? [ofDatasets('misread.title', { name })] : []),
+    ...(isOldImport ? [ofDatasets('old-import.title', { name })] : []),
     ...(dataset.isZoneUnknown ? [ofDatasets('zone.unknown')] : []),
     ...(requests > 0 ? [t('wanted', { count: requests })] : []),
   ];

@@ -33,7 +33,7 @@ import {
   usePage,
 } from '../../ui/index.ts';
 import { EarlierVersionNotice } from '../datasets/dataset-versions.tsx';
-import { MisreadUnits } from '../datasets/misread-units.tsx';
+import { OldImport } from '../datasets/old-import.tsx';
 import { UnknownZone } from '../datasets/unknown-zone.tsx';
 import { fixedColumns, PartDialog } from '../parts/part-dialog.tsx';
 import { emptyPartDraft, readPart, typedTime, zoneOfDataset } from '../parts/part-draft.ts';
@@ -204,7 +204,7 @@ function PartTrial({ match, dataset, onConfirmed, ...asked }: TrialProps & { rea
   return (
     <>
       <EarlierVersionNotice dataset={dataset} />
-      <MisreadUnits dataset={dataset} />
+      <OldImport dataset={dataset} />
       {noPart !== null && <Fails {...asked} reason={localize(noPart.what)} change={change} />}
       {(noPart === null ? trial : whole).isError && <UntriedConditions words={asked.words} />}
       <Query result={noPart === null ? trial : whole}>

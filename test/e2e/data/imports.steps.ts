@@ -85,7 +85,7 @@ test('the import asks about a doubtful unit and an outlier, and states what it r
   await window.getByRole('button', { name: 'Import 40 rows' }).click();
   await window.getByText(/is imported: 40 rows/).waitFor();
   const [dataset] = (await ask(window, 'dataset.list', {})).items;
-  expect(dataset).toMatchObject({ misreadUnits: [], columns: [{}, { unit: 'kW.h', scale: 2 }, { unit: 'hm3' }, { unit: 'bar' }] });
+  expect(dataset).toMatchObject({ columns: [{}, { unit: 'kW.h', scale: 2 }, { unit: 'hm3' }, { unit: 'bar' }] });
 });
 
 test('the import uses the sheet, cell range, time column, sensor column and column type that the user chose', async () => {

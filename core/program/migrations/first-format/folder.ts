@@ -18,7 +18,6 @@ import { copyToNewFile, saveOriginal } from '../../../platform/tables/copy-to-ne
 import { writeFrames } from '../../../platform/tables/frame-writer.ts';
 import { fileIn, type KeyedFolder, openDescription } from '../../../platform/tables/keyed-folder.ts';
 import { holdsTable, writeCells, writeOriginal, writeTableDocument } from '../../../platform/tables/table-folder.ts';
-import { confirmUnitsIn } from '../../../platform/tables/unit-check.ts';
 import { readFailure } from '../read-failure.ts';
 import { type Description, descriptionShape, fillFromOriginal, notConvertible } from './table.ts';
 
@@ -50,7 +49,6 @@ export async function convertFolder(folder: KeyedFolder): Promise<void> {
     const kept = ['table', 'table.json', 'original', descriptionName];
     for (const name of await readdir(folder.path))
       if (!kept.includes(name)) await rm(join(folder.path, name), { recursive: true, force: true });
-    await confirmUnitsIn(folder);
     await rm(join(folder.path, descriptionName), { force: true });
   });
 }
@@ -71,8 +69,7 @@ async function addTable(folder: KeyedFolder, description: Description, seed: Hex
   await removeCells();
   try {
     const { columns, rows } = await writeCells(folder, (file) => writeFrames(file, (put) => fillFromOriginal(original, description, put)));
-    const marks = { areGapsChecked: true, isConverted: true } as const;
-    await writeTableDocument(folder, { columns: [...columns], rows, original: description.file, seed, ...marks });
+    await writeTableDocument(folder, { columns: [...columns], rows, original: description.file, seed, isConverted: true });
   } catch (error) {
     if (!holdsTable(folder.path)) await removeCells();
     throw error;
@@ -89,7 +86,6 @@ export async function unpackPayload(encrypted: DecryptOptions, folder: KeyedFold
     const manifest = await readDecrypted(encrypted, (bytes) => extractOriginal(bytes, partial));
     if (manifest === undefined) return false;
     await addTable(partial, manifest, manifest.seed);
-    await confirmUnitsIn(partial);
     await renameDurably(partial.path, folder.path);
     return true;
   } finally {

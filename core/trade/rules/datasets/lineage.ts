@@ -25,6 +25,8 @@ export const lineageSchema = footprintShape.extend({
   thinned: z.array(z.int()).readonly(),
   /** The zone that the owner gave after the import. It is stored before the table is converted, so a retry uses the same zone. */
   givenZone: z.string().exactOptional(),
+  /** Set if an old version may have misread a unit or removed readings. Parts and joined versions inherit it, until the owner confirms. */
+  isOldImport: z.literal(true).exactOptional(),
   /** Absent if the import counted no value as missing, or if that is unknown. */
   outliers: z.array(columnOutliersShape).exactOptional(),
   /**

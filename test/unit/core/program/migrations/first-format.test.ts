@@ -82,7 +82,7 @@ test('converts several blocks, also after an interrupted attempt, and keeps only
   const folder = await oldFolder(csv, values.length, [level]);
   writeFileSync(join(folder.path, 'table'), 'half a table');
   expect((await convert(folder))[0]?.cells).toEqual(values);
-  expect(readdirSync(folder.path).sort()).toEqual(['misread-units.json', 'original', 'table', 'table.json']);
+  expect(readdirSync(folder.path).sort()).toEqual(['original', 'table', 'table.json']);
   const sha256 = `0x${createHash('sha256').update(csv).digest('hex')}`;
   expect(await withTable(folder, async (_, { original }) => original)).toEqual({ name: 'readings.csv', size: csv.length, sha256 });
 });
