@@ -71,7 +71,7 @@ export async function openTextFile(file: SourceFile, options: ImportOptions = {}
   const mayBeOther = options.encoding === undefined && stated === 'utf-8';
   if (mayBeOther) await requireText(beginning, file);
   const isWhole = beginning.length < BEGINNING_BYTES;
-  const { size, end, hasNuls, notUtf8 } = await readThrough(isWhole ? [beginning] : piecesOf(file), file, stated);
+  const { size, end, hasNuls, notUtf8 } = await readThrough(isWhole ? [beginning] : transientPieces(file), file, stated);
   const cells = mayBeOther && notUtf8 !== null ? nonAsciiCells(Buffer.concat([wholeCharacters(beginning), notUtf8])) : [];
   const guesses = cells.length > 0 ? guessEncodings(cells).filter(isKnown) : [];
   const [guess = stated] = guesses;
@@ -156,7 +156,7 @@ async function* streamedText({ file, size, encoding }: TextFile, chunkBytes = CH
   // The decoder has then seen the start of the file, and holds no partial character.
   let wasAscii = false;
   const keepsAscii = /^(utf-8|windows-125\d|latin1)$/.test(encoding);
-  for await (const piece of file.unpack?.() ?? KeyedFile.transientPieces(file))
+  for await (const piece of transientPieces(file))
     for (let at = 0; at < piece.length; at += chunkBytes) {
       const chunk = Buffer.from(piece.buffer, piece.byteOffset + at, Math.min(chunkBytes, piece.length - at));
       done += chunk.length;
@@ -227,6 +227,11 @@ export function delimitedRows(file: TextFile, options: ImportOptions): RowSource
   return isIntervalFile(source.first) ? intervalRows(source) : source;
 }
 
+/** A piece may overwrite the one before. */
+function transientPieces(file: SourceFile): AsyncIterable<Uint8Array> {
+  return file.unpack?.() ?? KeyedFile.transientPieces(file);
+}
+
 async function readBeginning(file: SourceFile): Promise<Buffer> {
   const pieces: Uint8Array[] = [];
   let size = 0;
@@ -279,7 +284,7 @@ function wholeCharacters(bytes: Buffer): Buffer {
 async function requireText(beginning: Buffer, file: SourceFile): Promise<void> {
   const head = beginning.toString('latin1', 0, 16);
   if (head.startsWith(OFFICE_DOCUMENT)) {
-    const { end } = await readThrough(piecesOf(file), file, 'utf-8');
+    const { end } = await readThrough(transientPieces(file), file, 'utf-8');
     throw officeDocumentError(Buffer.concat([beginning, end]));
   }
   const saveAsCsv = say`Save the data as CSV and import that file.`;
