@@ -198,10 +198,9 @@ describe('JSON whose keys are seconds', () => {
     expect((await inspectTable(path, {}, { dateOrder: 'day-first' })).time?.first).toBe('2026-04-03T08:00:00');
   });
 
-  test('is refused as a list without a start, unless an earlier preset reads it as rows', async () => {
+  test('is refused as a list without a start', async () => {
     const path = json([{ name: 'T', values }]);
     await expect(inspectTable(path)).rejects.toThrow(/start time is missing/);
-    expect(await inspectTable(path, {}, { legacyDetection: true })).toMatchObject({ rows: 1 });
   });
 });
 
