@@ -290,18 +290,6 @@ export function noPoint(line: number): AppError {
   });
 }
 
-export function otherEncoding(encoding: string, cause: unknown): AppError {
-  return new AppError(
-    'DATASET_NOT_TEXT',
-    {
-      what: say`The file begins as ${encoding}, but later it has characters of another encoding.`,
-      consequence: nothingImported,
-      remedy: 'Choose the encoding. On the command line, use --encoding windows-1252.',
-    },
-    { cause },
-  );
-}
-
 /** Returns the error for a user's option that cannot be applied to the file, such as an unknown sheet name. */
 export function optionNotApplicable(what: LocalizedText, remedy: LocalizedText = say`Change this choice, or leave it out.`): AppError {
   return new AppError('DATASET_ANSWER_UNFIT', { what, consequence: nothingImported, remedy });

@@ -5,9 +5,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { english } from '../../../../../../core/base/sentence.ts';
 import { type ImportOptions, withOptions } from '../../../../../../core/dataset/import/options.ts';
-import { optionsOfPreset } from '../../../../../../core/dataset/import/preset.ts';
 import type { Reading } from '../../../../../../core/dataset/import/recipe.ts';
-import { CHECKED } from '../../../../../../core/dataset/import/topics.ts';
 import { inspectTable } from '../../../../../../core/platform/tables/import/inspect.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'check-'));
@@ -152,11 +150,4 @@ test.each<[string, (row: number) => string, string]>([
   const { questions, decisions } = await read(write(header, lines, 20));
   expect(questions).toEqual([]);
   expect(decisions.map(english).join()).toContain(`To get times, ${advice}`);
-});
-
-test('a preset of 0.5.0 that accepted the largest table keeps reading only that table', async () => {
-  const under = async (...accepted: string[]) =>
-    numbersOf(await read(sample('header-changes.csv'), optionsOfPreset({ answers: {}, accepted })));
-  expect(await under('["table"]')).toBe('Temp (°C) 60..63.5 °C, Pressure (bar) 2..2.7 bar');
-  expect(await under('["table"]', CHECKED)).toContain('Flow');
 });

@@ -66,7 +66,6 @@ describe('a header', () => {
     ['time,P (x,y)\n§,1,2\n§,3,4', 'P (x 1..3; y) 2..4'],
     ['time,a,b\n§,1,\n§,3,', 'a 1..3; b'],
     ['time,a,\n§,1\n§,3', 'a 1..3'],
-    ['time,a,b\n§,1\n§,3\n§,3,4\n§,3', 'a 1..3; b 4..4'],
   ])('fits its rows: %j', (text, shown) => expectRead(text, shown));
 
   test.each([

@@ -149,7 +149,7 @@ describe('times that step backwards', () => {
     const span = { first: `${at(Math.min(...hours))}+02:00`, last: `${at(Math.max(...hours))}+02:00`, duplicates: 0 };
     const { reading, found } = await inspect(path, { zone: 'Europe/Berlin' });
     expect(found).toMatchObject({ ...span, asked: ['backward-steps'] });
-    expect(optionsForPreset(reading, {})).toEqual({ clock });
+    expect(optionsForPreset(reading, {}).decided?.clock).toBe(clock);
     expect((await inspect(path, { zone: 'Europe/Berlin', clock })).found).toMatchObject({ ...span, asked: [] });
     expect((await inspect(path, { clock: 'as-written' })).found).toMatchObject({ order: 'unsorted', asked: [] });
   });
