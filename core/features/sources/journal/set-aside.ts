@@ -136,7 +136,7 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
     action: 'rule',
   },
   implausible: {
-    why: say`The value is physically impossible, or lies at the edge of a 16-bit range, where devices report faults.`,
+    why: say`The value is physically impossible, or lies at the edge of an integer's range, where devices report faults.`,
     step: say`Check the sensor and its unit. If the readings are right, keep the series as it is.`,
   },
   'unclear-number': { why: say`The value may be decimal or hexadecimal.`, step: say`Let the machine send the value as a number.` },

@@ -6,11 +6,13 @@
 import { createHash, hash as hashOf } from 'node:crypto';
 import { type FileHandle, open } from 'node:fs/promises';
 import { noRows, unreadable } from '../../../../dataset/import/refusals.ts';
+import { unicodeOf } from '../../../../platform/system/encoding.ts';
 import type { KeyedFile } from '../../../../platform/system/keyed-file.ts';
 import { isCompleteRow, linesIn } from './last-row.ts';
 import type { FileMark } from './marks.ts';
 
 const PIECE_BYTES = 1 << 20;
+const LINE_BREAKS = { 'utf-8': [10], 'utf-16le': [10, 0], 'utf-16be': [0, 10] };
 /** A last row is compared with the lines in this many bytes before it. */
 const RECENT_BYTES = 1 << 16;
 
@@ -62,8 +64,7 @@ function digestOf(row: string): string {
 }
 
 async function endOfLines(file: FileHandle, size: number): Promise<number> {
-  const head = await bytesAt(file, 0, 2);
-  const lineBreak = Buffer.from(head[0] === 0xff || head[1] === 0 ? [10, 0] : head[0] === 0xfe || head[0] === 0 ? [0, 10] : [10]);
+  const lineBreak = Buffer.from(LINE_BREAKS[unicodeOf(await bytesAt(file, 0, 32))]);
   for (let end = size; end > 0; end -= PIECE_BYTES) {
     const from = Math.max(0, end - PIECE_BYTES);
     const piece = await bytesAt(file, from, Math.min(size, end + 1) - from);

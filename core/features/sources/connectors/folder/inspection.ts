@@ -8,6 +8,7 @@
 import { AppError } from '../../../../base/app-error.ts';
 import { type LocalizedText, say, sentenceOf } from '../../../../base/sentence.ts';
 import { CLASSIC_BAD } from '../../../../dataset/fields/quality.ts';
+import { choosableOf, doubtsAbout, isAmong } from '../../../../dataset/import/columns/renaming.ts';
 import { optionName } from '../../../../dataset/import/decisions.ts';
 import { requireSettled } from '../../../../dataset/import/doubts.ts';
 import { subjectOf } from '../../../../dataset/import/formats/file-names.ts';
@@ -139,7 +140,7 @@ class Attempt {
   }
 
   get assumptions(): LocalizedText[] {
-    const { questions, losses } = this.reading;
+    const { questions, losses } = this.#doubts;
     const assumed = questions.filter(({ topic, needsAnswer }) => !needsAnswer && topic[0] !== 'split');
     return [
       ...assumed.map(({ about, suggested }) => say`${sentenceOf(about)} Assumed: ${sentenceOf(suggested)}`),
@@ -158,10 +159,23 @@ class Attempt {
    * for the owner. We also ignore a lack of numbers in a file that has only bad values so far.
    */
   requireSettled(): void {
-    const { questions, losses, recipe } = this.reading;
+    const { recipe } = this.reading;
+    const { questions, losses } = this.#doubts;
     const isMoot = (kind: Topic[0]) => kind === 'split' || (kind === 'no-numbers' && recipe.badValues > 0);
     const open = questions.filter(({ topic }) => !isMoot(topic[0]));
-    requireSettled({ questions: open, losses }, { accepted: this.#accepted, needsZone: true });
+    // A dataset keeps all rows of a repeated time, but a series keeps only the last.
+    const strict = open.map((question) => (question.topic[0] === 'repeated-times' ? { ...question, needsAnswer: true } : question));
+    requireSettled({ questions: strict, losses }, { accepted: this.#accepted, needsZone: true });
+  }
+
+  /** The doubts, without those about columns that the preset leaves out. */
+  get #doubts(): Pick<Reading, 'questions' | 'losses'> {
+    const names = this.preset?.columns;
+    if (names == null) return this.reading;
+    const chosen = choosableOf(this.reading.recipe).flatMap((column, index) =>
+      column.kind === 'time' || isAmong(names, column) ? index : [],
+    );
+    return doubtsAbout(this.reading, chosen);
   }
 
   get #accepted(): readonly string[] {

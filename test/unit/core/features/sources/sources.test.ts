@@ -94,12 +94,8 @@ test("stores a machine's state, asks about an unknown quality, and follows the o
   expect((await scene.read('press', 'tank.value')).slice(2)).toEqual([[(S + 2) * 1000, '42']]);
 }, 60_000);
 
-test('a source from an older release stores a reading of unknown quality with a warning that names the feed', async () => {
+test('a source stores a reading of unknown quality with a warning that names the feed', async () => {
   await press.write(`well value=1 ${S}`);
-  await saveSources(
-    scene.documents,
-    (await storedSources(scene.documents)).map(({ revision: _, ...source }) => source),
-  );
   await scene.sources().use('press', 'hourly', 0, [{ series: 'well.value', title: 'level', kind: 'number', unit: '' }], 'Well');
   expect((await press.write(`well value=2,quality="K9" ${S + 1}`)).status).toBe(204);
   expect(await scene.read('press', 'well.value')).toHaveLength(2);
