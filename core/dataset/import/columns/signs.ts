@@ -65,7 +65,7 @@ export function suspectsBySign(column: ColumnRecipe, readings: ReadonlySet<numbe
   if (wrap !== null && isWrapped(example))
     return found(
       say`Is ${shown} in "${name}" a reading? It looks like a value below zero that was written as an unsigned integer.`,
-      rests === false || wrap.isSeamless,
+      rests === false || wrap.isSeamless || isAtEdge(example),
     );
   if (range !== null && isImpossible(example, range)) {
     const faults = countIn(bands.filter(({ near }) => test(near)));
