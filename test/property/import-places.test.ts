@@ -49,8 +49,12 @@ const oddities: [string, (row: number, place: number) => string, Partial<typeof 
   ['one row with a further cell', onlyAt((row) => `${line(row)};7`), 'DATASET_CSV_MALFORMED'],
   ['a change of the decimal mark', from((row) => line(row, tempOf(row).replace(',', '.'))), {}],
   ['one number that looks like thousands', onlyAt((row) => line(row, '62.125')), { asked: ['decimal-mark'] }],
-  ['a wild value', onlyAt((row) => line(row, '145900000')), { asked: ['outlier'] }],
-  ['a value that is 100,000 times the others', onlyAt((row) => line(row, '6400000')), { asked: ['outlier'] }],
+  ['the edge of an integer', onlyAt((row) => line(row, '429496729,5')), { asked: ['implausible'] }],
+  [
+    'a value that is 100,000 times the others',
+    onlyAt((row) => line(row, '6400000')),
+    { asked: ['outlier'], numbers: ['Temp 60.5..6400000'] },
+  ],
   [
     'a change of the order of day and month',
     (row, place) => line(row).replace(timeOf(row), row < place ? dayFirst(row) : monthFirst(row)),

@@ -47,7 +47,7 @@ async function sell(table: MeasuredTable, fileName: string) {
   const home = mkdtempSync(join(folder, 'home-'));
   const tables = new HomeTables(home, loadPoseidon, testKeys);
   writeFileSync(join(home, fileName), fileWriters[fileName]?.(table) ?? '');
-  const choices = { units: new Map(), answers: { zone: 'Europe/Berlin' } };
+  const choices = { units: new Map(), answers: { zone: 'Europe/Berlin' }, acceptsAssumed: true };
   const { report } = await tables.importTable(join(home, fileName), datasetId, choices, {});
   await tables.finishImport(datasetId);
   const facts = { datasetId, seed: datasetId };

@@ -5,10 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { ColumnCells } from '../../../../../../core/dataset/import/columns/cells.ts';
-import { requireSettled, topicsOf } from '../../../../../../core/dataset/import/doubts.ts';
 import type { ImportOptions } from '../../../../../../core/dataset/import/options.ts';
-import { optionsOfPreset } from '../../../../../../core/dataset/import/preset.ts';
-import { optionsForPreset } from '../../../../../../core/dataset/import/preset-options.ts';
 import { EMPTY } from '../../../../../../core/dataset/table/table.ts';
 import { unitForPeople } from '../../../../../../core/dataset/units/for-people.ts';
 import { readUnit } from '../../../../../../core/dataset/units/spelling.ts';
@@ -117,17 +114,6 @@ describe('units', () => {
     const rows = [1, 2, 3, 4].map((index) => row.replaceAll('#', `${index}.5`).replace('@', `hall${index % 2}`));
     expect(await read(header, rows)).toMatchObject({ units, asked: [] });
   });
-
-  test.each([
-    ['status-letter.csv', ['W']],
-    ['capital-millimetres.csv', ['MM']],
-    ['unit-endings.csv', ['', '', '']],
-  ])('a preset reads %s as on the day when it was saved', async (name, earlier) => {
-    const path = join(import.meta.dirname, 'exports', name);
-    expect((await inspect(path, optionsOfPreset({ answers: {} }))).units).toEqual(earlier);
-    const { reading, units } = await inspect(path);
-    expect((await inspect(path, optionsOfPreset({ answers: optionsForPreset(reading, {}) }))).units).toEqual(units);
-  });
 });
 
 describe('values', () => {
@@ -144,8 +130,9 @@ describe('values', () => {
     ['Line (barg)', 6, [-25], 1],
     ['Level', 400, [32_766, 65_534], 2],
     ['Line (bar)', 6, [655.35], 1],
-    ['Oven (°C)', 120, [327.66], 0],
-    ['Power (W)', 90, [3276.5], 0],
+    ['Oven (°C)', 120, [327.66], 1],
+    ['Power (W)', 90, [3276.5], 1],
+    ['Power (W)', 90, [255], 0],
     ['Freezer (°C)', -350, [], 0],
   ])('asks about %s near %d with %j, and assumes %d gaps', async (name, level, odd, gaps) => {
     const rows = around(level, odd);
@@ -177,23 +164,14 @@ describe('values', () => {
     expect(stored).toEqual([EMPTY, -300]);
   });
 
-  test('an unattended import waits for one answer, which then covers other faults of the column', async () => {
-    const { reading } = await read('Oil (°C)', around(70, [-300]));
-    const later = await read('Oil (°C)', around(70, [-310, 3276.6]));
-    expect(() => requireSettled(reading, {})).toThrow('physically impossible');
-    expect(() => requireSettled(later.reading, { accepted: topicsOf(reading) })).not.toThrow();
-  });
-
   test.each([
     ['Air (hPa)', 1003, 999],
     ['Nitrogen (°C)', -196, -200],
     ['Signal (dBm)', -90, -99],
-  ])('assumes that %s near %d can be %d, unless a preset says otherwise', async (name, level, mark) => {
+  ])('assumes that %s near %d can be %d, unless the owner says otherwise', async (name, level, mark) => {
     const rows = around(level, [mark]);
     const first = await read(name, rows);
     expect(first).toMatchObject({ gaps: [0], asked: ['plausible-sentinel'] });
     expect(await read(name, rows, first.reading.questions[0]?.answers[0])).toMatchObject({ gaps: [1], asked: [] });
-    const preset = { answers: {}, accepted: [`["sentinel","${mark}"]`] };
-    expect(await read(name, rows, optionsOfPreset(preset))).toMatchObject({ gaps: [1], asked: ['sentinel'] });
   });
 });

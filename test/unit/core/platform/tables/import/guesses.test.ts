@@ -4,9 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { requireSettled } from '../../../../../../core/dataset/import/doubts.ts';
 import type { ImportOptions } from '../../../../../../core/dataset/import/options.ts';
-import { withAcceptedCodes } from '../../../../../../core/dataset/import/preset.ts';
 import { inspectTable } from '../../../../../../core/platform/tables/import/inspect.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'guesses-'));
@@ -130,14 +128,6 @@ describe('a mark', () => {
     expect([reading.ranges[0], ...reading.asked]).toEqual([range, ...asked]);
     for (const { answers } of reading.questions)
       expect(await marked(header, usual, { 5: `0,${rare}` }, answers[0])).toMatchObject({ ranges: ['70..81 -1'], asked: [] });
-  });
-
-  test('keeps the meaning that a preset of 0.3.0 accepted, and gives it to no known code', async () => {
-    const preset = { name: 'old', header: [], answers: {}, units: {}, columns: null, accepted: ['["quality-code","0","bad"]'] };
-    const line = (row: number) => `${at(row)},${70 + row},${row === 5 ? 0 : 'Good'},${row},0`;
-    const reading = await read('time,Temp,Temp Quality,Flow,Flow Status', 12, line, withAcceptedCodes(preset).answers);
-    expect(reading.columns.map(({ missing }) => missing)).toEqual([0, 1, 0, 0, 0]);
-    expect(() => requireSettled(reading, { accepted: preset.accepted })).not.toThrow();
   });
 });
 

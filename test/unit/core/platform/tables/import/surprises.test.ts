@@ -52,7 +52,7 @@ test.each([
   ['split-by-counter.csv', 'Record 1..64, Temp (°C) 60..67.5°C', []],
   ['title-unit-spreads.csv', 'Sensor 1 60..67.5°C, Sensor 2 2..3.5bar', []],
   ['unit-to-wrong-neighbour.csv', 'AVG_FLOW 30..45, AVG_OIL_TEMP_T 60..67.5°C, AVG_PRESSURE 2..3.5', []],
-  ['wild-value-kept.csv', 'Spindle temp (°C) 30..45°C', ['outlier']],
+  ['wild-value-kept.csv', 'Spindle temp (°C) 30..45°C', ['implausible']],
 ])('reads %s', async (name, numbers, asked) => {
   expect(await read(sample(name))).toEqual([numbers, asked]);
 });
