@@ -25,7 +25,7 @@ import { tryRequest } from '../trade/owner/offers.ts';
 import { playCeremony } from './ceremony.ts';
 import { type Company, DemoCompanies, isWaiting } from './companies.ts';
 import { DataNotFitting, PRICE, requirementFor } from './sale.ts';
-import { digestOf, digestOfSent, type StoryListener, type StoryPlan } from './story-parts.ts';
+import { demoImport, digestOf, digestOfSent, type StoryListener, type StoryPlan } from './story-parts.ts';
 import { whenVisible } from './when-visible.ts';
 
 /** The starting balance of the owner and of the buyer, in wei. */
@@ -75,7 +75,7 @@ async function playMembers(context: DemoContext, owner: OpenHome, buyer: OpenHom
   await showReaders(context, ['the owner']);
 
   listener.stage(4, 'Trade');
-  const { datasetId } = await importTable(owner, plan.data, { pseudonymIndex: 0, units: new Map() });
+  const { datasetId } = await importTable(owner, plan.data, demoImport);
   await advanceTable(owner, datasetId, { onState: (state) => listener.done(`the dataset is ${state}`) });
   const trading = { ...context, owner, buyer, datasetId };
   await sell(trading, { confirm: true });

@@ -36,7 +36,7 @@ import { sales, type Trial, tryRequest } from '../trade/owner/offers.ts';
 import type { RequestWork } from '../trade/rules/request-workflow.ts';
 import { datasetSteps, formatCount, narrator, offerSteps, purchaseSteps, requestSentence, requestSteps } from './narration.ts';
 import { playOperator } from './operator-attempt.ts';
-import { abbreviateHex, digestOf, digestOfSent, isInBlockOrder, type StoryListener, type StoryPlan } from './story-parts.ts';
+import { abbreviateHex, demoImport, digestOf, digestOfSent, isInBlockOrder, type StoryListener, type StoryPlan } from './story-parts.ts';
 import { whenVisible } from './when-visible.ts';
 
 /** Thrown if the data does not meet the buyer's requirement. The demo then stops before anything is offered. */
@@ -140,7 +140,7 @@ export async function playSale(plan: StoryPlan, owner: OpenHome, buyer: OpenHome
 async function importAndMakePart(plan: StoryPlan, owner: OpenHome, requestId: Hex, listener: StoryListener) {
   const parts = await knownParts(owner);
   const known = (await datasets(owner)).find(({ datasetId }) => !parts.has(datasetId));
-  const source = known ?? (await importTable(owner, plan.data, { pseudonymIndex: 0, units: new Map() }));
+  const source = known ?? (await importTable(owner, plan.data, demoImport));
   const { rows, columns } = await (await owner.tables).document(source.datasetId);
   listener.done(`Ada imports her file: ${formatCount(rows)} rows of ${columns.length} columns.`);
   const { planned, positions } = await offeredData(owner, requestId, source, {});

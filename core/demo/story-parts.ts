@@ -62,3 +62,6 @@ export function isInBlockOrder(timeline: readonly { readonly blockNumber: number
 export function abbreviateHex(value: bigint): string {
   return `0x${value.toString(16).slice(0, 12)}...`;
 }
+
+/** The demo's network is thrown away, so a user's own file needs no true zone. */
+export const demoImport = { pseudonymIndex: 0, units: new Map<string, string>(), answers: { zone: 'UTC' } };

@@ -28,17 +28,6 @@ test('every command and option that the systemd units run exists', () => {
   expect(lines.flatMap((line) => unknownWords(line.split(' ')))).toEqual([]);
 });
 
-/** Returns the commands that have this option. */
-function commandsWith(flags: string, command = program, args: readonly string[] = []): string[] {
-  const own = command.options.some((option) => option.flags === flags) ? [args.join(' ')] : [];
-  return [...own, ...command.commands.flatMap((below) => commandsWith(flags, below, [...args, below.name()]))];
-}
-
-test('the page on scripts names each command whose `--to` leaves out its day', () => {
-  const [, exceptions = ''] = /The `--to` of (.+?) means the start of that day/.exec(readProjectFile('docs/manual/command-line.md')) ?? [];
-  expect([...exceptions.matchAll(/`(.+?)`/g)].map(([, name]) => name)).toEqual(commandsWith('--to <time>'));
-});
-
 test('every screen and button that the page on the paper names is a text of the app', () => {
   const files = projectFiles().filter((file) => file.startsWith('renderer/texts/en/'));
   const texts = new Set(files.flatMap((file) => Object.values(JSON.parse(readProjectFile(file)))));

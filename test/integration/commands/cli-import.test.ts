@@ -170,7 +170,7 @@ test('`vouchsafe run` imports the files of the watched folder, and the standard 
   const run = begin(['run', '--home', home], { passphrase });
   onTestFinished(() => run.end('SIGTERM'));
   await run.says('ready');
-  expect(await importPiped('time,speed\n2024-01-01,1\n', '--save-preset', 'Speed')).toContain('column 2 "speed": number');
+  expect(await importPiped('time,speed\n2024-01-01,1\n', '--save-preset', 'Speed', '--zone', 'UTC')).toContain('column 2 "speed": number');
   await does('dataset', 'watch', 'start', watched, '--wait', '1');
   writeFileSync(join(watched, 'known.csv'), 'time,speed\n2024-01-02,2\n');
   writeFileSync(join(watched, 'other.csv'), 'time,colour\n2024-01-02,red\n');

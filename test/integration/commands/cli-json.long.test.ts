@@ -93,7 +93,7 @@ test('offers data for a request', async () => {
   writeFileSync(at('terms.txt'), 'Do not resell.');
   writeFileSync(at('data.csv'), data);
   const { datasetId } = await ada(`dataset import ${at('data.csv')}`);
-  expect(await ada(`dataset publish ${datasetId} --no-proofs`)).toMatchObject({ datasetId, state: 'ready' });
+  expect(await ada(`dataset publish ${datasetId} --no-proofs --zone UTC`)).toMatchObject({ datasetId, state: 'ready' });
   expect(await ada(`offer check ${requestId} ${datasetId} --columns 1`, 1)).toMatchObject({ holds: false });
   const { terms } = await ada(`terms set ${datasetId} --file ${at('terms.txt')}`);
   const listing = await ada(`listing add ${datasetId}`);

@@ -11,7 +11,7 @@ import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 test.each([
   ['the time zone from a title line of the file', 'Time zone: Asia/Tokyo\n', {}, '2026-01-29'],
   ["the user's time zone instead of the zone in the title line", 'Time zone: Asia/Tokyo\n', { zone: 'UTC' }, '2026-01-30'],
-  ['UTC if no zone is given', '', {}, '2026-01-30'],
+  ['the written times if no zone is given', '', {}, '2026-01-30'],
 ])('uses %s', async (_, title, importOptions, dayInUtc) => {
   const home = mkdtempSync(join(tmpdir(), 'vouchsafe-zone-'));
   onTestFinished(() => rmSync(home, { recursive: true }));

@@ -162,7 +162,7 @@ test.each([
   const documents = homeDocuments(store);
   const tables = new HomeTables(store.folder, loadPoseidon, (name) => store.folderKey(name));
   const path = join(store.folder, 'oven.zip');
-  writeFileSync(path, zipOf({ 'oven.csv': 'time,heat\n2026-01-10 08:00,1\n2026-01-11 08:00,2\n' }));
+  writeFileSync(path, zipOf({ 'oven.csv': 'time,heat\n2026-01-10 08:00Z,1\n2026-01-11 08:00Z,2\n' }));
   const { report, ...table } = await tables.importTable(path, id, { units: new Map() }, {});
   await tables.finishImport(id);
   const facts = { datasetId: id, seed: id };
