@@ -7,6 +7,7 @@ import { cleanName, isAmong, nameProblem } from '../../../core/dataset/import/co
 import { type ImportOptions, withOptions } from '../../../core/dataset/import/options.ts';
 import type { Preset } from '../../../core/dataset/import/preset.ts';
 import { COLUMNS_MAX } from '../../../core/dataset/table/constants.ts';
+import type { DoubtsView } from '../../../core/trade/operations/doubts.ts';
 import type { InspectionView } from '../../../electron/views.ts';
 
 export type FoundColumn = InspectionView['columns'][number];
@@ -64,12 +65,7 @@ export function nameProblems(columns: readonly FoundColumn[], choices: readonly 
  * Adds the typed units and names to the import options.
  * Each unit also records the file's unit that it replaces, so a preset applies it only to later files that state the same unit.
  */
-export function withChoices(
-  known: ImportOptions,
-  columns: readonly FoundColumn[],
-  choices: readonly ColumnChoice[],
-  isJoined = false,
-): ImportOptions {
+export function withChoices(known: ImportOptions, columns: readonly FoundColumn[], choices: readonly ColumnChoice[]): ImportOptions {
   const units = columns.flatMap(({ id, type, unit, fileUnit }, index) => {
     const chosen = choices[index]?.unit?.trim() ?? unit;
     return type !== 'number' || chosen === unit ? [] : [[id, { unit: chosen, insteadOf: fileUnit }]];
@@ -77,8 +73,8 @@ export function withChoices(
   const { names: earlier = {}, ...others } = known;
   const hasSensors = columns.some(({ number }) => number === null);
   const names = [
-    // Keep a preset's names for sensors that do not occur in this file, and for the columns of a dataset's earlier files.
-    ...Object.entries(hasSensors || isJoined ? earlier : {}).filter(([key]) => columns.every(({ id }) => id !== key)),
+    // Keep a preset's names for sensors that do not occur in this file.
+    ...Object.entries(hasSensors ? earlier : {}).filter(([key]) => columns.every(({ id }) => id !== key)),
     ...columns
       .map((column, index) => [column.id, finalName(column, choices[index])])
       .filter(([, name], index) => name !== columns[index]?.name),
@@ -87,13 +83,12 @@ export function withChoices(
   return units.length === 0 ? importOptions : withOptions(importOptions, { units: Object.fromEntries(units) });
 }
 
-/**
- * Names the columns for an update that keeps the earlier files, or returns null for all.
- * The earlier files may have columns that this file lacks, and those stay.
- */
-export function chosenNames(columns: readonly FoundColumn[], choices: readonly ColumnChoice[], preset: Preset | undefined) {
-  const earlier = preset?.columns ?? null;
-  if (earlier === null && choices.every(({ isRecorded }) => isRecorded)) return null;
-  const lacking = (earlier ?? []).filter((name) => columns.every((column) => !isAmong([name], column)));
-  return [...lacking, ...columns.filter((_, index) => choices[index]?.isRecorded).map(({ id }) => id)];
+/** Drops the questions or losses that concern only columns which are left out. */
+export function aboutChosen<Doubt extends Pick<DoubtsView['losses'][number], 'columns'>>(
+  doubts: readonly Doubt[],
+  columns: readonly FoundColumn[],
+  choices: readonly ColumnChoice[],
+): readonly Doubt[] {
+  const leftOut = columns.filter((_, index) => !choices[index]?.isRecorded).map(({ id }) => id);
+  return doubts.filter((doubt) => !doubt.columns?.every((id) => leftOut.includes(id)));
 }

@@ -5,29 +5,19 @@ import { keyOf } from '../../../core/dataset/import/topics.ts';
 import type { DoubtsView } from '../../../core/trade/operations/doubts.ts';
 import { needsUser, type OpenQuestion } from './reading-choices.ts';
 
-type Losses = DoubtsView['losses'];
+type Losses = Readonly<DoubtsView['losses']>;
 export type FormDoubts = ReturnType<typeof useFormDoubts>;
 
 export function countUnanswered(questions: readonly OpenQuestion[], preset: Preset | undefined): number {
   return questions.filter((question) => question.picked === undefined && needsUser(question, preset)).length;
 }
 
-/** `leftOut` names the columns that are not imported. Their losses do not matter. */
-export function useFormDoubts(
-  questions: readonly OpenQuestion[],
-  allLosses: Losses,
-  leftOut: readonly string[],
-  preset: Preset | undefined,
-) {
-  const losses = allLosses.filter(({ column }) => !leftOut.includes(column));
+export function useFormDoubts(questions: readonly OpenQuestion[], losses: Losses, preset: Preset | undefined) {
   const toTick = losses.filter((loss) => needsUser(loss, preset));
   // The user agrees to these losses, and is asked again for others.
   const [ticked, setTicked] = useState<string>();
   const isTicked = ticked === JSON.stringify(toTick);
-  const settled = [
-    ...questions.filter(({ picked }) => picked !== undefined),
-    ...allLosses.filter((loss) => isTicked || !losses.includes(loss)),
-  ];
+  const settled = [...questions.filter(({ picked }) => picked !== undefined), ...(isTicked ? toTick : [])];
   return {
     losses,
     needsTick: toTick.length > 0,

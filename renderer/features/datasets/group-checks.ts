@@ -5,6 +5,7 @@ import { COLUMNS_MAX } from '../../../core/dataset/table/constants.ts';
 import type { ErrorView } from '../../../core/platform/operations/shapes.ts';
 import type { SimilarDataset } from '../../../core/trade/operations/datasets.ts';
 import type { InspectionView } from '../../../electron/views.ts';
+import { aboutChosen, choicesFor } from './column-choices.ts';
 import { type Batch, type FileGroup, hasChoices, splitGroup } from './import-batch.ts';
 import { firstChoices, needsUser } from './reading-choices.ts';
 
@@ -108,7 +109,8 @@ async function checkGroup(files: AlikeFiles, zone: string | undefined, ports: Ch
 
   if ('code' in found) return { group, state: 'question', error: found, lacksZone };
   const isTooWide = (preset?.columns ?? found.columns).length >= COLUMNS_MAX;
-  const hasQuestion = isTooWide || [...found.questions, ...found.losses].some((doubt) => needsUser(doubt, preset));
+  const doubts = aboutChosen([...found.questions, ...found.losses], found.columns, choicesFor(found, preset));
+  const hasQuestion = isTooWide || doubts.some((doubt) => needsUser(doubt, preset));
   const state = similar === undefined ? (hasQuestion ? 'question' : 'ready') : 'similar';
   return { group, state, inspection: found, similar, preset, lacksZone };
 }

@@ -12,6 +12,9 @@ import styles from './how-it-was-read.module.css';
 import { Chosen, ImportOptionFields, type OptionsProps } from './import-options.tsx';
 import { needsUser, type OpenQuestion } from './reading-choices.ts';
 
+/** More assumptions start folded, because they would push the columns out of sight. */
+const ASSUMPTIONS_SHOWN = 3;
+
 /** UTC and this computer's time zone come first, then fixed offsets, then all named zones. */
 const zones = [
   ...new Set([
@@ -67,7 +70,7 @@ export function Questions({ questions, preset, onChoose }: QuestionsProps) {
         </Notice>
       )}
       {assumed && (
-        <Disclosure title={t('reading.assumed', { count: assumed.length })} isOpen>
+        <Disclosure title={t('reading.assumed', { count: assumed.length })} isOpen={assumed.length <= ASSUMPTIONS_SHOWN}>
           <div className={styles.questions}>{assumed.map(field)}</div>
         </Disclosure>
       )}

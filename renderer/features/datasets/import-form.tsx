@@ -14,7 +14,7 @@ import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, Checkbox, formatCount, Notice, Row, Section, Select, Tabs, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { useOwnLabel } from '../names/own-label.ts';
-import { type ColumnChoice, chosenNames, isRowTime, nameProblems, withChoices } from './column-choices.ts';
+import { aboutChosen, type ColumnChoice, isRowTime, nameProblems, withChoices } from './column-choices.ts';
 import { ColumnTable, type OnKind } from './column-table.tsx';
 import { FileLines } from './file-lines.tsx';
 import { FilePreview } from './file-preview.tsx';
@@ -24,7 +24,7 @@ import { HowItWasRead, MainChoices, Questions, type ReadingProps, UnreadTimes } 
 import { fileTokens, type GroupProps } from './import-batch.ts';
 import styles from './import-form.module.css';
 import { KeepAsPreset, type PresetChoice } from './presets.tsx';
-import { type OpenQuestion, withAnswers, withNewQuestions } from './reading-choices.ts';
+import { type OpenQuestion, withNewQuestions } from './reading-choices.ts';
 import { useUpdatePlan } from './update-plan.ts';
 import { UpdatePreview } from './update-preview.tsx';
 
@@ -85,25 +85,20 @@ export function ImportForm({ group, update, inspection, reading, known, isStale,
   const importing = useTask('dataset.import');
   const recorded = choices.flatMap(({ isRecorded }, index) => (isRecorded ? [index] : []));
   const ownProblem = problemOf(inspection, choices, name, keeping);
-  const alone = { ...fileTokens(group), columns: recorded, answers: withChoices(known.answers, columns, choices) };
-  const joined = {
-    ...fileTokens(group),
-    columns: chosenNames(columns, choices, known.preset),
-    answers: withAnswers(withChoices(known.answers, columns, choices, true), answered),
-  };
-  const isComplete = ownProblem === null && !isStale && countUnanswered(reading.questions, known.preset) === 0;
-  const plan = useUpdatePlan(update?.dataset.datasetId, { alone, joined }, isComplete);
+  const content = { ...fileTokens(group), columns: recorded, answers: withChoices(known.answers, columns, choices) };
+  const asked = aboutChosen(reading.questions, columns, choices);
+  const isComplete = ownProblem === null && !isStale && countUnanswered(asked, known.preset) === 0;
+  const plan = useUpdatePlan(update?.dataset.datasetId, content, answered, isComplete);
   // Joining the file to a dataset can raise further questions and losses.
   const ofUpdate = plan.preview.result?.doubts;
   const isOwn = ({ id }: OpenQuestion) => reading.questions.some((each) => each.id === id);
   const further = withNewQuestions(plan.mode === 'replace' ? [] : answered, ofUpdate?.questions ?? []).filter((each) => !isOwn(each));
-  const questions = [...reading.questions, ...further];
+  const questions = [...asked, ...aboutChosen(further, columns, choices)];
   const answer = (question: OpenQuestion, picked: number) =>
     isOwn(question)
       ? reading.onChoose(question, picked)
       : enter({ answered: further.map((each) => (each === question ? { ...each, picked } : each)) });
-  const leftOut = columns.map(({ name }) => name).filter((name) => recorded.every((index) => columns[index]?.name !== name));
-  const doubts = useFormDoubts(questions, (ofUpdate ?? inspection).losses, leftOut, known.preset);
+  const doubts = useFormDoubts(questions, aboutChosen((ofUpdate ?? inspection).losses, columns, choices), known.preset);
   const problem =
     ownProblem ??
     (countUnanswered(questions, known.preset) > 0 ? 'reading.unanswered' : plan.problem) ??
@@ -112,7 +107,7 @@ export function ImportForm({ group, update, inspection, reading, known, isStale,
   const start = () =>
     importing
       .run({
-        ...(plan.request ?? alone),
+        ...(plan.request ?? content),
         accepted: doubts.accepted,
         name: name.trim(),
         pseudonymIndex: Number(pseudonym),
@@ -120,13 +115,13 @@ export function ImportForm({ group, update, inspection, reading, known, isStale,
       })
       .then(onDone, (error: unknown) => {
         // TaskProgress shows the error. A typed unit can raise a question, which appears once the file is read with that unit.
-        if (errorViewOf(error).code === 'IMPORT_NEEDS_OWNER') reading.onChange({ units: alone.answers.units });
+        if (errorViewOf(error).code === 'IMPORT_NEEDS_OWNER') reading.onChange({ units: content.answers.units });
       });
   const table = <ColumnTable inspection={inspection} choices={choices} onChange={setChoices} onKind={onKind} />;
   const howRead = <HowItWasRead inspection={inspection} {...reading} />;
   const previews = (
     <div className={styles.pair}>
-      {inspection.layout.hasLines && <FileLines file={alone.file} found={inspection.layout.lines} {...reading} />}
+      {inspection.layout.hasLines && <FileLines file={content.file} found={inspection.layout.lines} {...reading} />}
       <FilePreview preview={inspection.preview} />
     </div>
   );

@@ -7,6 +7,7 @@ import type { UpdateMode } from '../../../core/trade/rules/datasets/versions.ts'
 import type { ChannelName, RequestOf, ResponseOf } from '../../../electron/ipc-contract.ts';
 import { cancelTasks, useTask } from '../../api/client.ts';
 import { toastError, useSettled } from '../../ui/index.ts';
+import { type OpenQuestion, withAnswers } from './reading-choices.ts';
 
 export interface Update {
   /** The newest version. */
@@ -18,24 +19,21 @@ export interface Update {
 
 type Content = Omit<RequestOf<'dataset.previewUpdate'>, 'update'>;
 
-/** How the files are read: by themselves, and together with the dataset's earlier files. */
-interface Contents {
-  readonly alone: Content;
-  readonly joined: Content;
-}
-
 export type UpdatePlan = ReturnType<typeof useUpdatePlan>;
 
-/** Does nothing without a `datasetId`. `problem` is the key of the text that says why the update cannot start. */
-export function useUpdatePlan(datasetId: string | undefined, { alone, joined }: Contents, isComplete: boolean) {
+/**
+ * Does nothing without a `datasetId`. `answered` has the questions about joining the files to the dataset.
+ * `problem` is the key of the text that says why the update cannot start.
+ */
+export function useUpdatePlan(datasetId: string | undefined, alone: Content, answered: readonly OpenQuestion[], isComplete: boolean) {
   const isActive = datasetId !== undefined && isComplete;
   const proposal = useSettledTask('dataset.proposeUpdate', isActive ? { ...alone, datasetId } : null);
   const [chosenMode, chooseMode] = useState<UpdateMode>();
   const mode = chosenMode ?? proposal.result?.mode;
   // Rows that the file only repeats are stored once, without a question.
   const { equal = 0, different = 0 } = proposal.result?.common ?? {};
-  const answers = equal > 0 && different === 0 ? { overlap: 'correction' as const, ...joined.answers } : joined.answers;
-  const content = mode === 'replace' ? alone : { ...joined, ...(answers && { answers }) };
+  const overlap = equal > 0 && different === 0 ? ({ overlap: 'correction' } as const) : {};
+  const content = mode === 'replace' ? alone : { ...alone, answers: withAnswers({ ...overlap, ...alone.answers }, answered) };
   const isCompared = proposal.result !== undefined || proposal.task.error !== null;
   const request = isActive && isCompared && mode !== undefined ? { ...content, update: { datasetId, mode } } : null;
   const preview = useSettledTask('dataset.previewUpdate', request);

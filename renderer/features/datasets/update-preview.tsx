@@ -1,7 +1,9 @@
 /** Shows the ways in which files can update a dataset, and what the chosen one would change, before the new version is made. */
 import { updateMode } from '../../../core/trade/rules/datasets/versions.ts';
+import { errorViewOf } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Card, ErrorPanel, Notice, RadioCards, TaskProgress, Text } from '../../ui/index.ts';
+import { UnknownZone } from './unknown-zone.tsx';
 import type { Update, UpdatePlan } from './update-plan.ts';
 import { ExclusiveNotice, VersionChanges } from './version-changes.tsx';
 
@@ -21,8 +23,10 @@ export function UpdatePreview({ update, plan }: { readonly update: Update; reado
   });
   const { task, retry } = plan.request === null ? proposal : preview;
   const removed = result?.changes.readings.removed ?? 0;
+  const needsZone = update.dataset.isZoneUnknown && task.error !== null && errorViewOf(task.error).code === 'DATASET_ZONE_UNKNOWN';
   return (
     <>
+      {needsZone && <UnknownZone dataset={update.dataset} />}
       <RadioCards label={t('update.mode')} hideLabel columns={3} value={plan.mode ?? null} onChange={plan.chooseMode} options={modes} />
       {removed > 0 && (
         <Notice kind="warning" title={t('update.loss', { count: removed })}>

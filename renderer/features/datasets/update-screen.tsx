@@ -71,7 +71,7 @@ export function UpdateScreen({ datasetId }: { readonly datasetId: string }) {
                 <Stack gap={4}>
                   {settings === null && <Notice>{t('update.no-settings')}</Notice>}
                   <InspectedFile
-                    key={groupId(group)}
+                    key={`${groupId(group)} ${dataset.isZoneUnknown}`}
                     group={group}
                     update={{ dataset, settings: settings ?? undefined, refusals }}
                     onChange={(choices) => setGroup((before) => before && { ...before, ...choices })}

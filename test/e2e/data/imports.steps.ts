@@ -274,6 +274,7 @@ test('October is corrected beside November, the correction is undone, and a rena
   await openImport();
   await drop(window, dropData, month('kiln', 10, 31));
   await window.getByRole('button', { name: /Europe\/Berlin/ }).waitFor();
+  await select('summer time or standard time\\?', 'summer time');
   await press('Import 744 rows');
   await updateWith(month('export 2', 11, 30));
   await window.getByText('Readings: 720 new, 0 changed, 0 removed.').waitFor();

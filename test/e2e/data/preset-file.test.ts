@@ -22,7 +22,7 @@ afterAll(async () => {
 
 test('a preset keeps the chosen lines when it is saved as a file, removed and loaded again', async () => {
   const { app, window } = running;
-  const { pick, press } = handsAt(window);
+  const { pick, press, select } = handsAt(window);
   const name = 'unit-row-with-settings';
   const openFile = async (tab: string) => {
     await willChoose(app, layoutPath(`${name}.csv`));
@@ -38,6 +38,7 @@ test('a preset keeps the chosen lines when it is saved as a file, removed and lo
   await pick('Line 1', 'This is the header');
   await window.getByRole('row', { name: /^Line 1 Header N,IN1,IN2/ }).waitFor();
   await pick('Line 2', 'These are the units');
+  await select('Which name belongs to which value\\?', 'N = 0, IN1 = 2.0, IN2 = 60.0, Origin = –, Step = –');
   await press('Import 16 rows');
   await window.getByRole('heading', { name, exact: true }).waitFor();
 

@@ -79,6 +79,7 @@ const steps: Record<LayoutFile, (screen: Screen) => Promise<void>> = {
     await lineRow(screen, 2).getByText('Units').waitFor();
     await screen.pick('Line 3', 'This is the first row');
     await screen.window.getByRole('columnheader', { name: /^IN1/ }).waitFor();
+    await choose(screen, { 'Which name belongs to which value\\?': 'N = 0, IN1 = 2.0, IN2 = 60.0, Origin = –, Step = –' });
     await screen.check('import-lines');
     await openOptions(screen);
     await enter(screen, 'Sampling interval', '1 ms');

@@ -31,7 +31,7 @@ function file(name: string, text: string | Buffer): FileView {
 
 const readings = (column: string, day = '2026-10-01') => `time,${column}\n${day} 10:00,1.5\n${day} 11:00,2.5\n`;
 const ambiguous = (column: string) => readings(column, '03/04/2026');
-const match = (reason: SimilarDataset['reason']) => ({ datasetId: dataset.datasetId, name: 'Boiler', hasOriginal: true, reason });
+const match = (reason: SimilarDataset['reason']) => ({ datasetId: dataset.datasetId, name: 'Boiler', reason });
 
 /** Chooses `chosen` in the file dialog. `matches` has the similar datasets by file name. */
 function responsesFor(chosen: FileView[], matches: Record<string, SimilarDataset[]> = {}): Responses {
@@ -228,7 +228,7 @@ describe('one file', () => {
   test('needs no answer about its encoding, which the user can change', async () => {
     const screen = await choose(responsesFor([file('oven.csv', Buffer.from(readings('Wärme (°C)'), 'latin1'))]));
     await screen.sees('1 assumption, which you can change');
-    await screen.window.getByRole('button', { name: /Wärme.*encoding|encoding.*Wärme/s }).waitFor();
+    await screen.window.getByRole('button', { name: /^Wärme \(°C\) \(Windows-1252\)/ }).waitFor();
     await screen.check('import-encoding');
     expect(await screen.button('Import 2 rows').isDisabled()).toBe(false);
   });
@@ -316,8 +316,8 @@ describe('a new version', () => {
     const [request] = screen.calls('dataset.import');
     expect(request).toMatchObject({
       update: { datasetId: dataset.datasetId, mode: 'add', acceptsChanges: false },
-      columns: ['old', 'time', 'heat'],
-      answers: { dateOrder: 'day-first', names: { heat: 'Heat', old: 'Old' }, units: { heat: { unit: 'kW' } } },
+      columns: [0, 1],
+      answers: { dateOrder: 'day-first', names: { heat: 'Heat' }, units: { heat: { unit: 'kW' } } },
     });
     expect(request?.answers).toEqual(screen.calls('dataset.previewUpdate').at(-1)?.answers);
     await expect.poll(() => screen.window.url().endsWith(route)).toBe(true);
@@ -408,7 +408,7 @@ describe('a new version', () => {
     await screen.press('Add readings');
     await expect
       .poll(() => screen.calls('dataset.import'))
-      .toMatchObject([{ columns: ['old', 'time', 'heat'], answers: { matches: { power: 'heat' }, names: { heat: 'Heat' } } }]);
+      .toMatchObject([{ columns: [0, 1], answers: { matches: { power: 'heat' }, names: { heat: 'Heat' } } }]);
   });
 
   test('a file without new readings cannot be added', async () => {
@@ -418,10 +418,10 @@ describe('a new version', () => {
     expect(await screen.button('Add readings').isDisabled()).toBe(true);
   });
 
-  test('an older dataset without its original explains why it can only be replaced, and asks again', async () => {
-    const add = viewOfError(
-      new AppError('DATASET_WITHOUT_FILE', {
-        what: 'It lacks its original file.',
+  test('a dataset without stored settings asks again, and says why a way to update it is refused', async () => {
+    const correct = viewOfError(
+      new AppError('DATASET_NOT_UPDATABLE', {
+        what: 'It has no period to correct.',
         consequence: 'Nothing was imported.',
         remedy: 'Replace it.',
       }),
@@ -430,14 +430,14 @@ describe('a new version', () => {
     const screen = await show(`${route}/update`, {
       responses: {
         ...updating(),
-        'dataset.importSettings': { ...stored, settings: null, refusals: { add, correct: add, replace: null } },
+        'dataset.importSettings': { ...stored, settings: null, refusals: { add: null, correct, replace: null } },
         'dataset.proposeUpdate': { mode: 'replace', common: { equal: 0, different: 0 } },
         'dataset.previewUpdate': { changes: { ...addition, altersEarlier: true, removedColumns: ['old'], units }, report, doubts },
       },
     });
     await screen.press('Choose files');
-    await screen.sees('It lacks its original file.');
-    expect(await screen.window.getByRole('radio', { disabled: true }).count()).toBe(2);
+    await screen.sees('It has no period to correct.');
+    expect(await screen.window.getByRole('radio', { disabled: true }).count()).toBe(1);
     await screen.select(dateQuestion, 'day first');
     for (const text of ['were not stored', 'heat: kW → W']) await screen.sees(text);
     await screen.window.getByText('they are right').click();

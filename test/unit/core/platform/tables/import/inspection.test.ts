@@ -69,7 +69,7 @@ test('shows the range, the first rows and the rounding without the noise of floa
   const { columns, preview, losses } = await contentView(await inspectTable(path));
   expect(columns[1]).toMatchObject({ least: '2.0847212', greatest: '108.5105428' });
   expect(preview.first.map(({ cells }) => cells[1]?.text)).toEqual(['2.0847212', '74.935882', '108.5105428', '80.50']);
-  expect(losses.map(({ words }) => english(words))).toEqual([
+  expect(losses.map(({ about }) => english(about))).toEqual([
     expect.stringMatching(/2\.084721206 becomes 2\.0847212\. .* from 2\.084721206 to 108\.5105428\.$/),
   ]);
 });
