@@ -50,7 +50,7 @@ export async function update(mode: UpdateMode, text: string, paths: readonly str
       const dataset = await importVersion().catch(async (error: unknown) => {
         // If the dataset's zone is unknown, --zone applies to its stored times too.
         if (!isAppError(error, 'DATASET_ZONE_UNKNOWN') || options.zone === undefined) throw error;
-        await settleZone(call, datasetId, options);
+        await settleZone(call, datasetId, answers);
         return importVersion();
       });
       const listings = looksStandalone(home) ? [] : (await call('listing.mine', {})).items;

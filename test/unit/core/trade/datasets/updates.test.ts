@@ -346,7 +346,10 @@ describe('correcting a period', () => {
       return `${date} 08:00,${100 + row}.5,1\n`;
     };
     const { id } = await imported(file('a.csv', days(0, 90)), { acceptsAssumed: true });
-    const { changes } = await correct(id, file('b.csv', days(62, end).replace('162.5', '1.5')), await storedSettings(id));
+    const { changes } = await correct(id, file('b.csv', days(62, end).replace('162.5', '1.5')), {
+      ...(await storedSettings(id)),
+      acceptsAssumed: true,
+    });
     expect(changes?.readings).toEqual({ added: 0, overlapping: 0, changed: 1, removed: 0 });
   });
 
