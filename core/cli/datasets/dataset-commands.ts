@@ -30,7 +30,7 @@ function readAs(command: Command): Command {
     .optionsGroup('Where the table is in the file:')
     .option('--encoding <name>', 'encoding of a text file, such as utf-8, utf-16le or windows-1252')
     .option('--delimiter <character>', 'the character between cells; use "tab" for tabs, or "space" for aligned columns')
-    .option('--sheet <name>', 'name or number of a sheet (default: the largest)')
+    .option('--sheet <name>', 'name or number of a sheet, or name of a list in a JSON file')
     .option('--range <cells>', 'read only these cells or lines, with the header: B3:F200, B3:F or 3:200')
     .option(
       '--table <which>',

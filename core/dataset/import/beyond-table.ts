@@ -57,7 +57,7 @@ export function beyondTable(
 export function beyondSentences({ files = [], sheets, columns, lines, isExcerpt, isCorrected, isRenamed }: BeyondTable): Sentence[] {
   return [
     ...(files.length > 0 ? [say`Other files in the archive: ${titleList(files)}.`] : []),
-    ...(sheets.length > 0 ? [say`Other sheets: ${titleList(sheets)}.`] : []),
+    ...(sheets.length > 0 ? [say`Other sheets or lists: ${titleList(sheets)}.`] : []),
     ...(columns.length > 0 ? [say`Other columns: ${titleList(columns)}.`] : []),
     ...(lines > 0 ? [say`Title lines, remarks and totals: ${lines}.`] : []),
     ...(isExcerpt ? [say`All cells outside the range or table that was read.`] : []),

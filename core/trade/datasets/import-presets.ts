@@ -58,7 +58,7 @@ export function savePreset(documents: Documents, preset: Preset): Promise<void> 
  */
 export async function extendPresets(documents: Documents, given: ImportOptions, report: ImportReport): Promise<void> {
   const { decided } = report.answers;
-  if (given.decided === undefined || decided === undefined || report.questions.some(({ topic }) => topic[0] === 'misfit')) return;
+  if (decided === undefined || report.questions.some(({ topic }) => topic[0] === 'misfit')) return;
   const hasRead = ({ header, answers }: Preset) =>
     isDeepStrictEqual(header, report.header) && isDeepStrictEqual(withOptions(answers, {}), withOptions(given, {}));
   const stored = await importPresets(documents);

@@ -70,10 +70,12 @@ test('an archived delivery shows its protection, passes its checks, has evidence
   expect(verified).toMatchObject({ verdict: 'verified', offerId: archived?.offerId, rows: expect.any(Number) });
 });
 
-test('a dataset names the readings that its import removed', async () => {
+test('a dataset whose import removed readings has a notice, until its owner confirms it', async () => {
   const datasetId = '0x00772b19459fb35dc7489068a282839a77adfbb4bb7b2d1456ffb4db273a8787';
   const { removedReadings } = await homes.json('plant', 'dataset', 'show', datasetId);
-  expect(removedReadings).toEqual([expect.stringContaining('removed because of a status: 9. One of them is 31.5.')]);
+  expect(removedReadings).toEqual([expect.stringContaining('imported by an old version')]);
+  await homes.run('plant', 'dataset', 'confirm-gaps', datasetId);
+  expect(await homes.json('plant', 'dataset', 'show', datasetId)).toMatchObject({ warnings: [], removedReadings: [] });
 });
 
 test("the backups restore the shares, the fleet and the buyer's archive", async () => {

@@ -24,12 +24,14 @@ import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
 import { KeyedFile } from '../../../../../core/platform/system/keyed-file.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
 import { HomeTables } from '../../../../../core/platform/tables/home-tables.ts';
+import { writeNote } from '../../../../../core/platform/tables/keyed-folder.ts';
 import { setOriginalSent } from '../../../../../core/platform/tables/table-folder.ts';
 import { ensureCurrentFormat } from '../../../../../core/program/home/current-format.ts';
 import { saveUnconverted } from '../../../../../core/program/migrations/first-format/folder.ts';
 import { runMigrations } from '../../../../../core/program/migrations/runner.ts';
 import { migrations } from '../../../../../core/program/migrations/steps.ts';
 import { FileWorker } from '../../../../../core/program/table-worker/files.ts';
+import { importPresets } from '../../../../../core/trade/datasets/import-presets.ts';
 import { importSettingsDocument, settingsOf } from '../../../../../core/trade/datasets/import-settings.ts';
 import { lineageOfTable } from '../../../../../core/trade/datasets/lineage.ts';
 import { readableFinder } from '../../../../../core/trade/datasets/unsealed-uploads.ts';
@@ -186,6 +188,33 @@ test.each([
   expect(await documents.load(lineageDocument(id))).toMatchObject({ hasOriginal: isSent, beyond: { isCorrected: true } });
   expect(await tables.commit(facts, {})).toEqual(isSent ? ofFile : ofTable);
   expect((await tables.document(id)).original).toEqual(table.original);
+});
+
+test('an old preset gets the columns and the notation of its dataset, which is flagged if its check found something', async () => {
+  const header = ['time', 'heat'];
+  const old = { header, answers: { earlierRules: false }, units: {}, columns: null, accepted: ['["checked"]'] };
+  const store = await homeWith({
+    'import-presets': { version: 1, presets: [{ ...old, name: 'Oven' }] },
+    [importSettingsDocument(id).name]: { version: 1, datasetId: id, files: [], settings: old },
+  });
+  const documents = homeDocuments(store);
+  const tables = new HomeTables(store.folder, loadPoseidon, (name) => store.folderKey(name));
+  const path = join(store.folder, 'oven.csv');
+  writeFileSync(path, 'time,heat\n2026-01-10 08:00Z,1 K\n2026-01-11 08:00Z,2 K\n');
+  await tables.importTable(path, id, { units: new Map() }, {});
+  await tables.finishImport(id);
+  await writeNote(tables.ownFiles(id), 'notation.json', JSON.stringify({ header, order: 'month-first' }));
+  await writeNote(tables.ownFiles(id), 'misread-units.json', '[{"title":"heat","recorded":"K","inFile":"°C"}]');
+  const draft = { datasetId: id, seed: id, version: 2, salt: id, name: 'Oven', pseudonymIndex: 0, keywords: [], createdAtMs: 1 };
+  await store.write(datasetDocument(id).name, { ...draft, owner: id.slice(0, 42), state: 'imported' });
+
+  await ensureCurrentFormat(store, { onUnreadable: (error) => expect.unreachable(error.message) });
+  const decided = { dateOrder: 'month-first' };
+  expect((await importPresets(documents))[0]?.answers).toEqual({
+    decided: { ...decided, columns: [{ title: 'heat', unit: 'K', kind: 'number' }] },
+  });
+  expect((await documents.load(importSettingsDocument(id)))?.settings.answers).toEqual({ decided, defaultsToUtc: true });
+  expect(await documents.load(lineageDocument(id))).toMatchObject({ isOldImport: true });
 });
 
 test('reports damaged documents, keeps them, and still migrates the home', async () => {

@@ -9,7 +9,6 @@ import { AppError } from '../../../../../core/base/app-error.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { say } from '../../../../../core/base/sentence.ts';
 import { requireSettled, topicsOf } from '../../../../../core/dataset/import/doubts.ts';
-import { CHECKED } from '../../../../../core/dataset/import/topics.ts';
 import { dataFilesIn } from '../../../../../core/features/sources/connectors/folder/listing.ts';
 import type { OpenHome } from '../../../../../core/platform/member/home/open-home.ts';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
@@ -31,7 +30,7 @@ import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 import { MemoryDocuments } from '../../../../kit/services/services-scene.ts';
 import { workbookOf, zipOf } from '../../../../kit/tables/zip.ts';
 
-const preset = { name: 'Tanks', header: ['time', 'level'], answers: {}, units: {}, columns: null };
+const preset = { name: 'Tanks', header: ['time', 'level'], answers: { defaultsToUtc: true }, units: {}, columns: null };
 let home = '';
 let folder = '';
 let nowMs = 0;
@@ -142,21 +141,17 @@ test('a file waits if its dates would be read in another order than those of the
   await write('b.csv', '04/03/2026 08:00,3\n04/04/2026 08:00,4\n');
   expect(await later(watched)).toEqual(['b.csv waiting', 'a.csv imported']);
   expect(reasonOf(watched)).toContain('day and month seem to be in a different order');
-  await savePreset(documents, { ...preset, answers: { dateOrder: 'day-first' } });
+  await savePreset(documents, { ...preset, answers: { ...preset.answers, dateOrder: 'day-first' } });
   await later(watched);
   expect(published).toEqual(['a', 'b']);
 });
 
-test('a question of the check only warns under a preset of 0.5.0, and holds the file back under a later preset', async () => {
+test('a file waits if its times have no zone, and its preset gives none', async () => {
+  await savePreset(documents, { ...preset, answers: {} });
   const watched = await watching();
-  const untimed = 'soon,1.5\n'.repeat(3);
-  await write('a.csv', rows(1, 2) + untimed + rows(3, 4, 5, 6, 7));
-  expect(await later(watched)).toEqual(['a.csv imported']);
-  expect(reasonOf(watched)).toMatch(/without a valid time.*read like the earlier files/);
-  await savePreset(documents, { ...preset, accepted: [CHECKED, '["zone"]'] });
-  await write('b.csv', rows(8, 9) + untimed + rows(10, 11, 12, 13, 14));
-  expect(await later(watched)).toEqual(['b.csv waiting', 'a.csv imported']);
-  expect(published).toEqual(['a']);
+  await write('a.csv');
+  expect(await later(watched)).toEqual(['a.csv waiting']);
+  expect(reasonOf(watched)).toContain('In which time zone');
 });
 
 test('imports a new archive, but none that an earlier release has ignored', async () => {

@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { ImportOptions } from '../../../../../../core/dataset/import/options.ts';
-import { type Preset, withSeriesRules } from '../../../../../../core/dataset/import/preset.ts';
 import { inspectTable } from '../../../../../../core/platform/tables/import/inspect.ts';
 import { folderJournal } from '../../../../../kit/sources/folder-journal.ts';
 
@@ -187,16 +186,6 @@ test.each([
 test('sensors keep their numbers if they have one name, or if the owner chooses the numbers', async () => {
   await expectRead(numbered('Point,Name,Value', 0, ['In', 'In']), '1 30..30; 2 20..20');
   await expectRead(numbered('Point,Name,Value'), '1 30..30; 2 20..20', [], { sensor: ['Point'] });
-});
-
-test.each([
-  [numbered('Point,Name,Value'), [], /^1 30/, /^In 30/],
-  [alternating('Valve', 'Unload', 'Load'), ['["split","Valve"]'], /^Unload amps/, /^Valve; amps/],
-])('a preset of version 0.4.0 keeps the names of its series (%#)', async (text, accepted, before, now) => {
-  const preset = { name: 'p', header: (await read(text)).reading.header, answers: {}, units: {}, columns: null, accepted };
-  const loaded = (stored: Preset) => withSeriesRules(stored, true).answers;
-  expect((await read(text, loaded(preset))).shown).toMatch(before);
-  expect((await read(text, loaded(withSeriesRules(preset, false)))).shown).toMatch(now);
 });
 
 test('says that columns for the times of day stay separate', async () => {

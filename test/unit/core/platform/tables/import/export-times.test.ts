@@ -8,9 +8,7 @@ import { english } from '../../../../../../core/base/sentence.ts';
 import { readingLines } from '../../../../../../core/cli/datasets/import-flags.ts';
 import { type ImportOptions, withExplicit } from '../../../../../../core/dataset/import/options.ts';
 import { optionsForPreset } from '../../../../../../core/dataset/import/preset-options.ts';
-import { earlierNotation } from '../../../../../../core/features/sources/connectors/folder/history.ts';
 import { inspectTable } from '../../../../../../core/platform/tables/import/inspect.ts';
-import { notationOf, requireNotation } from '../../../../../../core/platform/tables/import/notation.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'export-times-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -211,39 +209,6 @@ test.each([
 
 test('reads a.m. and p.m. from a column before the time', async () => {
   expect(await read('Date;Half;Time', ['2026-04-14;오전;11:00', '2026-04-14;오후;1:30'])).toMatchObject({ last: `${at(13.5)}Z` });
-});
-
-describe('a source that began with version 0.4.0', () => {
-  const stretch = { subject: 'export', fromMs: 0, toMs: 0, stepMs: 0, series: ['Power'], classic: [], notation: {} };
-  const noFiles = { latest: () => undefined };
-  const earlier = earlierNotation(noFiles, { version: '', length: 1, sha256: '', line: 3, stretch }, []);
-
-  test.each<[string, ImportOptions]>([
-    ['Time (GMT+7h)', {}],
-    ['Time (GMT+7h)', { zone: '+07:00' }],
-    ['Time (GMT/BST)', { zone: 'Europe/London' }],
-    ['Time zone: GMT+7h\nTime', {}],
-  ])('waits for its owner before %j with %j gets other times', async (header, options) => {
-    const { reading } = await inspect(write(header, morning), options);
-    const { recipe } = reading;
-    await expect(requireNotation(recipe, earlier, options)).rejects.toMatchObject({ code: 'IMPORT_NEEDS_OWNER' });
-    await expect(requireNotation(recipe, earlier, optionsForPreset(reading, options))).resolves.toBeUndefined();
-    for (const current of [notationOf(recipe), earlierNotation(noFiles, undefined, [])])
-      await expect(requireNotation(recipe, current, options)).resolves.toBeUndefined();
-  });
-
-  test.each([
-    ['Date;Time', '2026-04-14;오후 1:30'],
-    ['Date;Time;Half', '2026-04-14;1:30;오후'],
-  ])('waits for its owner before it reads the afternoon in "%s"', async (header, row) => {
-    const { reading } = await inspect(write(header, [row, row]));
-    await expect(requireNotation(reading.recipe, earlier, {})).rejects.toMatchObject({ code: 'IMPORT_NEEDS_OWNER' });
-  });
-
-  test.each(['Time', 'Time (UTC)', 'Time, GMT-08:00', 'Time (CET)'])('continues with "%s"', async (header) => {
-    const { reading } = await inspect(write(header, morning), { zone: 'Europe/Berlin' });
-    await expect(requireNotation(reading.recipe, earlier, {})).resolves.toBeUndefined();
-  });
 });
 
 describe('large numbers', () => {

@@ -7,12 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { english } from '../../../../../../core/base/sentence.ts';
-import { readingKey } from '../../../../../../core/dataset/import/beyond-table.ts';
 import type { ImportOptions } from '../../../../../../core/dataset/import/options.ts';
-import { keysForPreset, optionsOfPreset } from '../../../../../../core/dataset/import/preset.ts';
-import { CHECKED } from '../../../../../../core/dataset/import/topics.ts';
 import { inspectTable } from '../../../../../../core/platform/tables/import/inspect.ts';
-import { folderJournal } from '../../../../../kit/sources/folder-journal.ts';
 import { zipOf } from '../../../../../kit/tables/zip.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'surprises-'));
@@ -219,44 +215,4 @@ test('refuses the counts of COMTRADE by name, but not any .dat beside a .cfg', a
   for (const path of [write(files), join(write(files), 'R1.DAT'), join(write({ 'fault.zip': zipOf(files) }), 'fault.zip')])
     await expect(inspectTable(path)).rejects.toThrow(/COMTRADE/);
   expect(await inspectTable(write({ ...files, 'R1.CFG': 'rate=1000\n' }))).toMatchObject({ rows: 3 });
-});
-
-describe('what Vouchsafe 0.6.0 has stored', () => {
-  test.each([
-    ['lone-thousands.csv', 'Leistung (kW) 2..2125kW'],
-    ['setting-as-header.txt', '(column 1) 30..45, Method 60..67.5, slow ramp 2..3.5'],
-    ['title-unit-spreads.csv', 'Sensor 1 60..67.5bar, Sensor 2 2..3.5bar'],
-    ['unit-to-wrong-neighbour.csv', 'AVG_FLOW 30..45, AVG_OIL_TEMP_T 60..67.5, AVG_PRESSURE 2..3.5°C'],
-    ['wild-value-kept.csv', 'Spindle temp (°C) 30..1145900000°C'],
-  ])('a preset reads %s as it did, also when it is saved again', async (name, numbers) => {
-    const options = optionsOfPreset({ answers: {}, accepted: [CHECKED] });
-    const again = optionsOfPreset({ answers: {}, accepted: keysForPreset([], options) });
-    expect((await read(sample(name), again))[0]).toBe(numbers);
-    expect((await read(sample(name), optionsOfPreset({ answers: {}, accepted: keysForPreset([]) })))[0]).not.toBe(numbers);
-  });
-
-  test('has another key, because its titles and times may differ from those of a new import', () => {
-    expect(readingKey({ legacyDetection: true })).toBe('[["legacySeries",false]]');
-    expect(readingKey({})).not.toBe(readingKey({ legacyDetection: true }));
-  });
-
-  test('a running source keeps its units, and reads a file that it holds back once a new preset is saved', async () => {
-    const text = (row: number, level: string) => `Pump;Limit (bar)\n\nTime;Level\n${at(row)};1,5\n${at(row + 1)};${level}\n`;
-    const source = folderJournal();
-    await source.readEarlier('a.csv', text(0, '2,5'), [
-      ['Level', { column: 'Level', keys: [], labels: {} }, Date.parse(at(0)), 1.5, 'bar'],
-    ]);
-    expect(await source.add({ 'b.csv': text(2, '3,5') })).toMatchObject({ error: null, open: [], values: { Level: [1.5, 1.5, 3.5] } });
-
-    expect(await source.add({ 'c.csv': text(4, '4.5') })).toMatchObject({ count: 3 });
-    const preset = {
-      name: 'p',
-      header: ['Time', 'Level'],
-      answers: {},
-      units: { Level: 'bar' },
-      columns: null,
-      accepted: keysForPreset([]),
-    };
-    expect(await source.savePreset(preset)).toMatchObject({ error: null, values: { Level: [1.5, 1.5, 3.5, 1.5, 4.5] } });
-  });
 });
