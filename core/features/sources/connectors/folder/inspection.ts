@@ -142,7 +142,9 @@ class Attempt {
   get assumptions(): LocalizedText[] {
     const { questions, losses } = this.#doubts;
     const assumed = questions.filter(({ topic, needsAnswer }) => !needsAnswer && topic[0] !== 'split');
+    const { skippedLines } = this.reading.recipe;
     return [
+      ...(skippedLines > 0 ? [say`Number of lines that are skipped, because they are no complete rows of data: ${skippedLines}.`] : []),
       ...assumed.map(({ about, suggested }) => say`${sentenceOf(about)} Assumed: ${sentenceOf(suggested)}`),
       ...losses.filter(({ needsAnswer }) => !needsAnswer).map(({ template, values }) => ({ template, values })),
     ];

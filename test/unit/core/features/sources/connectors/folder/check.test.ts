@@ -18,7 +18,9 @@ describe('doubts', () => {
   test('short rows that arrive one by one are never stored', async () => {
     const folder = folderJournal();
     await folder.add({ 'a.csv': full });
-    for (const minute of [20, 21, 22])
+    const skipped = [expect.stringContaining('no complete rows of data: 1')];
+    expect(await folder.add({ 'a.csv': `${rows(20, '62.5,306')}\n` })).toMatchObject({ count: 60, facts: skipped });
+    for (const minute of [21, 22])
       expect(await folder.add({ 'a.csv': `${rows(minute, '62.5,306')}\n` })).toMatchObject({ count: 60, error: waits });
   });
 

@@ -71,7 +71,7 @@ describe('the order of dates', () => {
     const folder = folderJournal([preset('heat', {})]);
     await folder.add({ 'a.csv': `time;heat\n${days('04/03', '04/04')}` });
     expect(await folder.add({ 'a.csv': days('14/04') })).toMatchObject({ count: 2, error: waits('14/04') });
-    const read = await folder.savePreset(preset('heat', { dateOrder: 'day-first' }));
+    const read = await folder.savePreset(preset('heat', { dateOrder: 'day-first', clock: 'as-written' }));
     expect(read).toMatchObject({ open: [{ code: 'stored-dates' }], times: { heat: [day(3, 4), day(4, 3), day(4, 4), day(4, 14)] } });
   });
 
