@@ -176,7 +176,9 @@ export function updateDataset(
       await inheritTerms(openHome, datasetId, [newestId]);
       await saveTags(openHome, datasetId, await tagsOf(openHome, newestId));
       await openHome.documents.save(versionDocument(datasetId), record);
-      await addImported(openHome, work, choices, imported, origin);
+      // The stored rows keep any fault of an old import, so its notice stays.
+      const { isOldImport } = await lineageOf(openHome, newestId);
+      await addImported(openHome, work, choices, imported, { ...origin, ...(isOldImport && update.mode !== 'replace' && { isOldImport }) });
       return { ...imported, work };
     });
   });
