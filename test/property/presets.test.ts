@@ -1,5 +1,5 @@
 /** Invariant: the preset that a file has made reads that file into the same table, without an open doubt. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { openDoubts, topicsOf } from '../../core/dataset/import/doubts.ts';
 import { type ImportOptions, importOptionsSchema } from '../../core/dataset/import/options.ts';

@@ -78,7 +78,8 @@ function layoutOf({ recipe, columns, rows }: Reading, given: ImportOptions): Sho
   const nameOf = (column: number) => optionName(layout, column);
   const keys = series?.namedBy === undefined && !(given.sensor ?? given.split ?? given.value) ? series?.keys.map(nameOf) : undefined;
   const isQualityCertain = qualities.length > 0 && qualities.every(({ scheme, suspects }) => scheme !== 'data' && suspects === undefined);
-  const isText = ({ kind }: ColumnRecipe, index: number) => kind === 'text' && (columns[index]?.missing ?? 0) < rows;
+  const isText = ({ kind }: ColumnRecipe, index: number) =>
+    (kind === 'text' || kind === 'category') && (columns[index]?.missing ?? 0) < rows;
   const texts = series === null ? recipe.columns.filter(isText) : [];
   return {
     delimiter: source.isText && source.header === undefined ? source.delimiter : undefined,

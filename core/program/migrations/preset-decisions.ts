@@ -68,7 +68,7 @@ function notationIn(folder: KeyedFolder) {
 async function knownAbout(context: MigrationContext, folders: HomeFolders, preset: Stored, ids: readonly Hex[]): Promise<object> {
   const choicesOf = (stored: Stored) => {
     const { decided: _decided, defaultsToUtc: _utc, readings = [], missing = [], ...chosen } = upgradePreset(stored).answers;
-    return [chosen, readings, missing, stored.columns];
+    return [chosen, readings, missing, stored.columns, stored.units];
   };
   let known = {};
   for (const id of ids) {

@@ -12,8 +12,8 @@ test.each([
 ])('the warning about %j stays accepted in another wording', async (text, key) => {
   const { questions, losses } = await readTable(textSource(text));
   const reworded = {
-    questions: questions.map((question) => ({ ...question, about: 'Reworded' })),
-    losses: losses.map((loss) => ({ ...loss, template: 'Reworded' })),
+    questions: questions.map((question) => ({ ...question, needsAnswer: true, about: 'Reworded' })),
+    losses: losses.map((loss) => ({ ...loss, needsAnswer: true, template: 'Reworded' })),
   };
   expect(topicsOf(reworded)).toEqual([key]);
   expect(() => requireSettled(reworded, { accepted: [key] })).not.toThrow();

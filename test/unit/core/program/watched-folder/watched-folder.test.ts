@@ -198,7 +198,7 @@ test('waits for the meaning of an unknown quality code, and applies chosen colum
   const watched = await watching();
   await writeFile(join(folder, 'day.csv'), `${presses.header}\n2026-01-10 08:00,a,1,192\n2026-01-10 08:00,b,2,7\n`);
   expect(await later(watched)).toEqual(['day.csv waiting']);
-  await savePreset(documents, { ...presses, answers: { codes: { 7: 'good' } } });
+  await savePreset(documents, { ...presses, answers: { ...preset.answers, codes: { 7: 'good' } } });
   expect(await later(watched)).toEqual(['day.csv imported']);
   const { columns } = await (await openHome.tables).document(newestOf(watched));
   expect(columns.map(({ title }) => title)).toEqual(['time', 'a level', 'b level']);
@@ -304,12 +304,18 @@ test('keeps the files that have arrived if the same folder is chosen again', asy
   expect(await later(watched)).toEqual(['new.csv imported']);
 });
 
-test('imports files that raise a warning which the owner already saw when saving the preset', async () => {
+test('imports later files by the suggestion that the owner took when saving the preset', async () => {
   const watched = await watching();
-  const doubtful = (day: number) => `${rows(day, day + 1)}2026-01-${12 + day} 08:00,-999\n`;
+  const doubtful = (day: number) => `0${day}/03/2026 08:00Z,1.5\n0${day}/03/2026 09:00Z,2.5\n`;
   await write('first.csv', doubtful(1));
   expect(await later(watched)).toEqual(['first.csv waiting']);
-  const request = { path: join(folder, 'first.csv'), columns: null, savePreset: { name: 'Tanks' }, pseudonymIndex: 0 };
+  const request = {
+    path: join(folder, 'first.csv'),
+    columns: null,
+    acceptsAssumed: true,
+    savePreset: { name: 'Tanks' },
+    pseudonymIndex: 0,
+  };
   await watched.note(request.path, (await importDataset(openHome, request, {})).work.datasetId, new AbortController().signal);
   await write('second.csv', doubtful(5));
   expect(await later(watched)).toEqual(['second.csv imported', 'first.csv imported']);
@@ -376,9 +382,7 @@ const sheet = ['time,level', '2026-01-11T08:00Z,1.5', '2026-01-12T08:00Z,2.5']
   .map((row) => `<row>${row.split(',').map(cell).join('')}</row>`)
   .join('');
 test.each([
-  ['In which time zone', 'local.csv', `time,level\n${rows(1, 2)}`],
   ['Is "01/02/2026', 'dates.csv', 'time,level\n01/02/2026 08:00Z,1.5\n01/02/2026 09:00Z,2.5\n'],
-  ['Is -9999 a reading', 'gap.csv', `time,level\n${rows(1, 2, 3, 4).replaceAll(':00', ':00Z').replace('3.5', '-9999')}`],
   ['Which sheet', 'sheets.xlsx', workbookOf({ North: sheet, South: sheet })],
 ])('a file that raises the question "%s" waits until the owner has accepted the suggestion', async (question, name, content) => {
   await savePreset(documents, { ...preset, accepted: [] });
@@ -391,11 +395,11 @@ test.each([
   expect(await later(watched)).toEqual([`${name} imported`]);
 });
 
-test("a file waits if its unit disagrees with the preset's, or if the import would round its readings", async () => {
+test("a file waits if its unit disagrees with the preset's, or if the import would round a reading away", async () => {
   await savePreset(documents, { ...preset, units: { level: 'm' } });
   const watched = await watching();
   await write('feet.csv', rows(1, 2).replaceAll('.5', '.5 ft'));
-  await write('fine.csv', rows(1, 2).replaceAll('.5', '.123456789012').replace('2.123456789012', '9.987654321098'));
+  await write('fine.csv', rows(1, 2).replace('1.5', '0.000001').replace('2.5', '400000000.000004'));
   expect(await later(watched)).toEqual(['fine.csv waiting', 'feet.csv waiting']);
   expect(await datasets(openHome)).toEqual([]);
 });

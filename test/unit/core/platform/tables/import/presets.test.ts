@@ -23,7 +23,7 @@ async function readAfter(first: string | Buffer, second: string | Buffer, flags:
   const reading = await read(second, { ...optionsForPreset(await read(first), {}), ...flags });
   const columns = reading.series.length > 0 ? reading.series : reading.columns.filter(({ kind }) => kind !== 'time');
   return {
-    shown: [reading.time?.first, ...columns.map(({ name, max, kind }) => `${name} ${max ?? kind}`)].join(', '),
+    shown: [reading.time?.first, ...columns.map(({ name, max }) => `${name} ${max ?? 'text'}`)].join(', '),
     doubts: openDoubts(reading, {}).map(({ about }) => english(about)),
   };
 }
@@ -54,7 +54,7 @@ test.each([
 test.each([
   ['another heading', iso('heat', '1', '2'), /had "flow \[l\/min\]", but this file has the columns "time", "heat"/],
   ['no times', 'flow [l/min]\n1\n2\n', /had "time"/],
-  ['the month first', table('time;flow [l/min]', '02/28/2026', '1', '2'), /"02\/28\/2026", day and month/],
+  ['the month first', table('time;flow [l/min]', '02/28/2026', '1', '2'), /"02\/28\/2026 08:10", day and month/],
   ['steps that show the month first', 'time;flow [l/min]\n03/01/2026;1\n03/02/2026;2\n03/03/2026;3\n', /"03\/01\/2026"/],
   ['an ambiguous decimal point', iso('flow [l/min]', '1.5', '2.125'), /"2.125" would be read with another decimal mark/],
   ['texts', iso('flow [l/min]', 'open', 'shut'), /holds texts, but it held numbers/],
