@@ -34,11 +34,12 @@ export function compactTimesIn(
   if (column < 0 || /unix|epoch|posix/i.test(names[column] ?? '') || sample[0]?.some((cell) => classOf(cell) === 'time')) return null;
   const cells = cellsIn(column);
   const [example = ''] = cells;
-  const tried = [UNIX_PATTERN, ...patterns.filter(({ length }) => length === example.length)].map((pattern) => trial(pattern, cells));
+  // Ten digits that begin with a year, such as 2026, would be a Unix time in the future.
+  const unix = /^(19|2\d)\d{8}$/.test(example) ? [] : [UNIX_PATTERN];
+  const tried = [...unix, ...patterns.filter(({ length }) => length === example.length)].map((pattern) => trial(pattern, cells));
   const possible = tried.filter(({ times, middle }) => times.length >= 0.9 * cells.length && middle >= EARLIEST && middle < FUTURE);
   // In the wrong order, the next day is a month or a year later. Read as Unix times, dates jump at each full hour.
-  const shortest = Math.min(...possible.map(({ pattern, moved }) => (pattern === UNIX_PATTERN ? Number.POSITIVE_INFINITY : moved)));
-  const near = possible.filter(({ pattern, moved }) => pattern === UNIX_PATTERN || moved <= 15 * shortest);
+  const near = possible.filter((own) => possible.every((other) => other.clock !== own.clock || own.moved <= 15 * other.moved));
   const steadiest = Math.max(...near.map(({ equalSteps }) => equalSteps));
   const steady = near.filter(({ equalSteps }) => equalSteps === steadiest || steadiest < 0.75 * (cells.length - 1));
   const open = steady.filter(({ times }, index) => steady.findIndex((other) => other.times.join() === times.join()) === index);
@@ -63,5 +64,6 @@ function trial(pattern: string, cells: readonly string[]) {
   });
   const steps = times.slice(1).map((time, before) => Math.abs(time - (times[before] as number)));
   const equalSteps = Math.max(0, ...[...Map.groupBy(steps, Number).values()].map(({ length }) => length));
-  return { pattern, times, middle: times[times.length >> 1] ?? 0, moved: steps.reduce((sum, step) => sum + step, 0), equalSteps };
+  const clock = pattern.replace(/^[YMD]+/, '');
+  return { pattern, clock, times, middle: times[times.length >> 1] ?? 0, moved: steps.reduce((sum, step) => sum + step, 0), equalSteps };
 }
