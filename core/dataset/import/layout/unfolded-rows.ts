@@ -86,7 +86,7 @@ export function unfoldedRows(source: RowSource, pieces: readonly Piece[], import
     ...source,
     isUnfolded: true,
     get questions() {
-      return [...questions, ...shortRows.flatMap((each) => each.questions).slice(0, 1), ...codeQuestions(model.plan, tallies())];
+      return [...questions, ...shortRows.flatMap((each) => each.questions).slice(0, 1), ...codeQuestions(model.plan, tallies(), [])];
     },
     get decisions() {
       const between = skipped === 0 ? [] : [say`Number of headers, subtotals and remarks skipped between the rows: ${skipped}.`];
