@@ -41,10 +41,8 @@ export function labviewDelimiter(beginning: string): string | undefined {
  */
 export function labviewRows(source: RowSource): RowSource {
   const mark = source.first.some(({ cells }) => cells.some((cell) => /^-?\d+,\d+(E[-+]\d+)?$/.test(cell))) ? ',' : '.';
-  let hasOwnTimes = false;
-  const sample = new Segments(mark, (_cells, _line, _timeOf, isShared) => {
-    hasOwnTimes ||= !isShared;
-  });
+  const sharing = new Set<boolean>();
+  const sample = new Segments(mark, (_cells, _line, _timeOf, isShared) => sharing.add(isShared));
   for (const { cells, line } of source.first) sample.add(cells, line);
   const { entries } = sample;
   const names = entries?.get('X_Value')?.cells;
@@ -53,7 +51,7 @@ export function labviewRows(source: RowSource): RowSource {
     name === 'X_Value' ? null : (unitInCell(entries.get('Y_Unit_Label')?.cells[column] ?? '') ?? unitInName(name)),
   );
   const isTimed = /^(time|zeit|temps|$)/i.test(entries.get('X_Dimension')?.cells[1] ?? '');
-  const isUnfolded = isTimed && hasOwnTimes;
+  const isUnfolded = isTimed && sharing.has(false);
   const convert = (sink: RowSink): RowSink => {
     const segments = new Segments(mark, (cells, line, timeOf, isShared) => {
       if (isUnfolded) {

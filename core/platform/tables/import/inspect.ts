@@ -189,11 +189,9 @@ async function openRows(file: SourceFile & InputFile, importOptions: ImportOptio
   if (begin === 'PAR1' || begin === 'PARE') return (await import('./parquet-file.ts')).parquetRows(file, importOptions);
   if (begin === 'PK\x03\x04') return (await import('./workbook-file.ts')).workbookRows(file, importOptions);
   const text = await openTextFile(file, importOptions);
-  const source =
-    isJson(text.beginning) && importOptions.delimiter === undefined
-      ? await jsonRows(text, importOptions)
-      : delimitedRows(text, importOptions);
-  if (text.isWhole && importOptions.headerLine !== 0 && isLoneHeader(source, text.beginning)) throw noRows();
+  const isDelimited = !isJson(text.beginning) || importOptions.delimiter !== undefined;
+  const source = isDelimited ? delimitedRows(text, importOptions) : await jsonRows(text, importOptions);
+  if (isDelimited && text.isWhole && importOptions.headerLine !== 0 && isLoneHeader(source, text.beginning)) throw noRows();
   if (text.hasNuls && source.header !== undefined) throw nulBytes(await firstNulLine(text));
   return {
     ...(text.hasNuls ? await withoutPaddedCells(source) : source),
