@@ -73,10 +73,11 @@ async function sell(table: MeasuredTable, fileName: string) {
     .filter((text) => text.includes('missing'))
     .flatMap((text) => text.match(/-?\d+(\.\d+)?(e[+-]?\d+)?/g) ?? []);
   const dropsHeat = /Values such as \S+ count as missing in "Temperature/.test(about(decisions)('Temperature'));
+  const degreesMax = columns.some(({ title, unit }) => title.startsWith('Temperature') && unit === 'K') ? 100_000 : 6000;
   /** Whether the importer told the owner that this value counts as missing. Only outliers and impossible temperatures may be left out. */
   const isDropped = (cell: string, name: string) =>
     (hugeOutliers.includes(cell) && leftOut.some((number) => fixed(number) === fixed(cell))) ||
-    (dropsHeat && name === 'Temperature' && Number(cell) > 100_000);
+    (dropsHeat && name === 'Temperature' && Math.abs(Number(cell)) > degreesMax);
   return { home, tables, columns, isDropped, questionAbout: about(questions.map((question) => question.about)), lossOf: about(losses) };
 }
 type Sale = Awaited<ReturnType<typeof sell>>;

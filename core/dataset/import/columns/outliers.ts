@@ -18,6 +18,9 @@ import type { NumberTest } from './summary.ts';
 const FAR_RATIO = 10_000;
 /** Smaller values often look far only beside noise near 0. */
 const LARGE = 1e6;
+/** A gap is suggested for far values that would round the others if they are large and rare, or if they are this large. */
+const ABSURD = 1e12;
+const RARE_FRACTION = 0.05;
 
 /**
  * Returns the reading without the numbers that count as missing, and with a note or a question for each column that has suspects.
@@ -90,6 +93,7 @@ function suspectsByDistance({ name, numbers }: ColumnRecipe, readings: ReadonlyS
   if (first < 0 || !(isLarge || isCoarse) || readings.has(example)) return null;
   const limit = Math.abs(bands[first]?.near ?? example) / 2;
   const cells = countIn(bands.slice(first));
+  const isRare = cells <= Math.max(1, numbers.count * RARE_FRACTION);
   const shown = exact(decimalOfReading(example));
   return {
     test: (value) => Math.abs(value) > limit,
@@ -98,7 +102,7 @@ function suspectsByDistance({ name, numbers }: ColumnRecipe, readings: ReadonlyS
     about: isCoarse
       ? say`Is ${shown} in "${name}" a reading? It is far from the other values (cells like it: ${cells}), and keeping it rounds them.`
       : say`Is ${shown} in "${name}" a reading? It is far from the other values (cells like it: ${cells}).`,
-    isMissing: isCoarse && isLarge,
+    isMissing: isCoarse && (isRare ? isLarge : Math.abs(example) >= ABSURD),
     needsAnswer: isCoarse,
   };
 }

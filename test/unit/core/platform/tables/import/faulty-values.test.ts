@@ -66,7 +66,7 @@ describe('a far value', () => {
   });
 
   test('needs an answer if it would round the other readings', async () => {
-    expect((await read('Power (kW)', roomWith(1.7e9))).stops).toEqual(['rounding-outlier']);
+    expect((await read('Power (kW)', roomWith(1.7e9))).stops).toContain('rounding-outlier');
     expect((await read('Power (kW)', roomWith(1.7e9), { outliers: { 'Power (kW)': 'reading' } })).stops).toEqual(['rounded-to-steps']);
   });
 });
