@@ -20,7 +20,7 @@ export interface ZonedTable {
 }
 
 /**
- * Of the folder's notes, the copy gets only the check of its units, because the others depend on the times.
+ * The copy gets none of the folder's notes, such as the commitment, because they depend on the times.
  * @throws AppError `DATASET_HOUR_UNCLEAR`, `DATASET_ZONE_NOT_SET`
  */
 export async function writeZoned(source: KeyedFolder, target: KeyedFolder, choice: ZoneChoice, signal?: AbortSignal): Promise<ZonedTable> {

@@ -73,7 +73,7 @@ export class ZoneClock {
 
   /** Returns the UTC offset of a row's local time, in seconds. Call this method for each row in order, with the fraction of its second. */
   offsetOf(clock: number, name: string): number {
-    const [summer, standard] = this.#zone.offsetsOf(clock);
+    const { 0: summer, 1: standard } = this.#zone.offsetsOf(clock);
     const sensor = this.#sensors.get(name) ?? this.#sensors.getOrInsert(name, { clock, step: 0, run: 0, hour: null });
     const step = clock - sensor.clock;
     let offset = summer;

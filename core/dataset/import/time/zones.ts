@@ -15,28 +15,32 @@ export class Zone {
   readonly name: string;
   /** The runtime's own name for the zone, such as `Asia/Dhaka` for `BST`. */
   readonly id: string;
-  /** Whether the zone was given as an offset or as `UTC`, and not by the name of a place. */
-  readonly isFixed: boolean;
+  readonly #fixed: readonly [offset: number] | null;
   readonly #days = new Map<number, Day>();
   readonly #starts = new Map<number, number>();
 
-  private constructor(name: string, id: string, isFixed: boolean) {
+  private constructor(name: string, id: string, fixed: number | null) {
     this.name = name;
     this.id = id;
-    this.isFixed = isFixed;
+    this.#fixed = fixed === null ? null : [fixed];
   }
 
   /** Looks up a zone by name or offset. Returns null for an unknown zone. */
   static named(name: string): Zone | null {
     const minutes = /^(?:utc|z)$/i.test(name) ? 0 : readOffset(name);
-    if (minutes !== null) return new Zone(name.trim(), offsetText(minutes * 60), true);
+    if (minutes !== null) return new Zone(name.trim(), offsetText(minutes * 60), minutes * 60);
     try {
       // Stored datasets can have names such as `BST`, which only `Intl` knows.
       const { timeZone } = new Intl.DateTimeFormat('en', { timeZone: name }).resolvedOptions();
-      return new Zone(name, new Temporal.ZonedDateTime(0n, timeZone).timeZoneId, false);
+      return new Zone(name, new Temporal.ZonedDateTime(0n, timeZone).timeZoneId, null);
     } catch {
       return null;
     }
+  }
+
+  /** Whether the zone was given as an offset or as `UTC`, and not by the name of a place. */
+  get isFixed(): boolean {
+    return this.#fixed !== null;
   }
 
   /** The name to show to people. For an abbreviation, this is the zone to which the system resolves it. */
@@ -47,6 +51,7 @@ export class Zone {
 
   /** Returns the zone's offset at the given UTC time. */
   offsetAt(utc: number): number {
+    if (this.#fixed !== null) return this.#fixed[0];
     const { before, change, after } = this.#dayOf(utc);
     return change !== undefined && utc < change ? before : after;
   }
@@ -57,6 +62,7 @@ export class Zone {
    * When summer time begins, one hour is skipped. That hour has no offset.
    */
   offsetsOf(clock: number): readonly number[] {
+    if (this.#fixed !== null) return this.#fixed;
     const before = this.offsetAt(clock - DAY_SECONDS);
     const after = this.offsetAt(clock + DAY_SECONDS);
     return before === after ? [before] : [before, after].filter((offset) => this.offsetAt(clock - offset) === offset);

@@ -10,6 +10,7 @@ import { english } from '../../../../../../core/base/sentence.ts';
 import { type ImportFlags, parseImportOptions } from '../../../../../../core/cli/datasets/import-flags.ts';
 import { tableOf } from '../../../../../../core/dataset/import/rows/filled-table.ts';
 import { csvOf } from '../../../../../../core/dataset/table/csv.ts';
+import { UNKNOWN_ZONE } from '../../../../../../core/dataset/table/exported.ts';
 import { inspectTable, readHeader } from '../../../../../../core/platform/tables/import/inspect.ts';
 import { workbookOf } from '../../../../../kit/tables/zip.ts';
 
@@ -22,9 +23,11 @@ async function read(content: string | Uint8Array, options: ImportFlags = {}) {
   return inspectTable(file, {}, parseImportOptions(options));
 }
 
-/** Imports `content` and returns the resulting table as CSV. */
+/** Imports `content` and returns the resulting table as CSV, in which times without a zone count as UTC. */
 async function recorded(content: string | Uint8Array, options?: ImportFlags): Promise<string> {
-  return (await text(Readable.from(csvOf(await tableOf(await read(content, options)))))).trim();
+  const table = await tableOf(await read(content, options));
+  const columns = table.columns.map((column) => (column.zone === UNKNOWN_ZONE ? { ...column, zone: 'UTC' } : column));
+  return (await text(Readable.from(csvOf({ ...table, columns })))).trim();
 }
 
 const one = '2024-01-30T13:00:00Z';
