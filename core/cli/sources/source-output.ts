@@ -4,7 +4,7 @@
  * For an open problem, it suggests the commands that fix it.
  */
 import { english } from '../../base/sentence.ts';
-import { holdsFileBack } from '../../dataset/readings/readings.ts';
+import { holdsFileBack, keepsMessage } from '../../dataset/readings/readings.ts';
 import type { RuleView } from '../../features/sources/operations/machines.ts';
 import type { ProblemView, SourceView } from '../../features/sources/operations/sources.ts';
 import { command, shellWord, whileRunning } from '../output/command-hints.ts';
@@ -70,7 +70,7 @@ export function printProblems(source: SourceView, problems: readonly ProblemView
       const { series, count, isStored, lastMs, example, step, isOpen, action } = problem;
       const name = series === null ? '' : `${shellWord(series)}  `;
       print(
-        `  ${name}${count} ${isStored ? 'stored, but possibly wrong' : holdsFileBack(problem.code) ? 'waiting' : 'set aside'}, last at ${iso(lastMs)}`,
+        `  ${name}${count} ${isStored ? 'stored, but possibly wrong' : holdsFileBack(problem.code) || keepsMessage(problem.code) ? 'waiting' : 'set aside'}, last at ${iso(lastMs)}`,
       );
       if (example !== null) print(`    Example: ${example}`);
       if (step !== null && (isOpen || action === null)) print(`    ${english(step)}`);
