@@ -257,7 +257,7 @@ test.each<[ImportOptions, string?]>([
   await expect(inspect(path, explicit)).rejects.toMatchObject({ code: 'DATASET_ANSWER_UNFIT' });
   const { reading } = await inspect(path, options);
   expect(reading.decisions.map(english).at(-1)).toContain('This choice does not change how the file is read.');
-  expect(optionsForPreset(reading, explicit)).toEqual(options);
+  expect(optionsForPreset(reading, explicit)).toEqual({ ...options, decided: expect.anything() });
 });
 
 test.each<[ImportOptions, string]>([
