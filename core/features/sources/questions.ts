@@ -89,7 +89,7 @@ type Remedy = Pick<ProblemView, 'step' | 'action'>;
  * Returns the advice for a problem (`step`), and the action that the app can offer for it.
  * `isSold` says whether a feed uses an affected series.
  */
-function remedyFor({ kind, address, machine }: StoredSource, { code, isStored }: Problem, isSold: boolean, origin = ''): Remedy {
+function remedyFor({ address, machine }: StoredSource, { code, isStored }: Problem, isSold: boolean, origin = ''): Remedy {
   const { step, action = null } = reasons[code];
   if (isStored && code === 'unclear-sensor') {
     const split = isSold
