@@ -86,7 +86,8 @@ function AnswerDialog({ source, kind, problem: { code, series, isStored }, onClo
 }
 
 function keepTextOf(code: string, isStored: boolean): string {
-  if (code === 'stored-bad') return 'keep.past';
+  if (['stored-bad', 'stored-dates', 'changed-row'].includes(code)) return 'keep.past';
+  if (code === 'changed-file') return 'keep.changed';
   if (isStored) return 'keep.stored';
   if (code === 'unclear-column') return 'keep.column';
   return code === 'same-stretch' ? 'keep.file' : 'keep.setAside';
