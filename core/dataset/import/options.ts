@@ -171,7 +171,6 @@ const decidableOptions = chosenOptions.pick({
   split: true,
   quality: true,
   codes: true,
-  kinds: true,
   missing: true,
 });
 

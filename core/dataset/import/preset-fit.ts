@@ -33,7 +33,6 @@ const layoutNames: readonly Name[] = [
   'timePattern',
   'offsetColumn',
   'quality',
-  'kinds',
   ...seriesNames,
 ];
 
@@ -50,9 +49,11 @@ export async function readFitting(options: ImportOptions, read: (options: Import
     reading = await read(withDecisions(options, decided));
   }
   const contradicted = contradictedIn(reading, decided);
-  if (contradicted.length > 0) {
+  const texts = textsWithNumbers(reading, decided);
+  if (contradicted.length > 0 || texts.length > 0) {
     decided = without(decided, contradicted);
-    reading = await read(withDecisions(options, decided));
+    const kinds = Object.fromEntries(texts.map((id) => [id, 'text' as const]));
+    reading = await read(withDecisions(withOptions({ kinds }, options), decided));
   }
   const expected = without(stored, overriddenBy(options));
   reading = { ...reading, decided };
@@ -68,11 +69,11 @@ function without(decided: Decided, names: readonly string[]): Decided {
   return Object.fromEntries(Object.entries(decided).filter(([name]) => !names.includes(name)));
 }
 
-/** Lists the decisions that the owner's options replace. Those about single codes, columns and marks are merged instead. */
-function overriddenBy({ codes: _codes, kinds: _kinds, missing: _missing, ...options }: ImportOptions): string[] {
+/** Lists the decisions that the owner's options replace. Those about single codes and marks are merged instead. */
+function overriddenBy({ codes: _codes, missing: _missing, ...options }: ImportOptions): string[] {
   return [
     ...Object.keys(options),
-    ...(seriesNames.some((name) => name in options) ? [...seriesNames, 'kinds'] : []),
+    ...(seriesNames.some((name) => name in options) ? seriesNames : []),
     ...(options.interval || options.timePattern ? ['time', 'dateOrder'] : []),
     ...(options.time ? ['timePattern'] : []),
   ];
@@ -88,6 +89,15 @@ function withDecisions(options: ImportOptions, decided: Decided): ImportOptions 
 function hasOtherLayout(reading: Reading, { time, columns = [] }: Decided): boolean {
   const found = describeColumns(reading);
   return time === undefined && !columns.some((column) => found.some((other) => hasTitleOf(other, column)));
+}
+
+/** Returns the ids of the columns of texts that hold only numbers in this file, such as lot numbers. They stay texts. */
+function textsWithNumbers(reading: Reading, { columns = [] }: Decided): string[] {
+  const wasText = (found: FoundColumn) => {
+    const same = columns.filter((column) => hasTitleOf(found, column));
+    return same.length > 0 && same.every(({ kind }) => kind === 'text');
+  };
+  return describeColumns(reading).flatMap((found) => (found.kind === 'number' && wasText(found) ? found.recipe.id : []));
 }
 
 function contradictedIn(reading: Reading, decided: Decided): Name[] {
@@ -182,7 +192,7 @@ function columnMisfits(reading: Reading, decided: Decided, options: ImportOption
   const changes = pairs.flatMap(({ column, same }) => {
     const [first] = same;
     if (first === undefined || column.kind === undefined || same.some((other) => isAlike(other, column))) return [];
-    if (first.kind !== column.kind) return isChosen(options.kinds, first) ? [] : kindMisfit(first);
+    if (first.kind !== column.kind) return first.kind === 'text' && !isChosen(options.kinds, first) ? kindMisfit(first) : [];
     return isChosen(options.units, first) ? [] : unitMisfit(first, column.unit);
   });
   return lacking.length > 0 ? [misfit(['header', ...lacking], about), ...changes] : changes;
@@ -194,13 +204,10 @@ function isAlike(found: FoundColumn, { kind, unit }: DecidedColumn): boolean {
   );
 }
 
-function kindMisfit({ title, kind = 'text', recipe }: FoundColumn): Question {
-  const about =
-    kind === 'text'
-      ? say`The column "${title}" holds texts, but it held numbers in the earlier files.`
-      : say`The column "${title}" holds numbers, but it held texts in the earlier files.`;
-  const answers = (['text', 'number'] as const).map((each) => ({ kinds: { [recipe.id]: each } }));
-  return ask(['misfit', 'kind', title, kind], about, [say`text`, say`numbers`], answers, kind === 'text' ? 0 : 1);
+function kindMisfit({ title, recipe }: FoundColumn): Question {
+  const about = say`The column "${title}" holds texts, but it held numbers in the earlier files. How should it be read?`;
+  const answers = (['text', 'number'] as const).map((kind) => ({ kinds: { [recipe.id]: kind } }));
+  return ask(['misfit', 'kind', title], about, [say`as text`, say`as numbers, with gaps for the texts`], answers);
 }
 
 function unitMisfit({ title, unit, recipe }: FoundColumn, earlier: string): Question {

@@ -54,7 +54,7 @@ export function decisionsOf(reading: Reading, given: ImportOptions): Decided {
     missing: missing.length > 0 ? missing : undefined,
     columns: columnsWith(reading, earlier.columns ?? []),
   };
-  const isNew = (name: string) => ['codes', 'kinds', 'missing'].includes(name) || !(name in given);
+  const isNew = (name: string) => ['codes', 'missing'].includes(name) || !(name in given);
   // A value that no option can hold, such as a heading of over 1,000 characters, is detected again.
   const entries = Object.entries(shown).filter(
     ([name, value]) => value !== undefined && isNew(name) && decidedShape.safeParse({ [name]: value }).success,
@@ -70,17 +70,15 @@ function suggestedOptions({ questions }: Reading): ImportOptions {
 }
 
 /** Returns the delimiter and the roles of the columns. A role that no column has is left open, because a later file may show it. */
-function layoutOf({ recipe, columns, rows }: Reading, given: ImportOptions): Shown {
+function layoutOf({ recipe }: Reading, given: ImportOptions): Shown {
   const { source, plan } = recipe;
   const { layout, time, series, qualities } = plan;
   // Options name the columns of the file, and rearranged rows have other columns.
   if (source.isUnfolded || source.keys || source.tables || recipe.hasSides || given.interval || given.timePattern) return {};
   const nameOf = (column: number) => optionName(layout, column);
   const keys = series?.namedBy === undefined && !(given.sensor ?? given.split ?? given.value) ? series?.keys.map(nameOf) : undefined;
-  const isQualityCertain = qualities.length > 0 && qualities.every(({ scheme, suspects }) => scheme !== 'data' && suspects === undefined);
-  const isText = ({ kind }: ColumnRecipe, index: number) =>
-    (kind === 'text' || kind === 'category') && (columns[index]?.missing ?? 0) < rows;
-  const texts = series === null ? recipe.columns.filter(isText) : [];
+  // A chosen column always describes the values beside it, so a column that may hold states or stray flags is not stored.
+  const isQualityCertain = qualities.every(({ scheme, suspects, isBesideValue }) => isBesideValue && scheme !== 'data' && !suspects);
   return {
     delimiter: source.isText && source.header === undefined ? source.delimiter : undefined,
     // A chosen column of elapsed time would take any date in the titles as its start.
@@ -88,8 +86,7 @@ function layoutOf({ recipe, columns, rows }: Reading, given: ImportOptions): Sho
     sensor: series?.values === undefined ? keys : undefined,
     value: series && keys && series.values === undefined ? nameOf(series.value) : undefined,
     split: series?.values === undefined ? undefined : keys,
-    quality: isQualityCertain ? qualities.map(({ column }) => nameOf(column)) : undefined,
-    kinds: texts.length > 0 ? Object.fromEntries(texts.map(({ position }) => [nameOf(position), 'text'])) : undefined,
+    quality: qualities.length > 0 && isQualityCertain ? qualities.map(({ column }) => nameOf(column)) : undefined,
   };
 }
 
