@@ -118,7 +118,8 @@ function limitCheck({ kind, title }: Column): (cells: BigInt64Array) => void {
       if (cell === EMPTY) continue;
       const isUnsorted = kind === 'time' && cell < (greatest ?? cell);
       // A time column limits the step from one row to the next, and a number column its whole range.
-      least = kind === 'time' ? (greatest ?? cell) : cell < (least ?? cell) ? cell : (least ?? cell);
+      if (kind === 'time') least = greatest;
+      if (least === undefined || cell < least) least = cell;
       if (greatest === undefined || cell > greatest) greatest = cell;
       if (isUnsorted || greatest - least > SPREAD_MAX)
         throw zoneNotSet(say`In this zone, the times of "${title}" cannot be stored with their present precision.`);

@@ -7,7 +7,7 @@ import { DAY_SECONDS } from '../../base/durations.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { skippedHourNote } from '../../dataset/import/time/doubtful-zone.ts';
-import { Zone } from '../../dataset/import/time/zones.ts';
+import type { Zone } from '../../dataset/import/time/zones.ts';
 import { isNoPart, type Period } from '../../dataset/table/cut-plan.ts';
 import { isZoneUnknown, zoneOf } from '../../dataset/table/exported.ts';
 import { zoneNotSet } from '../../dataset/table/zoned.ts';
