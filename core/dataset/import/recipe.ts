@@ -99,8 +99,6 @@ export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kin
   readonly unitColumn?: number;
   /** Whether its column of units gives different units for it. */
   readonly hasChangingUnit?: boolean;
-  /** `stated` without letters that may be a status or a phase, and without the units of other sensors. The default is `stated`. */
-  readonly sureUnits?: readonly string[];
   /** Set if only `part` of a `text` in the column's name is a known unit. */
   readonly unitInPart?: { readonly text: string; readonly part: string };
   readonly numbers: NumberSummary;

@@ -199,28 +199,22 @@ export function settleSeries(
     const column = columns[position] as ColumnRecipe;
     const shared = plan.series?.values === undefined ? {} : { sharedName: column.name };
     const own = [...units, ...values.units];
-    const stated = withUnitFromName(own.length > 0 ? own : column.stated, name);
-    const settled = classifyColumn(
-      name,
-      values,
-      stated[0] ?? null,
-      context,
-      context.kinds.get(name) ?? context.kinds.get(position),
-      decisions,
-    );
-    const isFromOddColumn = units.size > 0 && !unitName.test(plan.layout.names[plan.series?.unit ?? -1] ?? '') && !plan.series?.isUnfolded;
+    const unitTitle = plan.layout.names[plan.series?.unit ?? -1] ?? '';
+    const isFromOddColumn = units.size > 0 && !unitName.test(unitTitle) && !plan.series?.isUnfolded;
+    const hasOwn = own.length > 0 && !(isFromOddColumn && areBareLetters(unitTitle, unitCells, name));
+    const stated = withUnitFromName(hasOwn ? own : unitsOfSensor(column, key), name);
+    const chosenKind = context.kinds.get(name) ?? context.kinds.get(position);
+    const settled = classifyColumn(name, values, stated[0] ?? null, context, chosenKind, decisions);
     const isUnitInferred = own.length > 0 ? isFromOddColumn : column.isUnitInferred === true;
-    const hasLetters = isFromOddColumn && areBareLetters(plan.layout.names[plan.series?.unit ?? -1] ?? '', unitCells, name);
-    const sureUnits = hasLetters || own.length === 0 ? withUnitFromName(unitsOfSensor(column, key), name) : stated;
-    const aboutUnit = { unit: null, stated, sureUnits, isUnitInferred, hasChangingUnit: units.size > 1 };
+    const aboutUnit = { unit: null, stated, isUnitInferred, hasChangingUnit: units.size > 1 };
     return { key, sensor, recipe: { ...settled, ...shared, ...aboutUnit, id: name, name, position } };
   });
 }
 
 /** If the rows are split by their column of units, each sensor has only the unit in its key. */
-function unitsOfSensor({ name, stated, sureUnits = stated }: ColumnRecipe, key: string): readonly string[] {
-  const inKey = sureUnits.filter((unit) => key.split(KEY_SEPARATOR).includes(unit));
-  return inKey.length > 0 && unitInName(name) === null ? inKey : sureUnits;
+function unitsOfSensor({ name, stated }: ColumnRecipe, key: string): readonly string[] {
+  const inKey = stated.filter((unit) => key.split(KEY_SEPARATOR).includes(unit));
+  return inKey.length > 0 && unitInName(name) === null ? inKey : stated;
 }
 
 /** Builds the recipe for one column of the file: its kind, its missing values and its stated units. */

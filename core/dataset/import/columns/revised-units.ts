@@ -12,14 +12,14 @@ export function reviseUnits(columns: readonly ColumnRecipe[]): readonly ColumnRe
 }
 
 function revise(column: ColumnRecipe, titles: ReadonlySet<string>): Pick<ColumnRecipe, 'stated' | 'unitInPart'> {
-  const { name, sharedName = name, stated, sureUnits = stated } = column;
+  const { name, sharedName = name, stated } = column;
   const inName = unitInName(sharedName);
-  if (sureUnits.every((unit) => unit === inName)) {
+  if (stated.every((unit) => unit === inName)) {
     if (inName !== null && isLabel(name, inName, titles)) return { stated: [] };
     const whole = wholeUnitIn(sharedName);
     if (whole !== null) return 'unit' in whole ? { stated: [whole.unit] } : { stated: [], unitInPart: whole };
   }
-  return { stated: sureUnits.map((unit) => asLength(unit, name)) };
+  return { stated: stated.map((unit) => asLength(unit, name)) };
 }
 
 /** Whether a letter counts things, as in `Pump (A)` beside `Pump (B)`, or `Winding (V)` beside `Winding (U)`. */

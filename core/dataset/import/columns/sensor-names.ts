@@ -10,10 +10,6 @@ const titles = [
   /^(?:equipment|asset|mas?chine|meter|room|zone|place|site|object|quantity|anlage|gerät|zähler|raum|ort|messpunkt|messgröße)$/i,
 ];
 
-export function mayNameSensors(title: string): boolean {
-  return titles.some((pattern) => pattern.test(title));
-}
-
 /** Makes the column of names the first key, if each number has one name. The number remains a key, because names may repeat. */
 export function withSensorNames({ names, sample }: Layout, series: SeriesColumns | null, options: ImportOptions): SeriesColumns | null {
   if (series === null || series.values !== undefined || options.sensor !== undefined) return series;

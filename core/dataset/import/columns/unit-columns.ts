@@ -75,16 +75,12 @@ export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: rea
       const isNeighbour = column !== undefined && Math.abs(column.position - position) === 1 && units.every(isUnit);
       if (column !== undefined && (isNeighbour || (column.stated.length === 0 && units.length === 1)))
         changed[column.position] = { ...column, ...origin, stated: [...column.stated, ...units.slice(0, UNITS_SHOWN)] };
-      // A status letter between a value and its unit must not hide that unit.
-      const updated = column && changed[column.position];
-      if (updated?.sureUnits?.length === 0) changed[updated.position] = { ...updated, sureUnits: units.slice(0, UNITS_SHOWN) };
       continue;
     }
     const column = units.every(isUnit) ? changed[checked(position, valueColumnOf(position))] : undefined;
     if (column?.stated.length === 0 && summaries[position]?.numbers.count === 0 && areUnits(name, units, column.name)) {
-      const stated = units.slice(0, UNITS_SHOWN);
-      const doubt = areBareLetters(name, units, column.name) ? { sureUnits: [] } : {};
-      changed[column.position] = { ...column, ...doubt, ...origin, stated, isUnitInferred: true };
+      const stated = areBareLetters(name, units, column.name) ? [] : units.slice(0, UNITS_SHOWN);
+      changed[column.position] = { ...column, ...origin, stated, isUnitInferred: true };
     }
   }
   return changed;
