@@ -15,9 +15,9 @@ import { say, verbatim } from '../../base/sentence.ts';
 import { createKeyedQueue } from '../../base/task-queue.ts';
 import type { FileLabel } from '../../crypto/file-stream.ts';
 import type { FieldHash } from '../../dataset/field.ts';
-import { type BeyondTable, beyondTable, readingKey } from '../../dataset/import/beyond-table.ts';
+import { beyondTable, readingKey } from '../../dataset/import/beyond-table.ts';
 import { choosableOf, doubtsAbout, isAmong, namesForLater } from '../../dataset/import/columns/renaming.ts';
-import { type Consent, requireSettled } from '../../dataset/import/doubts.ts';
+import { requireSettled } from '../../dataset/import/doubts.ts';
 import { type ImportOptions, withExpectedUnits } from '../../dataset/import/options.ts';
 import { optionsForPreset } from '../../dataset/import/preset-options.ts';
 import type { Reading } from '../../dataset/import/recipe.ts';
@@ -58,9 +58,10 @@ import { releaseGarbage } from '../system/small-heap.ts';
 import { copyToNewFile, saveOriginal } from './copy-to-new-file.ts';
 import { type Exported, type ExportFile, type ExportTarget, exportJoined, exportTable, type JoinedOffer } from './export/export-table.ts';
 import { datasetPaths, type FolderKeys, finishImport, HomeFolders, removeFiles, replaceWithDraft } from './home-folders.ts';
-import { type HashedFiles, hashedFiles, hashOfInput } from './import/file-hashes.ts';
+import { hashedFiles, hashOfInput } from './import/file-hashes.ts';
 import { type Inputs, listInputs, loadInputs, originalOf } from './import/input-file.ts';
 import { inspectTable, readHeader } from './import/inspect.ts';
+import type { ImportChoices, ImportedTable } from './imported-table.ts';
 import { type EarlierVersion, importJoined } from './joined-version.ts';
 import { fileIn, type KeyedFolder, readNote, writeInDataset, writeNote } from './keyed-folder.ts';
 import { holdsNotedPayload, notePayload } from './own-check.ts';
@@ -102,46 +103,7 @@ const proofsFolder = 'readings';
 /** JSON has no bigint, so we store a bigint as a string of digits followed by `n`. */
 const integerText = /^-?\d+n$/;
 
-export interface ImportChoices extends Consent {
-  /** Units from a request or a preset, by column name. They apply where the file gives no unit. The owner's own choices are `answers`. */
-  readonly units: ReadonlyMap<string, string>;
-  /**
-   * The columns or series to import, by their positions in the result of `inspectTable`. By default, all are imported.
-   * In a file with one row per sensor and time, each sensor is a series.
-   */
-  readonly picked?: readonly number[];
-  /** The names of the columns or series to import. Ignored if `picked` is set. */
-  readonly columns?: readonly string[];
-  /** The name under which the original file is kept. The default is the name of the imported file. */
-  readonly fileName?: string;
-  /** The owner's import options for the file's format. */
-  readonly answers?: ImportOptions;
-  /** Whether the home keeps the imported file. The default is true. */
-  readonly original?: boolean;
-}
-
-/**
- * The details of a dataset's origin (its lineage) that are known only during the import, such as the hashes of the files.
- * `beyond` says what the original file contains in addition to the imported table.
- */
-interface ImportSource extends HashedFiles, Pick<CutPlan, 'period'> {
-  readonly reading: string;
-  readonly outliers?: ColumnOutliers[];
-  readonly beyond: BeyondTable | null;
-}
-
-/** How an import has read its files. It is plain data, because the import may run in another process. */
-export interface ImportReport extends Pick<Reading, 'header' | 'decisions' | 'questions' | 'losses'> {
-  /** The names of the chosen columns or series, or null if all were imported. */
-  readonly chosen: readonly string[] | null;
-  /** The owner's options, in the form that a preset keeps for later files. */
-  readonly answers: ImportOptions;
-  /** Whether the files have one row for each sensor and time. */
-  readonly hasSeries: boolean;
-  readonly source: ImportSource;
-}
-
-export type ImportedTable = TableDocument & { readonly report: ImportReport };
+export type { ImportChoices, ImportedTable, ImportReport } from './imported-table.ts';
 export type ImportedVersion = ImportedTable & ComparedVersions;
 
 /** What a file is recognised by. `hashes` has several entries for a folder. */

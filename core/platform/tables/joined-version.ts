@@ -19,9 +19,10 @@ import { isSameUnit, readUnit } from '../../dataset/units/spelling.ts';
 import { unitInName } from '../../dataset/units/titles.ts';
 import type { TransferOptions } from '../rules/messages/service-ports.ts';
 import { writing } from '../system/atomic-file.ts';
-import type { HomeTables, ImportChoices, ImportedTable, ImportReport } from './home-tables.ts';
+import type { HomeFolders } from './home-folders.ts';
 import { type Inputs, listInputs, originalOf } from './import/input-file.ts';
 import { storedFiles } from './import/stored-inputs.ts';
+import type { ImportChoices, ImportedTable, ImportReport } from './imported-table.ts';
 import { fileIn, type KeyedFolder } from './keyed-folder.ts';
 import type { TableFile } from './table-file.ts';
 import { type Original, withTable, writeTableFolder } from './table-folder.ts';
@@ -39,7 +40,9 @@ export interface EarlierVersion {
 }
 
 interface Join {
-  readonly tables: HomeTables;
+  readonly tables: HomeFolders & {
+    importTable(source: Inputs, datasetId: Hex, choices: ImportChoices, options: TransferOptions): Promise<ImportedTable>;
+  };
   readonly source: Inputs;
   readonly datasetId: Hex;
   readonly stored: KeyedFolder;
