@@ -4,7 +4,7 @@
  */
 
 import { useState } from 'react';
-import { holdsFileBack } from '../../../core/dataset/readings/readings.ts';
+import { holdsFileBack, keepsMessage } from '../../../core/dataset/readings/readings.ts';
 import type { ProblemView, SourceView } from '../../../core/features/sources/operations/sources.ts';
 import { machineRoute } from '../../app/item-routes.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
@@ -80,13 +80,14 @@ function Problems({ source, problems, onRepair }: ProblemsProps) {
   const { series, example, count, lastMs, isStored, isOpen, step, action } = problem;
   const repair = repairOf(problem);
   const isFile = problem.code === 'same-stretch';
+  const isWaiting = holdsFileBack(problem.code) || keepsMessage(problem.code);
   return (
     <div className={styles.problem}>
       {step !== null && (isOpen || action === null) && <p>{localize(step)}</p>}
       <div>
         {series !== null && <Text strong>{series}</Text>}
         <Text size="small">
-          {t(isStored ? 'count.stored' : holdsFileBack(problem.code) ? 'count.waiting' : 'count.setAside', {
+          {t(isStored ? 'count.stored' : isWaiting ? 'count.waiting' : 'count.setAside', {
             readings: formatCount(count, language),
           })}{' '}
           <Time ms={lastMs} />

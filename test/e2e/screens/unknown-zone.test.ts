@@ -28,7 +28,7 @@ test('the page shows the times as written, and asks about an hour that repeats w
 });
 
 test('the list marks the dataset', async () => {
-  const page = recorded('owner', 'dataset.list', { sort: { by: 'imported', descending: true } });
+  const page = recorded('owner', 'dataset.list', { archived: false, withoutOfferParts: true, offset: 0, limit: 50 });
   const items = page.items.map((dataset) => (dataset.datasetId === datasetId ? unknown : dataset));
   const screen = await show('/datasets', { responses: { 'dataset.list': { ...page, items } } });
   await expect.poll(() => screen.window.getByText('Zone unknown').count()).toBe(1);
