@@ -112,7 +112,7 @@ describe('an offer of only the requested data', () => {
 
   test('is matched and described before the part is created', async () => {
     const dataset = await imported(`${MARK} plant.xlsx`, markedWorkbook());
-    const others = [`Other sheets: "${MARK} prices".`, 'Title lines, remarks and totals: 1.'];
+    const others = [`Other sheets or lists: "${MARK} prices".`, 'Title lines, remarks and totals: 1.'];
     datasetId = dataset.datasetId as Hex;
     await call('dataset.tag', { datasetIds: [datasetId], add: [`${MARK} tag`] });
     requestId = await asked('level', 10, 49, { claims });
