@@ -32,14 +32,18 @@ export interface ZonePlan {
   readonly skipped: number;
 }
 
-/** @throws AppError `DATASET_HOUR_UNCLEAR`, `DATASET_ZONE_NOT_SET` */
-export async function planZone(table: BlockTable, zone: Zone, answer: RepeatedHour | undefined): Promise<ZonePlan> {
+/**
+ * Unless the rows are in the order of their file, the sorting may have mixed the two passes of a repeated hour.
+ * @throws AppError `DATASET_HOUR_UNCLEAR`, `DATASET_ZONE_NOT_SET`
+ */
+export async function planZone(table: BlockTable, zone: Zone, answer: RepeatedHour | undefined, isInFileOrder: boolean): Promise<ZonePlan> {
   const position = table.columns.findIndex((column) => column.kind === 'time' && column.zone === UNKNOWN_ZONE);
   const column = table.columns[position];
   if (column === undefined) return { moved: new Map(), skipped: 0 };
 
   const survey = new ZoneClock(zone, new Map());
   const rowsInHour = new Map<number, number>();
+  const repeatedRows = new Map<number | undefined, number>();
   const eachTime = async (visit: (row: number, cell: bigint, clock: number) => void) => {
     for (let block = 0; block < blockCount(table.rows); block++)
       for (const [at, cell] of (await table.integerBlock(position, block)).entries())
@@ -49,8 +53,15 @@ export async function planZone(table: BlockTable, zone: Zone, answer: RepeatedHo
     survey.offsetOf(clock, '');
     const hour = Math.floor(clock / HOUR);
     rowsInHour.set(hour, (rowsInHour.get(hour) ?? 0) + 1);
+    if (zone.offsetsOf(clock).length > 1) repeatedRows.set(zone.changeNear(clock), (repeatedRows.get(zone.changeNear(clock)) ?? 0) + 1);
   });
-  for (const clock of survey.unclear) requireAnswerable(clock, rowsInHour, answer);
+  for (const clock of survey.unclear) {
+    const [before = 0, own = 0, after = 0] = [-1, 0, 1].map((hours) => rowsInHour.get(Math.floor(clock / HOUR) + hours));
+    // The program that wrote the file may have sorted the two passes into each other too.
+    const isDense = before + after > 0 && own >= DENSITY_OF_BOTH * Math.max(before, after);
+    const mayHaveBoth = isDense || (!isInFileOrder && repeatedRows.get(zone.changeNear(clock)) !== 1);
+    if (mayHaveBoth || answer === undefined) throw unclearHour(clock, mayHaveBoth);
+  }
 
   const clocks = new ZoneClock(zone, survey.settle(answer));
   const near: TimedRow[] = [];
@@ -63,18 +74,16 @@ export async function planZone(table: BlockTable, zone: Zone, answer: RepeatedHo
   return { moved: new Map(near.map(({ row }, index) => [row, sorted[index] as TimedRow])), skipped: clocks.skipped };
 }
 
-function requireAnswerable(clock: number, rowsInHour: ReadonlyMap<number, number>, answer: RepeatedHour | undefined): void {
+function unclearHour(clock: number, mayHaveBoth: boolean): AppError {
   const time = cellText({ kind: 'time', decimals: 0, zone: UNKNOWN_ZONE }, BigInt(Math.floor(clock)));
-  const [before = 0, own = 0, after = 0] = [-1, 0, 1].map((hours) => rowsInHour.get(Math.floor(clock / HOUR) + hours));
-  if (before + after > 0 && own >= DENSITY_OF_BOTH * Math.max(before, after))
-    throw zoneNotSet(say`The hour around ${time} repeats when summer time ends, and the dataset does not show which readings came first.`);
-  if (answer === undefined)
-    throw new AppError('DATASET_HOUR_UNCLEAR', {
-      what: say`The time ${time} occurs twice when summer time ends, but the dataset has it only once.`,
-      consequence: 'Nothing was changed.',
-      remedy:
-        'Say whether that hour is in summer time or standard time. If the logger does not use summer time, choose an offset such as +01:00. If the hour has readings of both, import the file again with its zone.',
-    });
+  if (mayHaveBoth)
+    return zoneNotSet(say`The hour around ${time} repeats when summer time ends, and the dataset does not show which readings came first.`);
+  return new AppError('DATASET_HOUR_UNCLEAR', {
+    what: say`The time ${time} occurs twice when summer time ends, but the dataset has it only once.`,
+    consequence: 'Nothing was changed.',
+    remedy:
+      'Say whether that hour is in summer time or standard time. If the logger does not use summer time, choose an offset such as +01:00. If the hour has readings of both, import the file again with its zone.',
+  });
 }
 
 /** Passes the converted blocks to `put`, and returns the new columns. @throws AppError `DATASET_ZONE_NOT_SET` */

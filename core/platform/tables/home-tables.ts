@@ -168,7 +168,8 @@ export class HomeTables extends HomeFolders {
     const fill = async (destination: TableDestination) => {
       const filled = await fillTable(reading, columnSelection, destination);
       outliers.push(...filled.outliers);
-      return { ...filled, columns: withZoneMarks(filled.columns, reading.recipe) };
+      const isInFileOrder = reading.recipe.times.isInOrder && !reading.recipe.source.isMerged;
+      return { ...filled, columns: withZoneMarks(filled.columns, reading.recipe), isInFileOrder };
     };
     const document = await writeTableFolder(folder, fill, keepsFile ? named : null, signal);
     const { header, decisions } = reading;

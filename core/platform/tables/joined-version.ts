@@ -25,7 +25,7 @@ import { storedFiles } from './import/stored-inputs.ts';
 import type { ImportChoices, ImportedTable, ImportReport } from './imported-table.ts';
 import { fileIn, type KeyedFolder } from './keyed-folder.ts';
 import type { TableFile } from './table-file.ts';
-import { type Original, withTable, writeTableFolder } from './table-folder.ts';
+import { type Original, readTableDocument, withTable, writeTableFolder } from './table-folder.ts';
 
 /** What the home's documents say about the version that gains the files. */
 export interface EarlierVersion {
@@ -79,7 +79,11 @@ export async function importJoined(join: Join, options: TransferOptions): Promis
           const { report } = await tables.importTable(source, datasetId, adapted, options);
           const folder = { ...tables.importedFiles(datasetId), path: scratch };
           await writing(scratch, () => rename(tables.importedFiles(datasetId).path, scratch));
-          return await withTable(folder, async (added) => merge(join, stored, added, report, packOriginal, options), options.signal);
+          return await withTable(
+            folder,
+            async (added) => merge(join, stored, added, folder, report, packOriginal, options),
+            options.signal,
+          );
         } catch (error) {
           adapted = isAppError(error) ? adaptToDataset(adapted, error, earlier) : null;
           if (adapted === null) throw error;
@@ -125,9 +129,10 @@ function withoutName(options: ImportOptions, name: string): ImportOptions {
 }
 
 async function merge(
-  { tables, datasetId, earlier, choices }: Join,
+  { tables, datasetId, earlier, choices, stored: storedFolder }: Join,
   stored: TableFile,
   added: TableFile,
+  addedFolder: KeyedFolder,
   report: ImportReport,
   packOriginal: () => Promise<Original | null>,
   { signal }: TransferOptions,
@@ -152,10 +157,13 @@ async function merge(
   const folder = tables.importedFiles(datasetId);
   const rules = { replaces: overlap === 'correction', isSparse: report.hasSeries, matched: Object.values(matches).map(titleOf) };
   const inputs = [asInput(stored, columns, earlier.outliers), asInput(added, added.columns, report.source.outliers ?? [])] as const;
+  const documents = [await readTableDocument(storedFolder), await readTableDocument(addedFolder)];
+  const isAppended = ((await periodOf(stored))?.lastMs ?? Infinity) < (report.source.period?.firstMs ?? 0);
+  const isInFileOrder = isAppended && documents.every((each) => each.isInFileOrder);
   let merged!: Merged;
   const fill: Parameters<typeof writeTableFolder>[1] = async ({ put }) => {
     merged = await mergeTables(...inputs, rules, put);
-    return merged;
+    return { ...merged, isInFileOrder };
   };
   const document = await writeTableFolder(folder, fill, await packOriginal(), signal);
 

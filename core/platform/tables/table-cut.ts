@@ -99,12 +99,12 @@ export function writeCut(
 ): Promise<void> {
   return withTable(
     source,
-    async (table, { original }) => {
+    async (table, { original, isInFileOrder }) => {
       const plan = await planCut(table, choice);
       const blocks = cutBlocks(table, plan, onProgress);
       const file = withOriginal ? fileIn(source, 'original') : null;
       const originalToCopy = file && original && { name: original.name, isSent: true, pieces: () => KeyedFile.pieces(file) };
-      await writeTableFolder(target, ({ put }) => cutInto(blocks, put), originalToCopy, signal);
+      await writeTableFolder(target, async ({ put }) => ({ ...(await cutInto(blocks, put)), isInFileOrder }), originalToCopy, signal);
     },
     signal,
   );

@@ -49,6 +49,8 @@ const documentShape = z.object({
   seal: checkedSealSchema.exactOptional(),
   /** Set by the versions 0.4.0 to 0.7.0. Only the migration reads it, to find older tables. */
   areGapsChecked: z.literal(true).exactOptional(),
+  /** Set if the zone is unknown, and no row has changed its place. Otherwise the two passes of a repeated hour may be mixed. */
+  isInFileOrder: z.literal(true).exactOptional(),
   /** Set if a migration made the table from data of another format. A root on the chain may belong to that format. */
   isConverted: z.literal(true).exactOptional(),
 });
@@ -99,7 +101,7 @@ export interface Original {
 /** Writes a table and its original file to a new folder. If an error occurs, this function deletes the folder. */
 export async function writeTableFolder(
   folder: KeyedFolder,
-  fill: (destination: TableDestination) => Promise<TableFacts>,
+  fill: (destination: TableDestination) => Promise<TableFacts & { readonly isInFileOrder?: boolean | undefined }>,
   original: Original | null,
   signal: AbortSignal | undefined,
 ): Promise<TableDocument> {
@@ -107,7 +109,7 @@ export async function writeTableFolder(
   await rm(path, { recursive: true, force: true });
   try {
     await writing(path, () => mkdir(path, { recursive: true, mode: 0o700 }));
-    const { columns, rows } = await writeCells(folder, async (file) => {
+    const { columns, rows, isInFileOrder } = await writeCells(folder, async (file) => {
       const scratch = await KeyedFile.create(join(path, scratchName), randomKey());
       try {
         return await writeFrames(file, (put) => fill({ put, scratch: cancellable(scratch, signal) }));
@@ -119,6 +121,7 @@ export async function writeTableFolder(
     const kept = original && { name: truncateFileName(original.name), ...(await writeOriginal(folder, original.pieces(), signal)) };
     const document: TableDocument = { columns: [...columns], rows, original: kept, seed: null };
     if (original !== null && !original.isSent) document.isOriginalPrivate = true;
+    if (isInFileOrder && isZoneUnknown(columns)) document.isInFileOrder = true;
     await writeTableDocument(folder, document);
     return document;
   } catch (error) {

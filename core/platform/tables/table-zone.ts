@@ -28,8 +28,8 @@ export async function writeZoned(source: KeyedFolder, target: KeyedFolder, choic
   assert(zone !== null, 'the caller has checked the zone');
   const { skipped } = await withTable(
     source,
-    async (table, { original, rows }) => {
-      const plan = await planZone(table, zone, choice.repeatedHour);
+    async (table, { original, rows, isInFileOrder = false }) => {
+      const plan = await planZone(table, zone, choice.repeatedHour, isInFileOrder);
       const file = original && { name: original.name, pieces: () => KeyedFile.pieces(fileIn(source, 'original')) };
       await writeTableFolder(target, async ({ put }) => ({ columns: await convertToZone(table, zone, plan, put), rows }), file, signal);
       return plan;

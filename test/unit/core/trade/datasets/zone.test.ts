@@ -146,6 +146,29 @@ test('refuses a repeated hour whose two passes were sorted into each other', asy
   await expect(setZone(datasetId, BERLIN, 'summer')).rejects.toMatchObject({ code: 'DATASET_ZONE_NOT_SET' });
 });
 
+const events = (times: string) => times.split(' ').map((time, row) => `2026-10-25T${time}:00,${row}`);
+
+test('takes no answer for irregular times that step back, also in a part', async () => {
+  const datasetId = await imported(events('01:05 01:20 01:41 02:13 02:48 02:07 02:31 03:02 03:30 03:55'));
+  const part = await cut(datasetId, { fromMs: Date.parse('2026-10-25T01:10Z') });
+  for (const id of [datasetId, part]) await expect(setZone(id, BERLIN, 'summer')).rejects.toMatchObject({ code: 'DATASET_ZONE_NOT_SET' });
+});
+
+test('takes no answer if an added file steps back', async () => {
+  const first = await imported(events('01:05 01:20 01:41 02:13 02:48'));
+  const update = { datasetId: first, mode: 'add', acceptsChanges: true } as const;
+  const second = await imported(events('02:07 02:31 03:02 03:30 03:55'), {}, { update });
+  await expect(setZone(second, BERLIN, 'summer')).rejects.toMatchObject({ code: 'DATASET_ZONE_NOT_SET' });
+});
+
+test('takes the answer for irregular times that never step back, also in a part and a later version', async () => {
+  const first = await imported(events('01:05 01:20 01:41 02:13 02:48 03:02'));
+  await cut(first, { fromMs: Date.parse('2026-10-25T01:10Z') });
+  const second = await imported(events('03:30 03:55'), {}, { update: { datasetId: first, mode: 'add' } });
+  expect((await setZone(second, BERLIN, 'standard')).changed).toHaveLength(3);
+  expect((await stored(second))[3]).toBe('2026-10-25T02:13:00+01:00,3');
+});
+
 test('sorts and counts the rows of the skipped hour like an import', async () => {
   const rows = ['01:40', '02:10', '02:40', '03:00', '03:20', '04:00'].map((time, row) => `2026-03-29T${time}:00,${row}`);
   const datasetId = await imported(rows);
