@@ -16,7 +16,7 @@ const core = join(root, 'core', sep);
 
 /** The packages that most commands need. The others stay in node_modules, where they find their native code and data files. */
 const bundledPackages =
-  /^(?:@ethereumjs|@noble|@scure|canonicalize|commander|ethers|hash-wasm|http-message-signatures|mcl-wasm\/dist|structured-headers|zod)(?:\/|$)/;
+  /^(?:@ethereumjs|@noble|@scure|canonicalize|chardet|commander|ethers|hash-wasm|http-message-signatures|mcl-wasm\/dist|structured-headers|zod)(?:\/|$)/;
 
 const childPrograms = [
   'core/platform/proving/prover-process.ts',

@@ -8,9 +8,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
-import { documentFamily, hexIdsIn, singleDocument } from '../../platform/rules/documents/documents.ts';
+import { hexIdsIn } from '../../platform/rules/documents/documents.ts';
 import { HomeFolders } from '../../platform/tables/home-folders.ts';
 import { type KeyedFolder, readNote } from '../../platform/tables/keyed-folder.ts';
+import { presetsDocument } from '../../trade/datasets/import-presets.ts';
+import { importSettingsDocument } from '../../trade/datasets/import-settings.ts';
 import { oldPresetShape, upgradePreset } from '../../trade/datasets/old-presets.ts';
 import { datasetDocument } from '../../trade/rules/datasets/dataset-record.ts';
 import { lineageDocument } from '../../trade/rules/datasets/lineage.ts';
@@ -18,8 +20,8 @@ import { loadUnlessDamaged, type MigrationContext, readTableUnlessDamaged } from
 
 const withHeader = oldPresetShape.extend({ header: z.array(z.string()) });
 type Stored = z.infer<typeof withHeader>;
-const presetsDocument = singleDocument('import-presets', z.looseObject({ presets: z.array(withHeader) }));
-const settingsDocument = documentFamily('import-settings-', z.looseObject({ settings: withHeader }));
+const oldPresets = { ...presetsDocument, schema: z.looseObject({ presets: z.array(withHeader) }) };
+const oldSettings = (id: Hex) => ({ ...importSettingsDocument(id), schema: z.looseObject({ settings: withHeader }) });
 const notationShape = z.object({
   header: z.array(z.string()),
   order: z.string().optional(),
@@ -30,19 +32,19 @@ export async function migrate(context: MigrationContext): Promise<void> {
   const { documents, store } = context;
   const folders = new HomeFolders(store.folder, (name) => store.folderKey(name));
   // The presets come first, because they are compared with the settings in their old form.
-  const stored = await loadUnlessDamaged(context, presetsDocument);
+  const stored = await loadUnlessDamaged(context, oldPresets);
   if (stored !== undefined) {
     const ids = await importedDatasets(context);
     const presets = [];
     for (const preset of stored.presets) presets.push(upgradePreset(preset, await knownAbout(context, folders, preset, ids)));
-    await documents.save(presetsDocument, { ...stored, presets: presets as Stored[] });
+    await documents.save(oldPresets, { ...stored, presets: presets as Stored[] });
   }
-  for (const id of await hexIdsIn(documents, settingsDocument)) {
-    const old = await loadUnlessDamaged(context, settingsDocument(id));
+  for (const id of await hexIdsIn(documents, importSettingsDocument)) {
+    const old = await loadUnlessDamaged(context, oldSettings(id));
     if (old === undefined || 'decided' in old.settings.answers) continue;
     const settings = upgradePreset(old.settings, notationIn(folders.ownFiles(id)).decided) as Stored;
     if (settings.answers.zone === undefined) settings.answers.defaultsToUtc = true;
-    await documents.save(settingsDocument(id), { ...old, settings });
+    await documents.save(oldSettings(id), { ...old, settings });
   }
 }
 
@@ -73,7 +75,7 @@ async function knownAbout(context: MigrationContext, folders: HomeFolders, prese
   let known = {};
   for (const id of ids) {
     const folder = folders.ownFiles(id);
-    const settings = (await loadUnlessDamaged(context, settingsDocument(id)))?.settings;
+    const settings = (await loadUnlessDamaged(context, oldSettings(id)))?.settings;
     const { header = settings?.header, decided } = notationIn(folder);
     if (header !== undefined && !isDeepStrictEqual(header, preset.header)) continue;
     const table = await readTableUnlessDamaged(context, folder);

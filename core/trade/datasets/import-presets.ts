@@ -25,7 +25,7 @@ export const presetSchema = z.strictObject({
   columns: z.array(z.string()).nullable(),
   accepted: z.array(z.string()).exactOptional(),
 }) satisfies z.ZodType<Preset>;
-const presetsDocument = singleDocument('import-presets', z.strictObject({ version: z.literal(1), presets: z.array(presetSchema) }));
+export const presetsDocument = singleDocument('import-presets', z.strictObject({ version: z.literal(1), presets: z.array(presetSchema) }));
 const fileHead = { format: 'vouchsafe-preset', version: 1 } as const;
 const presetFile = presetSchema.extend({ format: z.literal(fileHead.format), version: z.literal(1), name: line(200).trim().min(1) });
 

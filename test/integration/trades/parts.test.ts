@@ -111,7 +111,7 @@ describe('an offer of only the requested data', () => {
   const claims = [{ fact: 'greatest', atMost: '100' }];
 
   test('is matched and described before the part is created', async () => {
-    const dataset = await imported(`${MARK} plant.xlsx`, markedWorkbook());
+    const dataset = await imported(`${MARK} plant.xlsx`, markedWorkbook(), { acceptsAssumed: true });
     const others = [`Other sheets or lists: "${MARK} prices".`, 'Title lines, remarks and totals: 1.'];
     datasetId = dataset.datasetId as Hex;
     await call('dataset.tag', { datasetIds: [datasetId], add: [`${MARK} tag`] });

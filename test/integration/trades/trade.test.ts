@@ -740,7 +740,7 @@ test('a buyer reads units and rounding before paying, learns what the offer conc
     at('hall.csv'),
     'Temp [°F],Meter (kWh)\n71.3,0.000001\n68.0,400000.000004\n70.1,200000.5\n69.2,300000.25\n-1.8e17,100000\n',
   );
-  const hall = (await importTable(owner, at('hall.csv'), { pseudonymIndex: 0, units: new Map() })).datasetId;
+  const hall = (await importTable(owner, at('hall.csv'), { pseudonymIndex: 0, units: new Map(), acceptsAssumed: true })).datasetId;
   await advanceTable(owner, hall);
   const slot = { asks: 'Room', kind: 'number' as const, unit: 'Cel', claims: [{ fact: 'greatest', atMost: '40' }] };
   const requirement: Requirement = { version: 2, title: 'Hall\nOwner: nobody', slots: [slot], keywords: [] };
