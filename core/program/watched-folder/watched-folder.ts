@@ -130,12 +130,7 @@ export class WatchedFolder {
   }
 
   /** Null while no folder is watched. */
-  get folder(): {
-    readonly path: string;
-    readonly quietSeconds: number;
-    readonly uploads: boolean | null;
-    readonly error: AppError | null;
-  } | null {
+  get folder() {
     // A home without a network has never uploaded, so its owner has nothing to decide.
     const { folder, quietSeconds, uploads = this.#ports.openHome.isStandalone ? false : null } = this.#stored;
     return folder === null ? null : { path: folder, quietSeconds, uploads, error: this.#error };
@@ -347,14 +342,7 @@ export class WatchedFolder {
   }
 
   #importedFile({ name, datasetId, repeats }: KnownFile): WatchedFile {
-    return {
-      ...newFile,
-      name,
-      state: 'imported',
-      datasetId,
-      repeats: repeats ?? null,
-      cameUnwatched: this.#cameUnwatched.has(name),
-    };
+    return { ...newFile, name, state: 'imported', datasetId, repeats: repeats ?? null, cameUnwatched: this.#cameUnwatched.has(name) };
   }
 
   #setPending(file: PendingFile): void {

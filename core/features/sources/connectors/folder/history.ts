@@ -71,7 +71,7 @@ async function beginsAtOtherLevel(recipe: Recipe, columns: readonly Column[], { 
   const last = marks.latest(({ series }) => series.includes(names[0] as string));
   if (last === undefined) return false;
   const firstValues = new Map<string, ReadingValue>();
-  await eachValue(recipe, columns, { onValue: ({ name }, _time, value) => firstValues.set(name, firstValues.get(name) ?? value) });
+  await eachValue(recipe, columns, { onValue: ({ name }, _time, value) => firstValues.getOrInsert(name, value) });
   const stored = await reader.read(names, Math.floor(Math.max(last.fromMs, last.toMs - LEVEL_ROWS * last.stepMs)), last.toMs + 1);
   return names.some((name, index) => {
     const value = firstValues.get(name);

@@ -13,9 +13,10 @@ import { optionName } from '../../../../dataset/import/decisions.ts';
 import { requireSettled } from '../../../../dataset/import/doubts.ts';
 import { subjectOf } from '../../../../dataset/import/formats/file-names.ts';
 import { type ImportOptions, withExpectedUnits, withOptions } from '../../../../dataset/import/options.ts';
+import type { Plan, Question } from '../../../../dataset/import/plan.ts';
 import { fitsWider, optionsOfPreset, type Preset, presetFor } from '../../../../dataset/import/preset.ts';
 import type { Reading, Recipe } from '../../../../dataset/import/recipe.ts';
-import { isAccepted, type Topic } from '../../../../dataset/import/topics.ts';
+import { isAccepted } from '../../../../dataset/import/topics.ts';
 import type { About, SetAside } from '../../../../dataset/readings/readings.ts';
 import type { InputFile } from '../../../../platform/tables/import/input-file.ts';
 import { inspectTable, readHeader } from '../../../../platform/tables/import/inspect.ts';
@@ -25,6 +26,8 @@ import type { Claims } from './claims.ts';
 import { type Column, columnsOf } from './columns.ts';
 import { type FileLabels, faintIn, labelsIn, stepsIn } from './labels.ts';
 import type { Marks } from './marks.ts';
+
+type Doubts = ReturnType<typeof doubtsAbout>;
 
 /** A question for the owner. Its field `series` names the file or column concerned. */
 export interface FileQuestion extends About {
@@ -59,33 +62,41 @@ export async function inspect(context: SourceContext, file: InputFile, claims: C
   // Ignore the preset's renamed columns (`names`).
   // A series is sold by its name, so a rename in a later import would stop the deliveries to its buyers.
   const options = withExpectedUnits({ ...optionsOfPreset(preset), names: {}, defaultsToUtc: false }, Object.entries(preset?.units ?? {}));
-  const first = new Attempt(file, preset, options, await inspectTable(file, {}, options));
-  const found = await withKnownCodes(first, marks, subjectOf(file.name));
-  if (found.reading.time === null)
+  const read = (more: ImportOptions) => inspectTable(file, {}, withOptions(options, more));
+  const first = await inspectTable(file, {}, options);
+  const codes = knownCodes(first, options, marks, subjectOf(file.name));
+  const found = codes === undefined ? first : await read({ codes });
+  if (found.time === null)
     throw new AppError('SOURCE_FILE_WITHOUT_TIME', {
       what: 'No column holds the times of the rows.',
       consequence: 'Nothing was read.',
       remedy: 'Import it by hand, and keep the settings. They then apply to later files too.',
     });
-  const names = namesIn(found.reading.recipe);
+  const names = namesIn(found.recipe);
 
   const splits = register.answers.filter(({ answer, affects }) => answer === 'split' && affects?.some((name) => names.includes(name)));
-  const steps = knownCounterColumns(found, marks);
-  const attempt = await withKnownKeys(found, claims, steps, register);
-  const { recipe } = attempt.reading;
+  const accepted = preset?.accepted ?? [];
+  const isChosen = (preset?.answers.split ?? preset?.answers.sensor) !== undefined && separatorsIn(found).length === 0;
+  const steps = knownCounterColumns(found.recipe.plan, marks);
+  const split = isChosen ? undefined : knownKeys(found, doubtfulKeys(found, accepted), claims, steps, register);
+  const reading = split === undefined ? found : await read({ ...(codes && { codes }), split });
+  const { recipe } = reading;
   const labels = await labelsIn(recipe, steps);
-  attempt.requireSettled();
+  const doubts = doubtsOf(reading, preset);
+  // A doubt about splitting becomes a question of the source. A lack of numbers is no doubt in a file that has only bad values so far.
+  const isMoot = ({ topic: [kind] }: Question) => kind === 'split' || (kind === 'no-numbers' && recipe.badValues > 0);
+  requireSettled({ ...doubts, questions: doubts.questions.filter((question) => !isMoot(question)) }, { accepted, needsZone: true });
   return {
-    reading: attempt.reading,
+    reading,
     columns: columnsOf(recipe, preset),
     names,
     preset,
     labels,
-    assumptions: attempt.assumptions,
+    assumptions: assumptionsOf(doubts, recipe),
     isByFile: options.overlap === 'sensors' || splits.some(({ code }) => code === 'same-stretch'),
-    isChosen: found.isChosen,
-    questions: found.isChosen ? [] : columnQuestions(attempt.doubtfulKeys, labels, register),
-    settled: [...attempt.keys, ...labels.cleared].map((series) => ({ code: 'unclear-column', series })),
+    isChosen,
+    questions: isChosen ? [] : columnQuestions(doubtfulKeys(reading, accepted), labels, register),
+    settled: [...keysOf(recipe.plan), ...labels.cleared].map((series) => ({ code: 'unclear-column', series })),
   };
 }
 
@@ -109,125 +120,70 @@ async function presetOf(file: InputFile, presets: readonly Preset[], marks: Mark
   return presetFor(presets, header) ?? presets.findLast((each) => fitsWider(each, header) && wasUsed(each));
 }
 
-/** The result of inspecting the file with one set of import options. */
-class Attempt {
-  readonly #file: InputFile;
-  readonly preset: Preset | undefined;
-  readonly options: ImportOptions;
-  readonly reading: Reading;
-
-  constructor(file: InputFile, preset: Preset | undefined, options: ImportOptions, reading: Reading) {
-    this.#file = file;
-    this.preset = preset;
-    this.options = options;
-    this.reading = reading;
-  }
-
-  /** Whether the preset says which columns tell machines apart. */
-  get isChosen(): boolean {
-    return (this.preset?.answers.split ?? this.preset?.answers.sensor) !== undefined;
-  }
-
-  get keys(): string[] {
-    return this.reading.recipe.plan.series?.keys.map((column) => this.nameOf({ column })) ?? [];
-  }
-
-  readonly nameOf = ({ column }: { readonly column: number }) => optionName(this.reading.recipe.plan.layout, column);
-
-  async with(more: ImportOptions): Promise<Attempt> {
-    const options = withOptions(this.options, more);
-    return new Attempt(this.#file, this.preset, options, await inspectTable(this.#file, {}, options));
-  }
-
-  get assumptions(): LocalizedText[] {
-    const { questions, losses } = this.#doubts;
-    const assumed = questions.filter(({ topic, needsAnswer }) => !needsAnswer && topic[0] !== 'split');
-    const { skippedLines } = this.reading.recipe;
-    return [
-      ...(skippedLines > 0 ? [say`Number of lines that are skipped, because they are no complete rows of data: ${skippedLines}.`] : []),
-      ...assumed.map(({ about, suggested }) => say`${sentenceOf(about)} Assumed: ${sentenceOf(suggested)}`),
-      ...losses.filter(({ needsAnswer }) => !needsAnswer).map(({ template, values }) => ({ template, values })),
-    ];
-  }
-
-  /** The columns that may tell machines apart, and about which the preset says nothing. */
-  get doubtfulKeys(): string[] {
-    const topics = this.reading.questions.map(({ topic }) => topic);
-    return topics.filter((topic) => topic[0] === 'split' && !isAccepted(topic, this.#accepted)).flatMap((topic) => topic.slice(1));
-  }
-
-  /**
-   * Throws if the importer has a doubt that the preset does not accept. We ignore a doubt about splitting, because it becomes a question
-   * for the owner. We also ignore a lack of numbers in a file that has only bad values so far.
-   */
-  requireSettled(): void {
-    const { recipe } = this.reading;
-    const { questions, losses } = this.#doubts;
-    const isMoot = (kind: Topic[0]) => kind === 'split' || (kind === 'no-numbers' && recipe.badValues > 0);
-    const open = questions.filter(({ topic }) => !isMoot(topic[0]));
-    // A dataset keeps all rows of a repeated time, but a series keeps only the last.
-    const strict = open.map((question) => (question.topic[0] === 'repeated-times' ? { ...question, needsAnswer: true } : question));
-    requireSettled({ questions: strict, losses }, { accepted: this.#accepted, needsZone: true });
-  }
-
-  /** The doubts, without those about columns that the preset leaves out. */
-  get #doubts(): Pick<Reading, 'questions' | 'losses'> {
-    const names = this.preset?.columns;
-    if (names == null) return this.reading;
-    const chosen = choosableOf(this.reading.recipe).flatMap((column, index) =>
-      column.kind === 'time' || isAmong(names, column) ? index : [],
-    );
-    return doubtsAbout(this.reading, chosen);
-  }
-
-  get #accepted(): readonly string[] {
-    return this.preset?.accepted ?? [];
-  }
+/** Returns the doubts, without those about columns that the preset leaves out. */
+function doubtsOf(reading: Reading, preset: Preset | undefined): Doubts {
+  const names = preset?.columns;
+  if (names == null) return reading;
+  const chosen = choosableOf(reading.recipe).flatMap((column, index) => (column.kind === 'time' || isAmong(names, column) ? index : []));
+  return doubtsAbout(reading, chosen);
 }
 
-/**
- * Applies the quality codes of OPC Classic if earlier files with the same subject (name without dates) used them.
- * A day's file may begin with bad values only, and then does not show what its codes mean.
- */
-async function withKnownCodes(attempt: Attempt, marks: Marks, ownSubject: string): Promise<Attempt> {
-  const unsure = attempt.reading.recipe.plan.qualities.filter(({ scheme }) => scheme !== 'classic').map(attempt.nameOf);
-  if (
-    unsure.length === 0 ||
-    marks.filesWith(({ classic, subject }) => subject === ownSubject && unsure.some((name) => classic.includes(name))).length === 0
-  )
-    return attempt;
-  const codes = Object.fromEntries([...CLASSIC_BAD].map((code) => [code, 'bad' as const]));
-  return attempt.with({ codes: { ...codes, ...attempt.options.codes } });
-}
-
-/** Returns the labels that count samples or phases, in this file or an earlier one. They must not become keys. */
-function knownCounterColumns({ reading, nameOf }: Attempt, marks: Marks): string[] {
-  const { plan } = reading.recipe;
-  const wasStep = (name: string) => marks.latest(({ steps = [] }) => steps.includes(name)) !== undefined;
+function assumptionsOf({ questions, losses }: Doubts, { skippedLines }: Recipe): LocalizedText[] {
+  const assumed = questions.filter(({ topic, needsAnswer }) => !needsAnswer && topic[0] !== 'split');
   return [
-    ...stepsIn(plan),
-    ...plan.labels
-      .filter(({ mayCount }) => mayCount)
-      .map(nameOf)
-      .filter(wasStep),
+    ...(skippedLines > 0 ? [say`Number of lines that are skipped, because they are no complete rows of data: ${skippedLines}.`] : []),
+    ...assumed.map(({ about, suggested }) => say`${sentenceOf(about)} Assumed: ${sentenceOf(suggested)}`),
+    ...losses.filter(({ needsAnswer }) => !needsAnswer).map(({ template, values }) => ({ template, values })),
   ];
 }
 
+const keysOf = ({ series, layout }: Plan) => series?.keys.map((column) => optionName(layout, column)) ?? [];
+
 /**
- * Splits the file by the columns that are known to identify machines, from the owner's answers or from earlier files.
- * The file itself may not show this, because it may have rows of one machine only.
+ * Returns the columns that tell the rows of a repeated time apart. An import only notes them, because a dataset keeps all such rows.
+ * A series keeps only the last, so a source asks, even if its preset has taken that note.
  */
-async function withKnownKeys(attempt: Attempt, claims: Claims, steps: readonly string[], register: SeriesRegister): Promise<Attempt> {
-  const { plan } = attempt.reading.recipe;
+function separatorsIn({ questions, recipe }: Reading): string[] {
+  const noted = questions.find(({ topic, needsAnswer }) => topic[0] === 'repeated-times' && !needsAnswer);
+  return noted?.answers.find(({ split }) => split?.length)?.split?.filter((name) => !keysOf(recipe.plan).includes(name)) ?? [];
+}
+
+/** Returns the columns that may tell machines apart, and about which the preset says nothing. */
+function doubtfulKeys(reading: Reading, accepted: readonly string[]): string[] {
+  const topics = reading.questions.map(({ topic }) => topic).filter((topic) => topic[0] === 'split' && !isAccepted(topic, accepted));
+  return [...new Set([...topics.flatMap((topic) => topic.slice(1)), ...separatorsIn(reading)])];
+}
+
+/**
+ * Returns the quality codes of OPC Classic if earlier files with the same subject (name without dates) used them.
+ * A day's file may begin with bad values only, and then does not show what its codes mean.
+ */
+function knownCodes({ recipe: { plan } }: Reading, options: ImportOptions, marks: Marks, ownSubject: string): ImportOptions['codes'] {
+  const unsure = plan.qualities.filter(({ scheme }) => scheme !== 'classic').map(({ column }) => optionName(plan.layout, column));
+  const earlier = marks.latest(({ classic, subject }) => subject === ownSubject && unsure.some((name) => classic.includes(name)));
+  return earlier && { ...Object.fromEntries([...CLASSIC_BAD].map((code) => [code, 'bad' as const])), ...options.codes };
+}
+
+/** Returns the labels that count samples or phases, in this file or an earlier one. They must not become keys. */
+function knownCounterColumns(plan: Plan, marks: Marks): string[] {
+  const counters = plan.labels.filter(({ mayCount }) => mayCount).map(({ column }) => optionName(plan.layout, column));
+  return [...stepsIn(plan), ...counters.filter((name) => marks.latest(({ steps = [] }) => steps.includes(name)))];
+}
+
+/**
+ * Returns the columns that are known to identify machines, from the owner's answers or from earlier files, or undefined if the file stays
+ * as it was read. The file itself may not show them, because it may have rows of one machine only. `open` has the doubtful keys.
+ */
+function knownKeys({ recipe: { plan } }: Reading, open: string[], claims: Claims, steps: string[], register: SeriesRegister) {
   const { labels, layout } = plan;
   const answerTo = (name: string) => register.answers.find(({ code, series }) => code === 'unclear-column' && series === name)?.answer;
   const isKnown = (name: string) => answerTo(name) === 'split' || (claims.isKey(name, layout.names) && !steps.includes(name));
-  const open = attempt.doubtfulKeys;
-  if (attempt.isChosen || open.some((name) => answerTo(name) === undefined && !isKnown(name))) return attempt;
-  const possible = [...labels, ...faintIn(plan).map((column) => ({ column }))].map(attempt.nameOf);
-  const added = possible.filter((name) => !attempt.keys.includes(name) && isKnown(name));
-  const kept = attempt.keys.filter((name) => answerTo(name) !== 'keep' || !open.includes(name));
-  return added.length + open.length === 0 ? attempt : attempt.with({ split: [...kept, ...added] });
+  if (open.some((name) => answerTo(name) === undefined && !isKnown(name))) return undefined;
+  const keys = keysOf(plan);
+  const possible = [...labels.map(({ column }) => column), ...faintIn(plan)].map((column) => optionName(layout, column));
+  const added = possible.filter((name) => !keys.includes(name) && isKnown(name));
+  const kept = keys.filter((name) => answerTo(name) !== 'keep' || !open.includes(name));
+  return added.length + open.length === 0 ? undefined : [...kept, ...added];
 }
 
 /**

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import type { LocalizedText } from '../../../../base/sentence.ts';
 import type { ImportOptions } from '../../../../dataset/import/options.ts';
 import type { About } from '../../../../dataset/readings/readings.ts';
-import { writeFileAtomically } from '../../../../platform/system/atomic-file.ts';
+import { unlessMissing, writeFileAtomically } from '../../../../platform/system/atomic-file.ts';
 import { openBytes, sealBytes } from '../../../../platform/system/keyed-file.ts';
 import type { JournalLocation } from '../../journal/segment.ts';
 import type { Notation } from './notation.ts';
@@ -85,11 +85,8 @@ export class Marks {
   }
 
   async load(): Promise<void> {
-    const sealed = await readFile(this.#path).catch((error: NodeJS.ErrnoException) => {
-      // Do not start with empty marks after a read error. The marks of removed files could not be rebuilt.
-      if (error.code !== 'ENOENT') throw error;
-      return undefined;
-    });
+    // Do not start with empty marks after a read error. The marks of removed files could not be rebuilt.
+    const sealed = await readFile(this.#path).catch(unlessMissing);
     const plain = sealed && openBytes(this.#location.key, sealed);
     if (!plain) return;
     const lists: unknown[] = [];
@@ -128,16 +125,15 @@ export class Marks {
 
   set(name: string, mark: FileMark): void {
     const { stretch } = mark;
-    this.#marks.set(name, stretch === undefined ? mark : { ...mark, stretch: { ...stretch, series: this.#shared(stretch.series) } });
+    const shared = stretch && { ...stretch, series: this.#lists.getOrInsert(stretch.series.join('\n'), stretch.series) };
+    this.#marks.set(name, shared ? { ...mark, stretch: shared } : mark);
     const others = mark.assumptions?.length ? this.all.filter(([other, { assumptions }]) => other !== name && assumptions?.length) : [];
     for (const [other, its] of others.slice(0, 1 - ASSUMING_MAX)) this.#marks.set(other, { ...its, assumptions: undefined });
     this.#isChanged = true;
   }
 
   filesWith(test: (stretch: Stretch) => boolean): (Stretch & { readonly name: string })[] {
-    const found = [];
-    for (const [name, { stretch }] of this.#marks) if (stretch !== undefined && test(stretch)) found.push({ ...stretch, name });
-    return found;
+    return this.all.flatMap(([name, { stretch }]) => (stretch !== undefined && test(stretch) ? { ...stretch, name } : []));
   }
 
   /** Returns the summary of the most recently added file that passes the test. */
@@ -153,10 +149,5 @@ export class Marks {
 
   get #path(): string {
     return join(this.#location.folder, 'files');
-  }
-
-  #shared(series: readonly string[]): readonly string[] {
-    const key = series.join('\n');
-    return this.#lists.getOrInsert(key, series);
   }
 }

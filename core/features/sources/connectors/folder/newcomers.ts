@@ -19,7 +19,8 @@ const JUDGED_ROWS = 50;
  * Whether a value lies far outside the range seen so far (`level`).
  * A jump from or to 0 does not count, because that is a machine starting or stopping.
  */
-export function isOtherLevel(value: number, level: Level): boolean {
+export function isOtherLevel(value: number, level: Level | undefined): boolean {
+  if (level === undefined) return false;
   const { least, greatest } = level;
   if (value === 0 || (least <= 0 && greatest >= 0) || !isFarFrom(value, level)) return false;
   const nearest = value < least ? least : greatest;
@@ -84,9 +85,11 @@ export class Newcomers {
       if (first === '') this.#steady.set(column, now);
       if (first === '' || now === '' || now === first) continue;
       this.#steady.delete(column);
-      const hasJumped = values.some(([other, value]) => other !== column && this.#isOtherLevel(other, value));
+      const hasJumped = values.some(([other, value]) => other !== column && isOtherLevel(value, this.#levels.get(other)));
       const isState = !isSameTime && describesOneMachine(this.#plan.layout.names[column] ?? '', [first, now]);
-      if ((hasJumped || isSameTime) && mayBeNames(first, now, this.#rows))
+      // A series keeps only one of two rows with the same time, so a label such as `id` counts there with any number.
+      const isRival = isSameTime && this.#plan.labels.some((label) => label.column === column);
+      if (isRival || ((hasJumped || isSameTime) && mayBeNames(first, now, this.#rows)))
         this.#changes.set(column, { first, example: isState ? null : `${first} → ${now}`, rows: 1, absent: 1 });
     }
     this.#rows++;
@@ -94,10 +97,5 @@ export class Newcomers {
       const { least = value, greatest = value } = this.#levels.get(column) ?? {};
       this.#levels.set(column, { least: Math.min(least, value), greatest: Math.max(greatest, value) });
     }
-  }
-
-  #isOtherLevel(column: number, value: number): boolean {
-    const level = this.#levels.get(column);
-    return level !== undefined && isOtherLevel(value, level);
   }
 }

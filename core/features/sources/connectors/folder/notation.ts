@@ -6,15 +6,14 @@
 import { AppError } from '../../../../base/app-error.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import type { DecimalMark } from '../../../../dataset/decimal.ts';
-import { markOf } from '../../../../dataset/import/columns/decimal-marks.ts';
-import { parseNumber } from '../../../../dataset/import/columns/numbers.ts';
+import { otherThan } from '../../../../dataset/import/columns/decimal-marks.ts';
 import { choosableOf } from '../../../../dataset/import/columns/renaming.ts';
 import { optionName } from '../../../../dataset/import/decisions.ts';
 import type { ImportOptions } from '../../../../dataset/import/options.ts';
 import type { Plan } from '../../../../dataset/import/plan.ts';
+import { numberColumnsOf, orderedDate } from '../../../../dataset/import/preset-options.ts';
 import type { Recipe } from '../../../../dataset/import/recipe.ts';
-import { eachFileRow } from '../../../../dataset/import/rows/rows.ts';
-import { type DateOrder, TimeScanner } from '../../../../dataset/import/time/times.ts';
+import type { DateOrder } from '../../../../dataset/import/time/times.ts';
 
 /**
  * A file's notation. A field is missing if no cell of the file depends on it. `exceptIn` names the columns that use the other decimal mark.
@@ -35,7 +34,7 @@ export function notationOf(recipe: Recipe): Notation {
 }
 
 /** Throws unless the file is read like the earlier ones, or the owner has chosen how to read it. @throws AppError `IMPORT_NEEDS_OWNER` */
-export async function requireNotation(recipe: Recipe, earlier: Notation, importOptions: ImportOptions) {
+export function requireNotation(recipe: Recipe, earlier: Notation, importOptions: ImportOptions): void {
   const { dateOrder, decimalMark } = { ...importOptions.decided, ...importOptions };
   const { plan } = recipe;
   const date = orderedDate(plan);
@@ -44,8 +43,9 @@ export async function requireNotation(recipe: Recipe, earlier: Notation, importO
       say`In the date "${date}", day and month seem to be in a different order than in the earlier dates.`,
       say`Import the file by hand, choose the order of day and month, and keep the settings. Vouchsafe then uses them for later files too.`,
     );
-  const cell = decimalMark === undefined ? await findAmbiguousNumber(recipe, earlier) : undefined;
-  if (cell === undefined) return;
+  // A number such as `3,5` can be read in only one way, so only a number such as `3,125` matters.
+  const [cell] = columnsWithOtherMark(recipe, earlier).flatMap(({ notation }) => Object.values(notation.open));
+  if (cell === undefined || decimalMark !== undefined) return;
   throw needsOwnerError(
     say`The number "${cell}" would be read with another decimal mark than the earlier numbers.`,
     say`Import the file by hand, choose the decimal mark, and keep the settings. Vouchsafe then uses them for later files too.`,
@@ -61,44 +61,12 @@ function needsOwnerError(what: Sentence, remedy: Sentence): AppError {
   return new AppError('IMPORT_NEEDS_OWNER', { what, consequence: 'The file is not imported yet.', remedy });
 }
 
-/**
- * Returns a sample date whose meaning depends on the order of day and month, such as `04/03/2026`.
- * Returns undefined for dates such as `2026-03-04`.
- */
-function orderedDate({ time, layout }: Plan): string | undefined {
-  const column = time?.parts.find(({ part }) => part === 'date')?.column;
-  if (time === null || column === undefined) return undefined;
-  const scanner = new TimeScanner();
-  const date = layout.sample.map((cells) => cells[column] ?? '').find((cell) => scanner.date(cell, time.order));
-  return date !== undefined && scanner.isOrdered ? date.trim() : undefined;
-}
-
 export function isOtherOrder(plan: Plan, { order }: Notation): boolean {
   return order !== undefined && order !== plan.time?.order && orderedDate(plan) !== undefined;
 }
 
-const otherMark = (mark: DecimalMark) => (mark === '.' ? ',' : '.');
-
-function columnsWithOtherMark(recipe: Recipe, { decimals }: Notation): number[] {
+function columnsWithOtherMark(recipe: Recipe, { decimals }: Notation) {
   if (decimals === undefined) return [];
-  const { plan } = recipe;
-  const earlier = (column: number) =>
-    decimals.exceptIn.includes(optionName(plan.layout, column)) ? otherMark(decimals.mark) : decimals.mark;
-  const numbers = new Set(choosableOf(recipe).flatMap(({ kind, position }) => (kind === 'number' ? position : [])));
-  return [...numbers].filter((column) => markOf(plan, column) !== earlier(column));
-}
-
-/**
- * Finds an ambiguous number, such as `3,125`, in a column whose decimal mark has changed.
- * A number such as `3,5` can be read in only one way.
- */
-async function findAmbiguousNumber(recipe: Recipe, earlier: Notation): Promise<string | undefined> {
-  const columns = columnsWithOtherMark(recipe, earlier);
-  if (columns.length === 0) return undefined;
-  const hasTwoValues = (cell = '') => /[.,]/.test(cell) && parseNumber(cell, '.') !== null && parseNumber(cell, ',') !== null;
-  let found: string | undefined;
-  await eachFileRow(recipe.source, recipe.plan, (cells) => {
-    found ??= columns.map((column) => cells[column]?.trim()).find(hasTwoValues);
-  });
-  return found;
+  const earlierMark = (column: string) => (decimals.exceptIn.includes(column) ? otherThan(decimals.mark) : decimals.mark);
+  return numberColumnsOf(recipe).filter(({ name, mark }) => mark !== earlierMark(name));
 }

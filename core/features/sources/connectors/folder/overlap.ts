@@ -7,8 +7,9 @@
 import { isAppError } from '../../../../base/app-error.ts';
 import { firstWhere } from '../../../../base/first-where.ts';
 import type { Recipe } from '../../../../dataset/import/recipe.ts';
-import { isSameValue, type JournalReader, type ReadingValue, type SeriesReadings } from '../../../../dataset/readings/readings.ts';
+import { isSameValue, type ReadingValue, type SeriesReadings } from '../../../../dataset/readings/readings.ts';
 import { type Column, eachValue } from './columns.ts';
+import type { Folder } from './history.ts';
 import type { Stretch } from './marks.ts';
 
 /**
@@ -47,7 +48,7 @@ function stepOf(other: Stretch, own: Stretch): number {
  * otherwise `fits`. `rivals` are the overlapping files, and must not be empty.
  */
 export async function compare(
-  journal: Pick<JournalReader, 'read'>,
+  { context, reader }: Folder,
   { recipe, columns, stretch }: Compared,
   rivals: readonly Stretch[],
 ): Promise<'differs' | 'repeats' | 'fits'> {
@@ -56,9 +57,10 @@ export async function compare(
   const stepMs = Math.max(...rivals.map((rival) => stepOf(rival, stretch)));
   const fromMs = Math.max(stretch.fromMs - 2 * stepMs, Math.min(...rivals.map((rival) => rival.fromMs)));
   const toMs = Math.min(stretch.toMs + 2 * stepMs, Math.max(...rivals.map((rival) => rival.toMs)));
+  const targets = shared.map((name) => context.journal.series.targetOf(name));
   let read: readonly SeriesReadings[];
   try {
-    read = await journal.read(shared, fromMs, toMs + 1);
+    read = await reader.read(targets, fromMs, toMs + 1);
   } catch (error) {
     if (isAppError(error, 'JOURNAL_STRETCH_TOO_LARGE')) return 'differs';
     throw error;

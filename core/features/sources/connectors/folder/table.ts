@@ -8,7 +8,7 @@ import { optionName } from '../../../../dataset/import/decisions.ts';
 import { subjectOf, withoutEnding } from '../../../../dataset/import/formats/file-names.ts';
 import type { Recipe } from '../../../../dataset/import/recipe.ts';
 import type { Moment } from '../../../../dataset/import/time/times.ts';
-import type { About, JournalReader, SetAside } from '../../../../dataset/readings/readings.ts';
+import type { About, SetAside } from '../../../../dataset/readings/readings.ts';
 import type { InputFile } from '../../../../platform/tables/import/input-file.ts';
 import type { JournalWriter } from '../../journal/journal-writer.ts';
 import { Claims } from './claims.ts';
@@ -98,17 +98,18 @@ async function differenceOf(folder: Folder, table: Table, { reading, columns, is
 }
 
 /** Names the table's series, and compares them with those of other files. @throws AppError `IMPORT_NEEDS_OWNER` */
-async function assignSeries({ context, marks, reader }: Folder, table: Table, inspection: Inspection, claims: Claims, subject: string) {
+async function assignSeries(folder: Folder, table: Table, inspection: Inspection, claims: Claims, subject: string) {
+  const { context, marks } = folder;
   const { reading, labels, isByFile } = inspection;
   const { recipe } = reading;
   const { name, before, after } = table;
   const named = claims.named(recipe.plan, inspection.columns, labels, subject, isByFile);
   const all = named.map((column) => matchStoredUnit(column, context.journal.series));
   const hasNewRows = before?.sha256 !== after.sha256 || before.lastRow !== after.lastRow;
-  if (hasNewRows) await requireNotation(recipe, earlierNotation(marks, before, all), inspection.preset?.answers ?? {});
+  if (hasNewRows) requireNotation(recipe, earlierNotation(marks, before, all), inspection.preset?.answers ?? {});
   const { bad, added } = await countBad(recipe, all, hasNewRows ? before : undefined);
   const stretch = { ...stretchOf(inspection, all, subject), bad };
-  if (hasNewRows) requireSameFactors({ context, marks, reader }, stretch);
+  if (hasNewRows) requireSameFactors(folder, stretch);
   // Rows that are already stored are read again if they now parse to other values, or have fewer bad values.
   const isReadAgain = hasNewRows && !isUnconfirmed(table) && (added < 0 || isOtherNotation(recipe, before?.stretch?.notation ?? {}));
   // Decide at which line each series resumes. A series that is new after a split by machine starts at the first row.
@@ -123,15 +124,7 @@ async function assignSeries({ context, marks, reader }: Folder, table: Table, in
   // A mark without a stretch does not say which times its file has brought, so a new table is compared over its whole range.
   const mayRepeat = before === undefined && marks.all.some(([, mark]) => mark.line > 0 && mark.stretch === undefined);
   const others = mayRepeat ? [...overlappingFiles, stretch] : overlappingFiles;
-  const journal: Pick<JournalReader, 'read'> = {
-    read: (series, fromMs, toMs) =>
-      reader.read(
-        series.map((each) => context.journal.series.targetOf(each)),
-        fromMs,
-        toMs,
-      ),
-  };
-  const outcome = others.length === 0 ? 'fits' : await compare(journal, { recipe, columns, stretch }, others);
+  const outcome = others.length === 0 ? 'fits' : await compare(folder, { recipe, columns, stretch }, others);
   return { columns, stretch, outcome, rival: overlappingFiles[0]?.name, newlyBad: added };
 }
 
@@ -192,17 +185,14 @@ export async function warnOfStored(journal: JournalWriter, code: SetAside, name:
 
 /** Writes the new rows to the journal in batches. Calls `onStored` with the last line that is on disk, even if a later line fails. */
 async function storeRows(journal: JournalWriter, recipe: Recipe, columns: readonly Column[], onStored: (line: number) => void) {
-  const stored: Promise<{ line: number } | { error: unknown }>[] = [];
+  const stored: Promise<number>[] = [];
   let batch = journal.batch();
   let lastLine = 0;
   const store = () => {
     const line = lastLine;
-    stored.push(
-      journal.store(batch).then(
-        () => ({ line }),
-        (error: unknown) => ({ error }),
-      ),
-    );
+    const storing = journal.store(batch).then(() => line);
+    storing.catch(() => undefined); // the loop below throws the error
+    stored.push(storing);
     batch = journal.batch();
   };
   try {
@@ -218,11 +208,7 @@ async function storeRows(journal: JournalWriter, recipe: Recipe, columns: readon
       onBad: (series) => batch.setAside('bad-quality', { series }),
     });
     if (lastLine > 0) store();
-  } catch (error) {
-    stored.push(Promise.resolve({ error }));
-  }
-  for (const outcome of await Promise.all(stored)) {
-    if ('error' in outcome) throw outcome.error;
-    onStored(outcome.line);
+  } finally {
+    for (const storing of stored) onStored(await storing);
   }
 }

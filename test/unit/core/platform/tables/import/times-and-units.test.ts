@@ -147,9 +147,12 @@ describe('units', () => {
     ['P/kW', ''],
     ['Value,Dim', ',kW'],
   ])('a source goes on with its series %s that has no unit', async (header, unit) => {
-    const [name = ''] = header.split(',');
+    const [name = '', ...others] = header.split(',');
+    const ms = Date.UTC(2025, 2, 16, 8);
     const folder = folderJournal();
-    await folder.inherit({ 'a.csv': `time,${header}\n2025-03-16T08:00:00Z,1${unit}\n` }, [[name, Date.UTC(2025, 2, 16, 8), 1]]);
+    // A source stores the column of units too, as a series of texts.
+    const stored = [[name, ms, 1] as const, ...others.map((other) => [other, ms, 'kW'] as const)];
+    await folder.inherit({ 'a.csv': `time,${header}\n2025-03-16T08:00:00Z,1${unit}\n` }, stored);
     const { values, open } = await folder.add({ 'a.csv': `2025-03-16T08:01:00Z,2${unit}\n` });
     expect([values[name], open]).toEqual([[1, 2], []]);
   });

@@ -5,6 +5,7 @@ import { folderJournal } from '../../../../../../kit/sources/folder-journal.ts';
 const ms = (minute: number) => Date.UTC(2025, 2, 16, 8, minute);
 const rows = (first: number, ...cells: string[]) => cells.map((row, at) => `${new Date(ms(first + at)).toISOString()},${row}`).join('\n');
 const quiet = { open: [], error: null };
+const preset = (...names: string[]) => ({ name: 'a', header: ['time', ...names], answers: {}, units: {}, columns: null, accepted: [] });
 const waits = { code: 'IMPORT_NEEDS_OWNER' };
 
 describe('doubts', () => {
@@ -22,6 +23,29 @@ describe('doubts', () => {
     expect(await folder.add({ 'a.csv': `${rows(20, '62.5,306')}\n` })).toMatchObject({ count: 60, facts: skipped });
     for (const minute of [21, 22])
       expect(await folder.add({ 'a.csv': `${rows(minute, '62.5,306')}\n` })).toMatchObject({ count: 60, error: waits });
+  });
+
+  test('a doubt about a column that the preset leaves out holds nothing back', async () => {
+    const files = { 'a.csv': `time,heat,humidity [%]\n${rows(0, '70.5,450', '71.5,460', '72.5,470')}\n` };
+    const reading = (columns: string[] | null) => folderJournal([{ ...preset('heat', 'humidity [%]'), columns }]).add(files);
+    expect(await reading(null)).toMatchObject({ count: 0, error: waits });
+    expect(await reading(['time', 'heat'])).toMatchObject({ ...quiet, count: 3 });
+  });
+
+  test.each([
+    ['id', 0],
+    ['nr', 101],
+    ['x', 0],
+  ])('rows of one time that differ in %s, from %d, never share a series, even if a preset has taken the note', async (name, first) => {
+    const pair = (at: number) => [0, 1].map((next) => `${rows(at, `${first + next},7${next}.${(at * 7) % 10}`)}\n`).join('');
+    const folder = folderJournal([{ ...preset(name, 'heat'), accepted: ['["repeated-times"]'] }]);
+    expect(await folder.add({ 'a.csv': `time,${name},heat\n${pair(0)}` })).toMatchObject({ count: 0 });
+    const grown = await folder.add({ 'a.csv': [1, 2, 3].map(pair).join('') });
+    const { values } = grown.open.length > 0 ? await folder.answer('split') : grown;
+    expect(Object.values(values)).toEqual([
+      [70, 70.7, 70.4, 70.1],
+      [71, 71.7, 71.4, 71.1],
+    ]);
   });
 
   test('times without a zone wait', async () => {

@@ -188,6 +188,18 @@ describe('a source that another release has begun', () => {
     expect(await folder.add({ 'a.csv': rows(1, '3.6 °C') })).toMatchObject({ count: 1, error: waits('numbers in K') });
   });
 
+  test('holds back a new file whose column had taken its unit from a title', async () => {
+    const folder = folderJournal();
+    const titled = (minute: number) => `Pump;Limit (bar)\n\n${table('heat', minute, '1,5', '2,5')}`;
+    await folder.readEarlier('a.csv', titled(0), [
+      ['heat', claim, ms(0), 1.5, 'bar'],
+      ['heat', claim, ms(1), 2.5, 'bar'],
+    ]);
+    expect(await folder.add({ 'b.csv': titled(2) })).toMatchObject({ count: 2, error: waits('numbers in bar') });
+    const read = await folder.savePreset(preset('heat', { units: { heat: { unit: 'bar', insteadOf: '' } } }));
+    expect(read).toMatchObject({ ...quiet, values: { heat: [1.5, 2.5, 1.5, 2.5] } });
+  });
+
   test('keeps a series whose unit is now found', async () => {
     const folder = folderJournal();
     await folder.readEarlier('a.csv', table('Ecell/V', 0, 3.5), [['Ecell/V', { column: 'Ecell/V', keys: [], labels: {} }, ms(0), 3.5]]);
