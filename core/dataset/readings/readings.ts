@@ -5,6 +5,7 @@
  */
 
 import { compareDecimals, type Decimal, formatDecimal, parseDecimal } from '../decimal.ts';
+import type { SetAside } from './set-aside.ts';
 
 /**
  * A `number` is finite, and means the shortest decimal that gives this double. A {@link Decimal} is a number that no double holds,
@@ -105,49 +106,7 @@ export interface SeriesName {
   readonly pick?: string | undefined;
 }
 
-/** The reason why incoming data was set aside (not stored), or was stored with a warning. */
-export type SetAside =
-  | 'unreadable'
-  | 'wrong-token'
-  | 'refused-write'
-  | 'future'
-  | 'no-time'
-  | 'no-value'
-  | 'long-text'
-  | 'name'
-  | 'other-kind'
-  | 'other-series'
-  | 'too-many'
-  | 'late'
-  | 'frozen-time'
-  | 'time-ahead'
-  | 'time-behind'
-  | 'overflow'
-  | 'other-variable'
-  | 'new-unit'
-  | 'early-text'
-  | 'replaced'
-  | 'bad-quality'
-  | 'bad-message'
-  | 'large-message'
-  | 'unclear-time'
-  | 'unclear-sensor'
-  | 'unclear-id'
-  | 'kept-too-long'
-  | 'interleaved'
-  | 'unclear-quality'
-  | 'unclear-number'
-  | 'implausible'
-  | 'same-time'
-  | 'same-stretch'
-  | 'unclear-column'
-  | 'changed-file'
-  | 'changed-row'
-  | 'stored-bad'
-  | 'stored-dates'
-  | 'long-list'
-  | 'no-rate'
-  | 'no-birth';
+export type { SetAside };
 
 /** Says which series a reported problem concerns, with an example of the data. */
 export interface About {
@@ -221,6 +180,11 @@ export function textOfReading(value: ReadingValue): string {
 /** Returns whether a problem with this code delays a file's import until the owner answers. The file's readings are not lost. */
 export function holdsFileBack(code: string): boolean {
   return code === 'same-stretch' || code === 'unclear-column' || code === 'changed-file';
+}
+
+/** Returns whether a reading that is stored with this problem may be wrong, so a feed must wait for the owner's answer. */
+export function holdsFeedBack(code: string): boolean {
+  return ['interleaved', 'unclear-sensor', 'unclear-quality', 'new-unit', 'other-variable', 'stored-bad', 'stored-dates'].includes(code);
 }
 
 /** Returns whether an MQTT source keeps a message with this problem, and reads it again once its sensor is clear. */

@@ -9,10 +9,10 @@ import { DAY_MS } from '../../base/durations.ts';
 import { listed, say, sentenceOf } from '../../base/sentence.ts';
 import { PATIENCE_MS } from '../../dataset/readings/messages/ids.ts';
 import { listsAbove } from '../../dataset/readings/messages/lists.ts';
-import { holdsFileBack, keepsMessage } from '../../dataset/readings/readings.ts';
+import { holdsFeedBack, holdsFileBack, keepsMessage } from '../../dataset/readings/readings.ts';
+import { reasons } from '../../dataset/readings/set-aside.ts';
 import type { JournalContents } from './journal/journal-reader.ts';
 import type { Problem } from './journal/problems.ts';
-import { reasons } from './journal/set-aside.ts';
 import type { ProblemView } from './operations/sources.ts';
 import { type StoredSource, soldOf } from './stored-sources.ts';
 
@@ -42,13 +42,14 @@ export function problemsOf(source: StoredSource, contents: JournalContents, nowM
       // Later readings do not heal a change of unit, because the earlier readings remain in doubt.
       const isHealed =
         problem.code !== 'new-unit' && !holdsFileBack(problem.code) && (newestMs.get(name) ?? 0) - problem.lastMs >= HEALED_MS;
-      // A folder's files may arrive days apart, so a question about their stored readings stays open until the owner answers it.
-      const isLasting = source.kind === 'folder' && problem.isStored;
+      const isSold = (problem.affects ?? [name]).some((each) => sold.has(each));
+      // Only the owner ends a question about stored readings that a feed would send. The same holds for a folder, whose files may arrive
+      // days apart.
+      const isLasting = problem.isStored && (source.kind === 'folder' || (isSold && holdsFeedBack(problem.code)));
       const isStillKept = problem.code === 'unclear-id' && nowMs - problem.lastMs >= PATIENCE_MS;
       const isOver = isResolved || (!isLasting && !isStillKept && (isHealed || nowMs - problem.lastMs >= QUESTION_MS));
       const isOpen = (isStillKept || isQuestion(problem, contents)) && !isOver && !isAnswered(source, problem);
 
-      const isSold = (problem.affects ?? [name]).some((each) => sold.has(each));
       const { step, action } = remedyFor(source, problem, isSold, contents.origins.get(name));
       const feeds = affectedFeeds(source, problem);
       if (!isOpen || feeds.length === 0) return { ...shown, why, isOpen, feeds, step, action };
@@ -125,8 +126,23 @@ export function questionError({ code, series, why, example, isStored, step }: Pr
   return new AppError('SOURCE_QUESTION', { what, consequence, remedy: step }, { data: { problem: code, series, example } });
 }
 
+/**
+ * Throws if a feed's period that begins at `fromMs` may have readings about which a question is open, because a period that was sent never
+ * changes. A doubt that last arose before the period began does not concern it. @throws AppError `SOURCE_QUESTION`
+ */
+export function requireNoDoubt(source: StoredSource, problems: readonly ProblemView[], feed: string, fromMs: number): void {
+  const doubt = problems.find(
+    ({ code, isOpen, isStored, feeds, lastMs }) => isOpen && isStored && holdsFeedBack(code) && feeds.includes(feed) && lastMs >= fromMs,
+  );
+  if (doubt === undefined) return;
+  const { sentences, data } = questionError(doubt);
+  const what = say`The feed waits for your answer to a question of the source "${source.name}". ${sentenceOf(sentences.what)}`;
+  const consequence = 'The feed finishes no period until then. After your answer, it sends the readings as they are stored.';
+  throw new AppError('SOURCE_QUESTION', { what, consequence, remedy: doubt.step }, { data });
+}
+
 /** Closes the open questions about these series. Null stands for all series. A problem that comes again is a new question. */
 export function withRepairs(source: StoredSource, names: readonly (string | null)[], atMs: number): StoredSource {
-  const others = (source.repairs ?? []).filter((repair) => !names.includes(repair.series) && atMs - repair.atMs < QUESTION_MS);
+  const others = (source.repairs ?? []).filter((repair) => !names.includes(repair.series));
   return { ...source, repairs: [...others, ...names.map((series) => ({ series, atMs }))] };
 }

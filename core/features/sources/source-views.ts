@@ -5,6 +5,7 @@
  */
 
 import { say } from '../../base/sentence.ts';
+import { reasons, setAsideList } from '../../dataset/readings/set-aside.ts';
 import { viewOfError } from '../../platform/hosting/link.ts';
 import type { HealthView } from '../../platform/operations/health.ts';
 import { type SeriesFlow, seriesFlow } from '../periods/rules/silence.ts';
@@ -13,7 +14,6 @@ import { failedStep } from './connectors/machine-errors.ts';
 import type { SourceChild } from './connectors/source-child.ts';
 import type { SourceFacts } from './health-rules.ts';
 import type { JournalContents } from './journal/journal-reader.ts';
-import { reasons, setAsideList } from './journal/set-aside.ts';
 import type { SourceView } from './operations/sources.ts';
 import { problemsOf, questionError } from './questions.ts';
 import type { StoredMachine, StoredSource } from './stored-sources.ts';

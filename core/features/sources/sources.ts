@@ -28,7 +28,7 @@ import { type Demand, type SourceReport, sourceHealth } from './health-rules.ts'
 import { Journal, type JournalContents } from './journal/journal-reader.ts';
 import type { machineOperations } from './operations/machines.ts';
 import type { SourceView, sourceOperations } from './operations/sources.ts';
-import { problemsOf, questionError, withRepairs } from './questions.ts';
+import { problemsOf, questionError, requireNoDoubt, withRepairs } from './questions.ts';
 import { answersTo, type SoldColumn, withAnswers, withContinuation, withReset, withUse } from './series-choice.ts';
 import { changedSource, newSource, newToken, type SourceChange } from './source-choice.ts';
 import { healthFactsOf, sourceView } from './source-views.ts';
@@ -132,6 +132,12 @@ export class Sources implements Feature<OperationNames> {
     const known = this.#reports.get(source.id);
     if (known !== undefined && Math.abs(nowMs - known.atMs) < REPORT_MS) return known.report;
     return this.#renewReport(source, this.#journal(source).contents(), nowMs);
+  }
+
+  /** Call this before a feed builds the period that begins at `fromMs`. @throws AppError `SOURCE_QUESTION`, `SOURCE_UNKNOWN` */
+  async requireNoDoubt(name: string, feed: string, fromMs: number): Promise<void> {
+    const source = await requireSource(this.#documents, name);
+    requireNoDoubt(source, problemsOf(source, await this.#journal(source).contents(), this.#nowMs), feed, fromMs);
   }
 
   /**

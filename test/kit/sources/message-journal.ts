@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { type DecoderOptions, MessageDecoder } from '../../../core/dataset/readings/messages/decoder.ts';
 import { Ids, type KnownId } from '../../../core/dataset/readings/messages/ids.ts';
+import { reasons } from '../../../core/dataset/readings/set-aside.ts';
 import { ValueHolder } from '../../../core/dataset/readings/value-holder.ts';
 import { Journal } from '../../../core/features/sources/journal/journal-reader.ts';
 import { JournalWriter } from '../../../core/features/sources/journal/journal-writer.ts';
 import type { JournalLocation } from '../../../core/features/sources/journal/segment.ts';
 import type { SeriesSettings } from '../../../core/features/sources/journal/series-register.ts';
-import { reasons } from '../../../core/features/sources/journal/set-aside.ts';
 import { randomKey } from '../../../core/platform/system/keyed-file.ts';
 import { messageOf, NOW } from './decoded.ts';
 

@@ -317,13 +317,15 @@ export class Feed {
     this.#announce();
   }
 
-  /** Runs a step that builds a period's table, and stores it as a dataset. */
-  async #build<Result>(step: (context: RevisingContext) => Promise<Result>): Promise<Result> {
+  /** Runs a step that builds a period's table, and stores it as a dataset. Throws while the period's readings are in doubt. */
+  async #build<Result>(period: number, step: (context: RevisingContext) => Promise<Result>): Promise<Result> {
     const { member, sources, selling } = this.#ports;
+    const { source, name, cadence } = this.#stored;
+    await sources.requireNoDoubt(source, name, periodRange(cadence, period).fromMs);
     const context = {
       member,
       selling,
-      journal: await sources.journalOf(this.#stored.source),
+      journal: await sources.journalOf(source),
       feed: this.#closingSettings,
       closed: this.closed,
       promised: this.promised,
@@ -339,14 +341,14 @@ export class Feed {
   }
 
   async #revisePeriod(period: number): Promise<void> {
-    await this.#build((context) => this.revisions.revise(context, period));
+    await this.#build(period, (context) => this.revisions.revise(context, period));
     this.#announce();
   }
 
   async #closePeriod(period: number): Promise<void> {
     const { member, selling } = this.#ports;
     const feed = this.#stored;
-    const made = await this.#build((context) => closePeriod(context, period));
+    const made = await this.#build(period, (context) => closePeriod(context, period));
     if (made === 'incomplete') {
       this.open.awaitReadings(period);
       return member.changed('feeds');

@@ -7,6 +7,7 @@
 
 import { assert } from '../../../base/assert.ts';
 import { PlausibilityCheck } from '../../../dataset/fields/plausibility.ts';
+import { EXAMPLE_LENGTH_MAX, NAME_LENGTH_MAX } from '../../../dataset/readings/messages/values.ts';
 import {
   type About,
   type Gap,
@@ -19,12 +20,10 @@ import {
   textOfReading,
 } from '../../../dataset/readings/readings.ts';
 import { digestOf } from '../../../dataset/readings/recent-times.ts';
+import { type SetAsideCounts, TEXT_LENGTH_MAX } from '../../../dataset/readings/set-aside.ts';
 import { addGap, type CountedGap, excerpt, type Problem, Problems } from './problems.ts';
 import type { KnownSeries, SeriesRegister, StoredSeries } from './series-register.ts';
 
-export const NAME_LENGTH_MAX = 300;
-export const TEXT_LENGTH_MAX = 10_000;
-const EXAMPLE_LENGTH_MAX = 200;
 const AHEAD_MS_MAX = 5 * 60_000;
 /** Earlier times are rejected. They come from a machine whose clock is not set, or from seconds that were read as nanoseconds. */
 const EARLIEST_MS = Date.UTC(1971, 0);
@@ -45,8 +44,6 @@ const WITHDRAWN = 8;
 /** Flags a reading whose series has recently had another reading with the same time. */
 const REPEATED = 16;
 const TYPE_MASK = 3;
-
-export type SetAsideCounts = Partial<Record<SetAside, number>>;
 
 export interface FrameHead {
   readonly arrivalMs: number;
@@ -170,10 +167,11 @@ export class Batch implements HoldSink {
       this.#noteReading('same-time', false, given, ms, value);
       return false;
     }
+    if (typeof value === 'number' && this.#isFault(known, value)) {
+      this.#noteReading('implausible', false, given, ms, value);
+      return false;
+    }
     if (ms > this.#doubtedFromMs) this.#noteReading('future', true, given, ms, value);
-    // The importer has already asked about the values of a folder's files.
-    if (typeof value === 'number' && !this.#register.isFolder && !isPlausible(known, value))
-      this.#noteReading('implausible', true, given, ms, value);
     this.#write(this.#placeOf(known), ms, ns, value, seen === 'new' ? 0 : REPEATED);
     known.readings++;
     this.readings++;
@@ -244,6 +242,14 @@ export class Batch implements HoldSink {
     if (change === undefined) return false;
     this.#note(change.code, given.name, change.code === 'new-unit', () => exampleOf(given, ms, value), change.readings);
     return true;
+  }
+
+  /** Whether a value is no reading. The importer has already asked about the values of a folder's files. */
+  #isFault(known: KnownSeries, value: number): boolean {
+    if (this.#register.isFolder) return false;
+    const { name, unit } = known.series;
+    if (known.plausibility?.unit !== unit) known.plausibility = new PlausibilityCheck(name, unit);
+    return !known.plausibility.accepts(value) && !this.#register.isAccepted('implausible', name);
   }
 
   #placeOf(known: KnownSeries): number {
@@ -364,12 +370,6 @@ function jsonOf(series: StoredSeries): string {
     jsonOfSeries.set(series, json);
   }
   return json;
-}
-
-function isPlausible(known: KnownSeries, value: number): boolean {
-  const { name, unit } = known.series;
-  if (known.plausibility?.unit !== unit) known.plausibility = new PlausibilityCheck(name, unit);
-  return known.plausibility.accepts(value);
 }
 
 const kindOf = (value: ReadingValue) => (typeof value === 'string' ? 'text' : 'number');

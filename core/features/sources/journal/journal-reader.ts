@@ -22,10 +22,11 @@ import {
   type SeriesReadings,
   type SeriesSummary,
 } from '../../../dataset/readings/readings.ts';
+import type { SetAsideCounts } from '../../../dataset/readings/set-aside.ts';
 import { unlessMissing } from '../../../platform/system/atomic-file.ts';
 import type { KeyedFolder } from '../../../platform/tables/keyed-folder.ts';
 import { summariesIn } from '../../../platform/tables/viewer/summaries.ts';
-import { type Frame, millisecondsOf, type SetAsideCounts } from './batch.ts';
+import { type Frame, millisecondsOf } from './batch.ts';
 import type { CountedGap, Problem } from './problems.ts';
 import {
   cursorAt,

@@ -13,8 +13,8 @@ import { SEPARATOR } from '../../../dataset/readings/messages/sensors.ts';
 import type { Series, SeriesKind, SeriesName, SetAside } from '../../../dataset/readings/readings.ts';
 import { RecentTimes } from '../../../dataset/readings/recent-times.ts';
 import { canMean, isOneUnit } from '../../../dataset/readings/series-units.ts';
+import { SERIES_MAX } from '../../../dataset/readings/set-aside.ts';
 
-export const SERIES_MAX = 10_000;
 const UNIT_LENGTH_MAX = 100;
 /**
  * A machine may send texts such as `starting` before its first number.

@@ -16,8 +16,8 @@ import { english, say } from '../../../../base/sentence.ts';
 import { isPrecision, type Precision, readPoints } from '../../../../dataset/import/formats/points.ts';
 import { Levels } from '../../../../dataset/readings/messages/levels.ts';
 import { Qualities } from '../../../../dataset/readings/messages/quality.ts';
+import { setAsideList } from '../../../../dataset/readings/set-aside.ts';
 import { canonicalAddress, hostToBind } from '../../../../platform/system/ip-addresses.ts';
-import { setAsideList } from '../../journal/set-aside.ts';
 import { addressInvalid, choiceInvalid, type SourceAddress, type SourceContext, type SourceKind } from '../source-kind.ts';
 import { Spool } from '../spool.ts';
 import { PointQuality } from './point-quality.ts';
@@ -210,8 +210,8 @@ class WriteHandler {
     const { sinkFor } = new PointQuality(batch, this.#levels, this.#qualities, this.#context.settings().rules);
     const badLine = readPoints(text, { precision, nowMs, isLossy: !isUtf8(body), sinkFor }, batch);
     await this.#context.journal.store(batch);
-    // Values that the sender itself has marked as bad do not count as errors of the request.
-    const { 'bad-quality': _, ...faults } = batch.counts;
+    // A sensor's failed measurements do not count as errors of the request.
+    const { 'bad-quality': _bad, implausible: _implausible, ...faults } = batch.counts;
     const reasons = setAsideList(faults).map(({ reason, count }) => `${count} set aside: ${english(reason)}`);
     if (reasons.length === 0) return { status: 204 };
     const where = badLine === null ? '' : ` Unable to parse line ${badLine}.`;

@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { previewOf } from '../../../../dataset/readings/messages/preview.ts';
 import { isSparkplug } from '../../../../dataset/readings/messages/sparkplug.ts';
-import { reasonText } from '../../journal/set-aside.ts';
+import { reasonText } from '../../../../dataset/readings/set-aside.ts';
 import { failedStep } from '../machine-errors.ts';
 import type { Explorer, MachineTarget } from '../source-kind.ts';
 import { brokerAddressOf } from './address.ts';

@@ -8,11 +8,11 @@ import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import type { Message, Rule } from '../../../../dataset/readings/machine-readings.ts';
 import { MessageDecoder } from '../../../../dataset/readings/messages/decoder.ts';
 import { isSparkplug, SparkplugNodes } from '../../../../dataset/readings/messages/sparkplug.ts';
+import { NAME_LENGTH_MAX } from '../../../../dataset/readings/messages/values.ts';
 import { type ReadingValue, type SeriesName, type SetAside, textOfReading } from '../../../../dataset/readings/readings.ts';
 import { isOneUnit } from '../../../../dataset/readings/series-units.ts';
+import { reasonText } from '../../../../dataset/readings/set-aside.ts';
 import { matches, pageOf, type SearchRequest } from '../../../../platform/operations/page.ts';
-import { NAME_LENGTH_MAX } from '../../journal/batch.ts';
-import { reasonText } from '../../journal/set-aside.ts';
 import type { LiveValueView, MachineItemView } from '../../operations/machines.ts';
 import { inflate } from './inflate.ts';
 

@@ -6,7 +6,7 @@
 import type { DataValue } from 'node-opcua-client';
 import { visibleLine } from '../../../../base/visible-text.ts';
 import { type SetAside, textOfReading } from '../../../../dataset/readings/readings.ts';
-import { reasonText } from '../../journal/set-aside.ts';
+import { reasonText } from '../../../../dataset/readings/set-aside.ts';
 import type { PreviewView } from '../../operations/machines.ts';
 import { isPlausible, type TimeState } from './marks.ts';
 import { timeChoices } from './time-choices.ts';

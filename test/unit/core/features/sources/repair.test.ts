@@ -1,9 +1,12 @@
 /** Tests how an owner learns of a problem and mends it, with a real broker and the sources' real processes. */
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { DAY_MS } from '../../../../../core/base/durations.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import { mergeAccessForAddress } from '../../../../../core/features/sources/machine-access.ts';
 import type { ProblemView } from '../../../../../core/features/sources/operations/sources.ts';
+import { problemsOf } from '../../../../../core/features/sources/questions.ts';
 import { answersTo } from '../../../../../core/features/sources/series-choice.ts';
+import { requireSource } from '../../../../../core/features/sources/stored-sources.ts';
 import { writeCertificate } from '../../../../kit/services/certificate.ts';
 import { startBroker } from '../../../../kit/sources/broker.ts';
 import { type SourceScene, sourceScene } from '../../../../kit/sources/source-scene.ts';
@@ -80,6 +83,26 @@ test('a source asks about two values for one time, and moves to another broker w
   const health = async () => (await scene.call('source.get', { name })).health;
   await expect.poll(health, { timeout: 60_000 }).toMatchObject({ state: 'stopped', cause: 'error' });
 }, 120_000);
+
+test('a feed waits for the answer about a doubtful reading, even after later good ones', async () => {
+  const name = 'oven';
+  const { write } = await scene.listener(name);
+  const nowMs = Date.now();
+  const build = (feed: string, fromMs = 0) => scene.sources().requireNoDoubt(name, feed, fromMs);
+  await write('oven heat=70,quality="Good" 1700000000\noven heat=71,quality="K7" 1700000060\nfan speed=3 1700000060');
+  for (const series of ['oven.heat', 'fan.speed'])
+    await scene.sources().use(name, series, 0, [{ series, title: series, kind: 'number', unit: '' }]);
+  await expect(build('oven.heat')).rejects.toMatchObject({ code: 'SOURCE_QUESTION', data: { problem: 'unclear-quality' } });
+  await expect(build('fan.speed')).resolves.toBeUndefined();
+  await expect(build('oven.heat', nowMs + DAY_MS)).resolves.toBeUndefined();
+
+  const source = await requireSource(scene.documents, name);
+  const contents = await (await scene.sources().journalOf(name)).contents();
+  const later = { ...contents, series: contents.series.map((series) => ({ ...series, lastMs: nowMs + 2 * DAY_MS })) };
+  expect(problemsOf(source, later, nowMs + 2 * DAY_MS)).toMatchObject([{ series: 'oven.heat', isOpen: true }]);
+  await scene.call('source.answer', { name, answer: 'keep' });
+  await expect(build('oven.heat')).resolves.toBeUndefined();
+});
 
 test("if the problem list is full, 'keep' applies to all series, but 'split' only to the listed ones", () => {
   const code = 'unclear-sensor';

@@ -410,12 +410,18 @@ describe('rules', () => {
 });
 
 test.each([
-  ['°C', [20, 21, 22, -300], ['implausible']],
-  ['bar', [6, 7, 6, Math.fround(3276.7)], ['implausible']],
-  ['kWh', [32_700, 32_720, 32_740, 32_767], []],
-  ['kW', [20, 21, 22, -300], []],
-])('stores readings in %s of %j with the questions %j', async (unit, values, questions) => {
+  ['°C', [20, 21, 22, -300], 3, ['implausible']],
+  ['bar', [6, 7, 6, Math.fround(3276.7)], 3, ['implausible']],
+  ['kWh', [32_700, 32_720, 32_740, 32_767], 4, []],
+  ['kW', [20, 21, 22, -300], 4, []],
+])('of the readings in %s of %j, stores %d with the questions %j', async (unit, values, stored, questions) => {
   const journal = messageJournal({ timeField: 'arrival' });
   await journal.send('m', ...values.map((value) => ({ value, unit })));
-  expect(await journal.read()).toMatchObject({ questions, values: { 'm.value': { length: 4 } } });
+  expect(await journal.read()).toMatchObject({ questions, values: { 'm.value': values.slice(0, stored) } });
+});
+
+test('stores an implausible value once the owner has accepted such values', async () => {
+  const journal = messageJournal({ timeField: 'arrival', answers: [{ code: 'implausible', series: 'm.value', answer: 'keep' }] });
+  await journal.send('m', { value: -300, unit: '°C' });
+  expect(await journal.read()).toMatchObject({ questions: [], values: { 'm.value': [-300] } });
 });

@@ -1,10 +1,10 @@
 /** Tests the bounds on automatically bought data. Whatever an owner's program builds for the agreed columns must fit. */
 import { expect, test } from 'vitest';
+import { TEXT_LENGTH_MAX } from '../../../../../../core/dataset/readings/set-aside.ts';
 import { CELLS_MAX } from '../../../../../../core/dataset/readings/table-of-readings.ts';
 import { isWithinBound } from '../../../../../../core/dataset/table/size-limit.ts';
 import { datasetBound, deliveryBound, fileBytesMax, refusalOfSize } from '../../../../../../core/features/listings/rules/size-bound.ts';
 import { type Cadence, periodAt } from '../../../../../../core/features/periods/rules/periods.ts';
-import { TEXT_LENGTH_MAX } from '../../../../../../core/features/sources/journal/batch.ts';
 import { sealedLength } from '../../../../../../core/platform/rules/seals/payload.ts';
 import { FIRST, texts, times } from '../../../../../kit/tables/delivered-tables.ts';
 import { tableOf } from '../../../../../kit/tables/small-table.ts';

@@ -3,16 +3,20 @@
  * doubt. For each reason, `why` explains the problem to the user, and `step` says how to fix it.
  */
 
-import { type LocalizedText, listed, type Sentence, say } from '../../../base/sentence.ts';
-import type { SetAside } from '../../../dataset/readings/readings.ts';
-import type { ProblemView } from '../operations/sources.ts';
-import { NAME_LENGTH_MAX, type SetAsideCounts, TEXT_LENGTH_MAX } from './batch.ts';
-import { SERIES_MAX } from './series-register.ts';
+import { type LocalizedText, listed, type Sentence, say } from '../../base/sentence.ts';
+import { NAME_LENGTH_MAX } from './messages/values.ts';
+
+export const TEXT_LENGTH_MAX = 10_000;
+export const SERIES_MAX = 10_000;
+
+/** The reason why incoming data was set aside (not stored), or was stored with a warning. */
+export type SetAside = keyof typeof table;
+export type SetAsideCounts = Partial<Record<SetAside, number>>;
 
 interface Reason {
   readonly why: Sentence;
   readonly step: Sentence;
-  readonly action?: ProblemView['action'];
+  readonly action?: 'rule' | 'answer' | 'reset' | 'continue' | 'rebirth';
   /** If set, the reading just counts as missing, and the owner is not asked to act. */
   readonly isQuiet?: true;
 }
@@ -21,7 +25,7 @@ const checkFormat = say`Correct the format in the sender's settings.`;
 const checkSensor = say`If this goes on, check the sensor.`;
 const setClock = say`Set the machine's clock, or choose another timestamp for this value, such as the time of arrival.`;
 
-export const reasons: Readonly<Record<SetAside, Reason>> = {
+const table = {
   unreadable: { why: say`The line cannot be read.`, step: checkFormat, isQuiet: true },
   'wrong-token': {
     why: say`Data sent from this address was refused, because the sender's access token is wrong.`,
@@ -186,7 +190,8 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
     step: say`Allow the source to ask the Sparkplug node to describe its values again (a "rebirth").`,
     action: 'rebirth',
   },
-};
+} as const;
+export const reasons: Readonly<Record<SetAside, Reason>> = table;
 
 export function reasonText(code: SetAside): LocalizedText {
   const { why, step, isQuiet } = reasons[code];
