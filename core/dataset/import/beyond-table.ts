@@ -2,10 +2,12 @@
  * Lists what an imported file contains besides the imported table, such as other sheets, columns or remarks.
  * The owner needs to know this, because a buyer who gets the original file gets all of it.
  */
+
 import { z } from 'zod';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { titleList } from '../table/cut-plan.ts';
 import type { ImportOptions } from './options.ts';
+import { timeColumnsOf } from './plan.ts';
 import type { Reading } from './recipe.ts';
 
 export const beyondShape = z.strictObject({
@@ -35,7 +37,7 @@ export function beyondTable(
   kept: ReadonlySet<number> | undefined,
 ): BeyondTable {
   const { source, plan, series } = recipe;
-  const times = plan.time?.parts.map(({ column }) => column) ?? [];
+  const times = timeColumnsOf(plan.time);
   const sensors = series.size > 0 ? plan.series : null;
   const used = [
     ...times,

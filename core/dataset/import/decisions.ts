@@ -71,20 +71,17 @@ export function layoutQuestions({ isHeaderGuessed, headerLine, names, timedLine,
 }
 
 export function rowDecisions(notes: RowNotes): Sentence[] {
-  const { footers, shortRows, emptyRecords, undated, between, misdated, firstMisdated, hasSpans } = notes;
-  const decisions: Sentence[] = hasSpans ? [say`The file gives spans of time. The time of a row is the start of its span.`] : [];
-  if (footers[0] !== undefined)
-    decisions.push(say`Number of rows skipped below the table: ${footers.length}. The first is in line ${footers[0].line}.`);
-  if (between > 0) decisions.push(say`Number of headers, subtotals and remarks skipped between the rows: ${between}.`);
-  if (emptyRecords > 0) decisions.push(say`Number of rows without any value that are left out: ${emptyRecords}.`);
-  if (undated > 0) decisions.push(say`Number of rows without a date: ${undated}. Each uses the date of the row above.`);
-  decisions.push(...notes.decisions);
-  if (shortRows > 0) decisions.push(say`Number of rows with too few cells: ${shortRows}. They are filled with empty cells.`);
-  if (firstMisdated !== null)
-    decisions.push(
-      say`Number of rows with an invalid time: ${misdated}. The first is in line ${firstMisdated.line}: "${firstMisdated.text}".`,
-    );
-  return decisions;
+  const { footers, shortRows, emptyRecords, undated, between, misdated, firstMisdated: first, hasSpans } = notes;
+  return [
+    hasSpans && say`The file gives spans of time. The time of a row is the start of its span.`,
+    footers[0] && say`Number of rows skipped below the table: ${footers.length}. The first is in line ${footers[0].line}.`,
+    between > 0 && say`Number of headers, subtotals and remarks skipped between the rows: ${between}.`,
+    emptyRecords > 0 && say`Number of rows without any value that are left out: ${emptyRecords}.`,
+    undated > 0 && say`Number of rows without a date: ${undated}. Each uses the date of the row above.`,
+    ...notes.decisions,
+    shortRows > 0 && say`Number of rows with too few cells: ${shortRows}. They are filled with empty cells.`,
+    first && say`Number of rows with an invalid time: ${misdated}. The first is in line ${first.line}: "${first.text}".`,
+  ].filter((sentence) => !!sentence);
 }
 
 export function orderQuestion(example: string, order: DateOrder, other: DateOrder): Question {
@@ -118,9 +115,8 @@ export function describeClock(zone: Zone, clock: ZoneClock, decisions: Localized
   if (unclear.length === 0) return;
   const about = say`One hour repeats when summer time ends, but the file has that hour only once (number of such hours: ${unclear.length}). Is that hour in summer time or standard time?`;
   const answers = [{ repeatedHour: 'summer' }, { repeatedHour: 'standard' }] as const;
-  questions.push(
-    ask(['repeated-hour', String(unclear.length)], about, [say`summer time`, say`standard time`], answers, isDescending ? 1 : 0),
-  );
+  const choices = [say`summer time`, say`standard time`];
+  questions.push(ask(['repeated-hour', String(unclear.length)], about, choices, answers, isDescending ? 1 : 0));
 }
 
 /** Asks about a cell such as `1,234`, if the plan has one in doubt. */
@@ -135,7 +131,7 @@ export function numberQuestions({ mark, openNumber, openMixed, mixedMarks }: Pla
 }
 
 /** Reports the sensor column and the value column, if the table has one row per sensor and time. */
-export function columnDecisions({ layout, series }: Plan): Sentence[] {
+export function seriesDecisions({ layout, series }: Plan): Sentence[] {
   if (series?.isUnfolded || series?.keys.length === 0) return [];
   if (series !== null) {
     const keys = series.keys.map((column) => nameOf(layout, column)).join(', ');
@@ -144,9 +140,8 @@ export function columnDecisions({ layout, series }: Plan): Sentence[] {
     return [say`Each sensor in "${keys}" becomes a column with its values from "${value}". The other columns are not imported.`];
   }
   const hours = layout.names.filter((name) => /^\d\d?:\d\d(?::00)?(?: ?[-–] ?\d\d?:\d\d)?$/.test(name));
-  return hours.length < 24
-    ? []
-    : [say`The file has one column for each time of day. These columns stay separate, and do not become one series.`];
+  if (hours.length < 24) return [];
+  return [say`The file has one column for each time of day. These columns stay separate, and do not become one series.`];
 }
 
 export function markDecisions({ layout, columnMarks, mixedMarks, time }: Plan): Sentence[] {

@@ -5,7 +5,6 @@
  */
 import { AppError } from '../../base/app-error.ts';
 import { english, say, sentenceOf } from '../../base/sentence.ts';
-import type { ImportOptions } from './options.ts';
 import type { Loss, Question } from './plan.ts';
 import type { Reading } from './recipe.ts';
 import { isAccepted, keyOf, type Topic } from './topics.ts';
@@ -23,12 +22,7 @@ export interface Consent {
 }
 
 /** A doubt as plain data in English. The error `IMPORT_NEEDS_OWNER` has a list of them, as JSON in its field `doubts`. */
-export interface OpenDoubt {
-  readonly topic: Topic;
-  readonly about: string;
-  /** Empty for a loss, and for the question about the zone. */
-  readonly choices: readonly { readonly text: string; readonly isSuggested: boolean; readonly options: ImportOptions }[];
-}
+export type OpenDoubt = ReturnType<typeof inEnglish>;
 
 const DOUBTS_LISTED = 10;
 
@@ -69,11 +63,12 @@ export function requireSettled(reading: Doubtful, consent: Consent): void {
   throw new AppError('IMPORT_NEEDS_OWNER', sentences, { data: { doubts: JSON.stringify(open.slice(0, DOUBTS_LISTED).map(inEnglish)) } });
 }
 
-function inEnglish({ topic, about, choices, suggested, answers }: Question): OpenDoubt {
+function inEnglish({ topic, about, choices, suggested, answers }: Question) {
   const texts = choices.map(english);
   return {
     topic,
     about: english(about),
+    /** Empty for a loss, and for the question about the zone. */
     choices: answers.map((options, index) => ({ text: texts[index] ?? '', isSuggested: texts[index] === english(suggested), options })),
   };
 }

@@ -55,7 +55,8 @@ const unitOption = z.strictObject({
 });
 export type UnitOption = z.infer<typeof unitOption>;
 
-const chosenOptions = z.strictObject({
+/** The options that an import can decide by itself, and that then hold for later files of the same kind. */
+const decidableOptions = z.strictObject({
   encoding: z.enum(encodings).exactOptional(),
   /** The character between cells. A space means that the columns are aligned with any number of spaces. */
   delimiter: z
@@ -63,32 +64,18 @@ const chosenOptions = z.strictObject({
     .regex(/^[^"\r\n]$/)
     .exactOptional(),
   sheet: text.exactOptional(),
-  range: text.refine((range) => rangeOf(range) !== null).exactOptional(),
   /** Which table to read, if the file has several below each other. `none` reads their rows as one table. */
   table: tableChoice.exactOptional(),
   /** Which table to read, if several stand side by side with their own times. `none` gives all cells of a line the same time. */
   sideBySide: tableChoice.exactOptional(),
   /** A workbook's number format can show 1500 as 1.5 kW. This option says which of the two numbers is read. The default is `shown`. */
   cellValues: z.enum(['shown', 'stored']).exactOptional(),
-  /** The line number of the header, and the line number of the row of units. 0 means that the file has no such line. */
-  headerLine: z.int().min(0).exactOptional(),
-  unitsLine: z.int().min(0).exactOptional(),
-  /** The line of the first row of data. The rows between the header and this line are skipped. */
-  dataLine: z.int().min(1).exactOptional(),
   /** Moves the names by this many columns to the right, or to the left if negative. With 0, the first name belongs to the first cell. */
   shiftNames: z.int().min(-9).max(9).exactOptional(),
-  /** If true, a line with too few or too many cells, an open quote or an invalid time is skipped (corrections.ts). */
-  skipDamaged: z.boolean().exactOptional(),
-  /** Which columns the rows with too few cells lack: these ones, or the `last` ones. With `skip`, such rows are left out. */
-  shortRows: z.union([z.enum(['last', 'skip']), texts]).exactOptional(),
   /** How a row of factors above the data, such as `Divisors,10,10,1`, applies to the numbers. */
   factors: z.enum(['divide', 'multiply', 'ignore']).exactOptional(),
   /** The columns that together give the time of a row, such as a date and a time of day. An empty list means that rows have no time. */
   time: texts.exactOptional(),
-  /** The date and time at which the measurement started. It is needed if the file gives only the time elapsed since the start. */
-  start: text.refine((start) => /^\d{4}-/.test(start) && new TimeScanner().date(start, 'year-first')).exactOptional(),
-  /** The time between two rows of a file without times, such as `10 ms` or `50 Hz`. The first row is at `start`. */
-  interval: text.refine((interval) => intervalOf(interval) !== null).exactOptional(),
   /** The column that gives each row's offset from UTC. */
   offsetColumn: text.exactOptional(),
   /** How the times are written, such as `DD.MM.YYYY HH:mm:ss.SSS` or `unix` (time/patterns.ts). */
@@ -103,6 +90,44 @@ const chosenOptions = z.strictObject({
   quality: texts.exactOptional(),
   /** What the codes in those columns mean. With `placeholder`, a value is bad only if it is a placeholder such as 0. */
   codes: z.record(text, z.enum(['good', 'bad', 'placeholder'])).exactOptional(),
+  dateOrder: z.enum(dateOrders).exactOptional(),
+  /** How to correct times that step backwards in a regular pattern (time/clock-repair.ts). */
+  clock: z.enum(clocks).exactOptional(),
+  /** With `both`, `2.125` and `2,125` each have three decimals. */
+  decimalMark: z.enum(['.', ',', 'both']).exactOptional(),
+  /** Words and numbers that count as missing in numeric columns. */
+  missing: texts.exactOptional(),
+});
+
+/** What the import of an earlier file decided (preset-options.ts). A field is missing if that file did not show it. */
+export const decidedShape = decidableOptions.extend({
+  /** The columns that use the other decimal mark, and those that separate thousands. */
+  otherMarkIn: z.array(z.string()).readonly().exactOptional(),
+  thousandsIn: z.array(z.string()).readonly().exactOptional(),
+  /** The columns or sensors, without the times. A unit has the code that a table records. An empty column has no kind. */
+  columns: z
+    .array(z.strictObject({ title: z.string(), unit: z.string(), kind: z.enum(['number', 'text']).exactOptional() }))
+    .readonly()
+    .exactOptional(),
+});
+export type Decided = Readonly<z.infer<typeof decidedShape>>;
+
+/** If an option is omitted, the importer detects or guesses the setting. An option identifies a column by its name or its number. */
+export const importOptionsSchema = decidableOptions.extend({
+  range: text.refine((range) => rangeOf(range) !== null).exactOptional(),
+  /** The line number of the header, and the line number of the row of units. 0 means that the file has no such line. */
+  headerLine: z.int().min(0).exactOptional(),
+  unitsLine: z.int().min(0).exactOptional(),
+  /** The line of the first row of data. The rows between the header and this line are skipped. */
+  dataLine: z.int().min(1).exactOptional(),
+  /** If true, a line with too few or too many cells, an open quote or an invalid time is skipped (corrections.ts). */
+  skipDamaged: z.boolean().exactOptional(),
+  /** Which columns the rows with too few cells lack: these ones, or the `last` ones. With `skip`, such rows are left out. */
+  shortRows: z.union([z.enum(['last', 'skip']), texts]).exactOptional(),
+  /** The date and time at which the measurement started. It is needed if the file gives only the time elapsed since the start. */
+  start: text.refine((start) => /^\d{4}-/.test(start) && new TimeScanner().date(start, 'year-first')).exactOptional(),
+  /** The time between two rows of a file without times, such as `10 ms` or `50 Hz`. The first row is at `start`. */
+  interval: text.refine((interval) => intervalOf(interval) !== null).exactOptional(),
   /**
    * How to treat several files that cover the same time: as different `sensors`, as a `correction`, or `keep` all their rows in the same
    * columns.
@@ -122,15 +147,8 @@ const chosenOptions = z.strictObject({
   matches: z.record(text, text.min(1)).exactOptional(),
   /** Whether the values of a column or sensor that lie far from all others are real. */
   outliers: z.record(text, z.enum(['missing', 'reading'])).exactOptional(),
-  dateOrder: z.enum(dateOrders).exactOptional(),
-  /** How to correct times that step backwards in a regular pattern (time/clock-repair.ts). */
-  clock: z.enum(clocks).exactOptional(),
-  /** With `both`, `2.125` and `2,125` each have three decimals. */
-  decimalMark: z.enum(['.', ',', 'both']).exactOptional(),
   /** Words and numbers that are real readings, and must not count as missing values. */
   readings: texts.exactOptional(),
-  /** Words and numbers that count as missing in numeric columns. */
-  missing: texts.exactOptional(),
   /** The time zone to use for times without a zone, such as `Europe/Berlin`, `+01:00` or `UTC`. */
   zone: text.refine((zone) => Zone.named(zone) !== null).exactOptional(),
   /**
@@ -148,47 +166,6 @@ const chosenOptions = z.strictObject({
    * Any other such option comes from a preset, and only causes a note (unused-options.ts).
    */
   explicit: texts.exactOptional(),
-});
-
-/** The options that an import can decide by itself, and that then hold for later files of the same kind. */
-const decidableOptions = chosenOptions.pick({
-  encoding: true,
-  delimiter: true,
-  sheet: true,
-  table: true,
-  sideBySide: true,
-  cellValues: true,
-  shiftNames: true,
-  factors: true,
-  time: true,
-  timePattern: true,
-  offsetColumn: true,
-  dateOrder: true,
-  clock: true,
-  decimalMark: true,
-  sensor: true,
-  value: true,
-  split: true,
-  quality: true,
-  codes: true,
-  missing: true,
-});
-
-/** What the import of an earlier file decided (preset-options.ts). A field is missing if that file did not show it. */
-export const decidedShape = decidableOptions.extend({
-  /** The columns that use the other decimal mark, and those that separate thousands. */
-  otherMarkIn: z.array(z.string()).readonly().exactOptional(),
-  thousandsIn: z.array(z.string()).readonly().exactOptional(),
-  /** The columns or sensors, without the times. A unit has the code that a table records. An empty column has no kind. */
-  columns: z
-    .array(z.strictObject({ title: z.string(), unit: z.string(), kind: z.enum(['number', 'text']).exactOptional() }))
-    .readonly()
-    .exactOptional(),
-});
-export type Decided = Readonly<z.infer<typeof decidedShape>>;
-
-/** If an option is omitted, the importer detects or guesses the setting. An option identifies a column by its name or its number. */
-export const importOptionsSchema = chosenOptions.extend({
   /** The file is read by these decisions, and must fit them (preset-fit.ts). Every other option overrides them. */
   decided: decidedShape.exactOptional(),
 });
@@ -238,20 +215,14 @@ export function withExplicit(importOptions: ImportOptions, chosen: object): Impo
 }
 
 /** Merges two sets of options. If they conflict, the second set wins. */
-export function withOptions(
-  base: ImportOptions,
-  { readings = [], missing = [], kinds, units, names, matches, outliers, codes, ...others }: ImportOptions,
-): ImportOptions {
+export function withOptions(base: ImportOptions, added: ImportOptions): ImportOptions {
+  const { readings = [], missing = [] } = added;
   const notOverridden = (words: readonly string[] = []) => words.filter((word) => !readings.includes(word) && !missing.includes(word));
+  const records = (['kinds', 'units', 'names', 'matches', 'outliers', 'codes'] as const).filter((name) => added[name] !== undefined);
   return {
     ...base,
-    ...others,
-    ...(kinds === undefined ? {} : { kinds: { ...base.kinds, ...kinds } }),
-    ...(units === undefined ? {} : { units: { ...base.units, ...units } }),
-    ...(names === undefined ? {} : { names: { ...base.names, ...names } }),
-    ...(matches === undefined ? {} : { matches: { ...base.matches, ...matches } }),
-    ...(outliers === undefined ? {} : { outliers: { ...base.outliers, ...outliers } }),
-    ...(codes === undefined ? {} : { codes: { ...base.codes, ...codes } }),
+    ...added,
+    ...Object.fromEntries(records.map((name) => [name, { ...base[name], ...added[name] }])),
     readings: [...notOverridden(base.readings), ...readings],
     missing: [...notOverridden(base.missing), ...missing],
   };

@@ -121,11 +121,8 @@ export interface TimePlan {
   readonly meanings?: ReadonlyMap<string, number>;
 }
 
-/** A column that may hold durations such as `1:30:00`. `isAsked` says whether the user is asked to confirm that. */
-export interface DurationColumn {
-  /** If false, the column stays text. */
-  readonly isInSeconds: boolean;
-  readonly isAsked: boolean;
+export function timeColumnsOf(time: TimePlan | null): number[] {
+  return time?.parts.map(({ column }) => column) ?? [];
 }
 
 /** The roles of the columns in a table whose rows belong to different sensors or machines, such as `time, sensor, value`. */
@@ -344,8 +341,8 @@ export interface Plan {
   readonly levels?: ReadonlyMap<string, Level>;
   readonly isWorkbook: boolean;
   readonly shortRows?: ImportOptions['shortRows'];
-  /** The columns that may hold durations, by column index. */
-  readonly durations: ReadonlyMap<number, DurationColumn>;
+  /** The columns that may hold durations such as `1:30:00`, by index. Unless `isInSeconds`, such a column stays text. */
+  readonly durations: ReadonlyMap<number, { readonly isInSeconds: boolean; readonly isAsked: boolean }>;
   readonly zoneHint: ZoneHint | null;
   /** The time zone to use for times without a zone. Null if unknown. */
   readonly zone: Zone | null;

@@ -11,7 +11,6 @@ import { isSameUnit, unambiguousSpelling } from '../units/spelling.ts';
 import { otherThan } from './columns/decimal-marks.ts';
 import { markIn } from './columns/quality.ts';
 import { choosableOf, isAmong } from './columns/renaming.ts';
-import { toNumber } from './columns/summary.ts';
 import { fileUnitOf } from './columns/units.ts';
 import { type Decided, type ImportOptions, withOptions } from './options.ts';
 import { ask, type Question } from './plan.ts';
@@ -23,24 +22,15 @@ type Name = keyof Decided;
 type FoundColumn = ReturnType<typeof describeColumns>[number];
 
 const seriesNames = ['sensor', 'value', 'split'] as const;
-const layoutNames: readonly Name[] = [
-  'delimiter',
-  'sheet',
-  'table',
-  'sideBySide',
-  'shiftNames',
-  'time',
-  'timePattern',
-  'offsetColumn',
-  'quality',
-  ...seriesNames,
-];
+const tableNames = ['delimiter', 'sheet', 'table', 'sideBySide', 'shiftNames'] as const;
+const layoutNames: readonly Name[] = [...tableNames, 'time', 'timePattern', 'offsetColumn', 'quality', ...seriesNames];
 
 /** Calls `read` once, or up to three times for a file that does not fit. Passes on the errors of a reading without the decisions. */
 export async function readFitting(options: ImportOptions, read: (options: ImportOptions) => Promise<Reading>): Promise<Reading> {
   const { decided: stored } = options;
   if (stored === undefined) return read(options);
-  let decided = without(stored, overriddenBy(options));
+  const expected = without(stored, overriddenBy(options));
+  let decided = expected;
   let reading = await read(withDecisions(options, decided)).catch((error: unknown) => {
     if (!isAppError(error) || !layoutNames.some((name) => name in decided)) throw error;
   });
@@ -55,7 +45,6 @@ export async function readFitting(options: ImportOptions, read: (options: Import
     const kinds = Object.fromEntries(texts.map((id) => [id, 'text' as const]));
     reading = await read(withDecisions(withOptions({ kinds }, options), decided));
   }
-  const expected = without(stored, overriddenBy(options));
   reading = { ...reading, decided };
   const misfits = [
     ...notationMisfits(reading, expected),
@@ -113,8 +102,8 @@ function contradictedIn(reading: Reading, decided: Decided): Name[] {
   }
   const hasOtherNumbers = numberColumnsOf(recipe).some(
     ({ name, mark, notation }) =>
-      notation.needs(otherThan(mark)) > 0 ||
-      (mark !== expectedMark(decided, name) && notation.opens + notation.needs(mark) > 0) ||
+      notation.clear[otherThan(mark)] > 0 ||
+      (mark !== expectedMark(decided, name) && notation.opens + notation.clear[mark] > 0) ||
       (notation.open[otherThan(mark)] !== undefined && !thousandsIn.includes(name)),
   );
   if (decimalMark !== undefined && hasOtherNumbers) names.push('decimalMark');
@@ -160,7 +149,7 @@ function notationMisfits({ recipe, questions }: Reading, decided: Decided): Ques
 function markMisfits({ recipe, decided }: Reading, { missing = [] }: Decided, options: ImportOptions): Question[] {
   const answered = [...(options.missing ?? []), ...(options.readings ?? []), ...(decided?.missing ?? [])];
   return missing.flatMap((mark) => {
-    const isExtreme = ({ numbers }: ColumnRecipe) => [numbers.least, numbers.greatest].some((end) => end && toNumber(end) === Number(mark));
+    const isExtreme = ({ numbers: { level } }: ColumnRecipe) => [level?.least, level?.greatest].includes(Number(mark));
     const column = answered.includes(mark) ? undefined : choosableOf(recipe).find(isExtreme);
     if (column === undefined) return [];
     const about = say`In the earlier files, ${mark} stood for a missing value. In "${column.name}", it is near the readings. Is it a reading?`;
@@ -199,9 +188,8 @@ function columnMisfits(reading: Reading, decided: Decided, options: ImportOption
 }
 
 function isAlike(found: FoundColumn, { kind, unit }: DecidedColumn): boolean {
-  return (
-    found.kind === undefined || (found.kind === kind && (isSameUnit(found.unit, unit) || unitForPeople(found.unit) === unitForPeople(unit)))
-  );
+  const hasUnit = isSameUnit(found.unit, unit) || unitForPeople(found.unit) === unitForPeople(unit);
+  return found.kind === undefined || (found.kind === kind && hasUnit);
 }
 
 function kindMisfit({ title, recipe }: FoundColumn): Question {

@@ -1,11 +1,12 @@
 /** Turns the way in which a file was read into the options that a preset stores (docs/spec/import.md, "Presets"). */
+
 import { english } from '../../base/sentence.ts';
+import { isFarFrom } from '../fields/placeholders.ts';
 import { readUnit } from '../units/spelling.ts';
 import { withoutFraction } from '../units/titles.ts';
 import { cutTo, TITLE_BYTES_MAX } from './columns/cut-text.ts';
 import { markOf, otherThan } from './columns/decimal-marks.ts';
 import { choosableOf, isAmong } from './columns/renaming.ts';
-import { toNumber } from './columns/summary.ts';
 import { fileUnitOf } from './columns/units.ts';
 import { optionName } from './decisions.ts';
 import { type Decided, decidedShape, type ImportOptions, withOptions } from './options.ts';
@@ -16,6 +17,9 @@ import { TimeScanner } from './time/times.ts';
 
 export type DecidedColumn = NonNullable<Decided['columns']>[number];
 type Shown = { readonly [Name in keyof Decided]: Decided[Name] | undefined };
+
+/** The decisions that show only in the suggestion of a question. */
+const askedOptions = ['sheet', 'table', 'sideBySide', 'cellValues', 'shiftNames', 'factors', 'timePattern', 'offsetColumn'] as const;
 
 /** Returns the import options to save as a preset. Each chosen unit then applies only to files that state the same unit as this file. */
 export function optionsForPreset(reading: Reading, given: ImportOptions): ImportOptions {
@@ -33,33 +37,24 @@ export function optionsForPreset(reading: Reading, given: ImportOptions): Import
 /** Returns what the import has decided, beyond the owner's choices in `given`. An earlier decision stays unless this file replaces it. */
 export function decisionsOf(reading: Reading, given: ImportOptions): Decided {
   const { recipe, decided: earlier = {} } = reading;
-  const { sheet, table, sideBySide, cellValues, shiftNames, factors, timePattern, offsetColumn, codes } = suggestedOptions(reading);
+  const suggested = suggestedOptions(reading);
   const missing = [...new Set([...(earlier.missing ?? []), ...missingMarks(recipe)])];
   const shown: Shown = {
     ...layoutOf(reading, given),
     ...(given.decimalMark === undefined && numberNotationOf(recipe)),
-    sheet,
-    table,
-    sideBySide,
-    cellValues,
-    shiftNames,
-    factors,
-    timePattern,
-    offsetColumn,
+    ...Object.fromEntries(askedOptions.map((name) => [name, suggested[name]])),
     encoding: recipe.source.encoding,
     dateOrder: orderedDate(recipe.plan) === undefined ? undefined : recipe.plan.time?.order,
     // A later file may be too short to show that its times need the same correction.
     clock: recipe.plan.repair?.kind,
-    codes: codes && { ...earlier.codes, ...codes },
+    codes: suggested.codes && { ...earlier.codes, ...suggested.codes },
     missing: missing.length > 0 ? missing : undefined,
     columns: columnsWith(reading, earlier.columns ?? []),
   };
   const isNew = (name: string) => ['codes', 'missing'].includes(name) || !(name in given);
   // A value that no option can hold, such as a heading of over 1,000 characters, is detected again.
-  const entries = Object.entries(shown).filter(
-    ([name, value]) => value !== undefined && isNew(name) && decidedShape.safeParse({ [name]: value }).success,
-  );
-  return { ...earlier, ...Object.fromEntries(entries) };
+  const isStorable = (name: string, value: unknown) => value !== undefined && decidedShape.safeParse({ [name]: value }).success;
+  return { ...earlier, ...Object.fromEntries(Object.entries(shown).filter(([name, value]) => isNew(name) && isStorable(name, value))) };
 }
 
 /** Returns the options of the suggestions that the owner takes by importing the file as it was read. */
@@ -106,20 +101,22 @@ export function orderedDate({ time, layout }: Plan): string | undefined {
 
 /** Describes how each column of the file writes its numbers. The list is empty if the file's format prescribes that. */
 export function numberColumnsOf(recipe: Recipe) {
-  const { plan, notations, source } = recipe;
+  const { plan, columns, source } = recipe;
   const positions = new Set(choosableOf(recipe).flatMap(({ kind, position }) => (kind === 'number' ? position : [])));
-  return notations.flatMap((notation, position) =>
-    positions.has(position) && source.decimals === undefined
-      ? { name: optionName(plan.layout, position), mark: markOf(plan, position), notation }
-      : [],
-  );
+  return columns
+    .filter(({ position }) => positions.has(position) && source.decimals === undefined)
+    .map(({ position, summary }) => ({
+      name: optionName(plan.layout, position),
+      mark: markOf(plan, position),
+      notation: summary.notation,
+    }));
 }
 
 function numberNotationOf(recipe: Recipe): Shown {
   const { mark: decimalMark, mixedMarks } = recipe.plan;
   const columns = numberColumnsOf(recipe);
   const grouped = columns.filter(({ mark, notation }) => notation.hasGroups || notation.open[otherThan(mark)] !== undefined);
-  const hasDecimals = columns.some(({ mark, notation }) => notation.needs(mark) + notation.opens > 0);
+  const hasDecimals = columns.some(({ mark, notation }) => notation.clear[mark] + notation.opens > 0);
   if (mixedMarks?.size || (!hasDecimals && grouped.length === 0)) return {};
   return {
     decimalMark,
@@ -137,11 +134,8 @@ function missingMarks(recipe: Recipe): string[] {
 }
 
 /** Whether a value is no further from a column's readings than these are from each other. */
-export function isNearReadings(value: number, { numbers: { least, greatest } }: ColumnRecipe): boolean {
-  if (least === null || greatest === null) return false;
-  const low = toNumber(least);
-  const high = toNumber(greatest);
-  return value >= low - (high - low) && value <= high + (high - low);
+export function isNearReadings(value: number, { numbers: { level } }: ColumnRecipe): boolean {
+  return level !== null && !isFarFrom(value, level);
 }
 
 /** Describes the columns or sensors beside the times, by their names in the file. */

@@ -1,43 +1,29 @@
 /** Builds the import preview. It shows the first rows and the rows that have a problem, with the kind of each cell. */
 
-import { isMissingMark } from './columns/cell-class.ts';
+import { isMissingText } from './columns/cells.ts';
 import { markOf } from './columns/decimal-marks.ts';
 import { parserOf } from './columns/durations.ts';
-import { plainDecimal } from './columns/numbers.ts';
+import { plainDecimal, toNumber } from './columns/numbers.ts';
 import { roundedIn } from './columns/precision.ts';
 import { sensorFinder } from './columns/series.ts';
-import { toNumber } from './columns/summary.ts';
 import type { Plan, Row } from './plan.ts';
 import type { ColumnRecipe, Reading, Recipe } from './recipe.ts';
 import { Gaps } from './rows/gaps.ts';
 import { TimeReader } from './time/reader.ts';
 
 /** `odd` means an invalid time, or a text in a mostly numeric column. */
-export type CellKind = 'time' | 'number' | 'text' | 'missing' | 'odd';
-
-export interface PreviewCell {
-  readonly text: string;
-  readonly kind: CellKind;
-}
+type CellKind = 'time' | 'number' | 'text' | 'missing' | 'odd';
 
 export interface PreviewRow {
   readonly line: number;
-  readonly cells: readonly PreviewCell[];
-}
-
-export interface Preview {
-  readonly columns: readonly Pick<ColumnRecipe, 'name' | 'kind' | 'position'>[];
-  /** The number of columns that are not shown. */
-  readonly hidden: number;
-  readonly first: readonly PreviewRow[];
-  readonly troubles: readonly PreviewRow[];
+  readonly cells: readonly { readonly text: string; readonly kind: CellKind }[];
 }
 
 const FIRST_ROWS = 12;
 const COLUMNS_SHOWN = 30;
 
 /** Builds the preview. If a row with a problem is not among the sampled first rows, reads the file again to find that row. */
-export async function previewOf({ recipe, troubles }: Reading): Promise<Preview> {
+export async function previewOf({ recipe, troubles }: Reading) {
   const { source, plan } = recipe;
   const data = source.first.filter(({ line, cells }) => line >= plan.layout.dataLine && cells.some((cell) => cell !== ''));
   const columns = recipe.columns.filter(({ odd }, index) => index < COLUMNS_SHOWN || odd.length > 0).slice(0, 2 * COLUMNS_SHOWN);
@@ -46,14 +32,12 @@ export async function previewOf({ recipe, troubles }: Reading): Promise<Preview>
   const shown = ({ line, cells }: Row): PreviewRow => {
     const hasTime = time?.read(cells) !== 'other';
     const kept = gaps.apply(cells);
-    return {
-      line,
-      cells: columns.map((column) => {
-        const text = (cells[column.position] ?? '').trim();
-        const kind = kept[column.position] === '' ? 'missing' : kindOf(text, column, plan, hasTime);
-        return { text: kind === 'number' ? storedText(text, storedColumn(recipe, column, cells), plan) : text, kind };
-      }),
+    const cellOf = (column: ColumnRecipe) => {
+      const text = (cells[column.position] ?? '').trim();
+      const kind = kept[column.position] === '' ? 'missing' : kindOf(text, column, plan, hasTime);
+      return { text: kind === 'number' ? storedText(text, storedColumn(recipe, column, cells), plan) : text, kind };
     };
+    return { line, cells: columns.map(cellOf) };
   };
   const found = new Map<number, PreviewRow>();
   const inspect = (cells: readonly string[], line: number): void => {
@@ -65,12 +49,8 @@ export async function previewOf({ recipe, troubles }: Reading): Promise<Preview>
   };
   for (const { cells, line } of data) inspect(cells, line);
   if (found.size < troubles.length) await source.rows(inspect);
-  return {
-    columns,
-    hidden: recipe.columns.length - columns.length,
-    first: data.slice(0, FIRST_ROWS).map(shown),
-    troubles: [...found.values()],
-  };
+  const hidden = recipe.columns.length - columns.length;
+  return { columns, hidden, first: data.slice(0, FIRST_ROWS).map(shown), troubles: [...found.values()] };
 }
 
 /** Returns the column of the table that gets a cell. If the rows belong to sensors or machines, each has its own column. */
@@ -87,18 +67,13 @@ function storedText(text: string, column: ColumnRecipe, plan: Plan): string {
   return number === null || stored === null ? text : `${plainDecimal(stored).replace('.', mark)} ${number.unit}`.trim();
 }
 
-function kindOf(
-  text: string,
-  { kind, words, sentinels, isOutlier, odd, marksKept, position }: ColumnRecipe,
-  plan: Plan,
-  hasTime: boolean,
-): CellKind {
-  if (text === '' || (isMissingMark(text) && !marksKept.has(text)) || words.has(text)) return 'missing';
+function kindOf(text: string, column: ColumnRecipe, plan: Plan, hasTime: boolean): CellKind {
+  const { kind, sentinels, summary, odd, position } = column;
+  if (isMissingText(text, column)) return 'missing';
   if (kind === 'time') return hasTime ? 'time' : 'odd';
   if (odd.some((word) => word.text === text)) return 'odd';
   if (kind !== 'number') return 'text';
-  const parse = parserOf(plan, position);
-  const number = parse(text, markOf(plan, position));
+  const number = parserOf(plan, position)(text, markOf(plan, position));
   const value = number && toNumber(number.value);
-  return value === null || sentinels.has(value) || isOutlier?.(value) ? 'missing' : 'number';
+  return value === null || sentinels.has(value) || summary.isOutlier?.(value) ? 'missing' : 'number';
 }

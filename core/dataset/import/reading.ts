@@ -14,20 +14,17 @@ import { buildColumnRecipe, fileContextOf, missingIn, settleSeries } from './col
 import { LabelSurvey } from './columns/label-survey.ts';
 import { constantIds } from './columns/labels.ts';
 import { describeMissing } from './columns/missing-values.ts';
-import { type NumberSummary, parseNumber, plainDecimal } from './columns/numbers.ts';
+import { parseNumber, plainDecimal, toNumber } from './columns/numbers.ts';
 import { withoutOutliers } from './columns/outliers.ts';
 import { conversionNotes, lossOf, timeLoss, timeStorage } from './columns/precision.ts';
 import { aboutColumns } from './columns/renaming.ts';
-import { reviseUnits } from './columns/revised-units.ts';
 import { splitQuestions } from './columns/roles.ts';
 import { SERIES_MAX, sensorFinder } from './columns/series.ts';
-import { ColumnSummary, type NumberTest, toNumber } from './columns/summary.ts';
+import { ColumnSummary, type NumberTest } from './columns/summary.ts';
 import { textQuestions } from './columns/text-questions.ts';
-import { unitChangeQuestion } from './columns/unit-changes.ts';
-import { withUnitColumns } from './columns/unit-columns.ts';
-import { settleUnits } from './columns/units.ts';
+import { unitChangeQuestion, withUnitColumns } from './columns/unit-columns.ts';
+import { reviseUnits, settleUnits } from './columns/units.ts';
 import {
-  columnDecisions,
   describeClock,
   describeTime,
   layoutDecisions,
@@ -36,11 +33,13 @@ import {
   nameOf,
   numberQuestions,
   rowDecisions,
+  seriesDecisions,
 } from './decisions.ts';
 import { ownText } from './formats/records.ts';
 import { missingInTitles } from './layout/titles.ts';
 import { type ImportOptions, withOptions } from './options.ts';
 import type { Plan, RowSource, SeriesColumns } from './plan.ts';
+import { timeColumnsOf } from './plan.ts';
 import type { ColumnReading, ColumnRecipe, Pass, Reading, Recipe, SeriesSummary, Span } from './recipe.ts';
 import { noBurst } from './refusals.ts';
 import { codeQuestions, gapCount, gapDecisions } from './rows/gap-reports.ts';
@@ -63,6 +62,10 @@ import { missingZoneQuestions } from './time/zone-marks.ts';
 const TROUBLES_MAX = 20;
 const UNITS_MAX = 4;
 
+/** Matches the numbers that count as missing, by column index or sensor key. */
+type OutlierTests = ReadonlyMap<string | number, NumberTest | undefined>;
+type NewSummary = (column: number, key: string | number) => ColumnSummary;
+
 /**
  * Reads all rows and describes the table.
  * @throws AppError `DATASET_EMPTY`, `DATASET_CSV_MALFORMED`, or any error from reading the file
@@ -72,26 +75,23 @@ export async function readTable(
   importOptions: ImportOptions = {},
   withScratch: WithScratch = (work) => work(memoryScratch()),
 ): Promise<Reading> {
-  const { repeatedHour } = importOptions;
   const asGiven = await checkedPlan(given, importOptions, readRows);
   const ordered = await inOneOrder(given, asGiven, importOptions);
   const source = ordered?.source ?? given;
   let { plan, pass } = ordered === null ? asGiven : await checkedPlan(source, { ...importOptions, dateOrder: ordered.dateOrder }, readRows);
-  const singleHours = pass.notes.clock?.settle(repeatedHour);
-  if (singleHours?.size) {
-    plan = { ...plan, singleHours };
-    pass = await readRows(source, plan, importOptions);
-  }
-  const resets = await clockResetsOf(source, { plan, pass }, importOptions);
-  if (resets.realTimes !== undefined) {
-    plan = { ...plan, realTimes: resets.realTimes };
-    pass = await readRows(source, plan, importOptions);
-  }
-  const toReading = async (currentPlan: Plan, currentPass: Pass): Promise<Reading> => {
-    if (currentPass.times.order === 'unsorted') await withScratch((scratch) => compareUnsorted(source, currentPlan, currentPass, scratch));
-    return readingOf(source, currentPlan, currentPass, importOptions);
+  const readAgain = async (changes: Partial<Plan>, outliers?: OutlierTests): Promise<void> => {
+    plan = { ...plan, ...changes };
+    pass = await readRows(source, plan, importOptions, outliers);
   };
-  let reading = await toReading(plan, pass);
+  const toReading = async (): Promise<Reading> => {
+    if (pass.times.order === 'unsorted') await withScratch((scratch) => compareUnsorted(source, plan, pass, scratch));
+    return readingOf(source, plan, pass, importOptions);
+  };
+  const singleHours = pass.notes.clock?.settle(importOptions.repeatedHour);
+  if (singleHours?.size) await readAgain({ singleHours });
+  const { realTimes, decisions, questions } = await clockResetsOf(source, { plan, pass }, importOptions);
+  if (realTimes !== undefined) await readAgain({ realTimes });
+  let reading = await toReading();
   const unitChange = unitChangeQuestion(reading);
   if (unitChange !== undefined) {
     const split = await readTable(given, withOptions(importOptions, unitChange.answers[0] ?? {}), withScratch);
@@ -102,17 +102,13 @@ export async function readTable(
   if (burst !== undefined) {
     const seconds = bursts[burst - 1];
     if (seconds === undefined) throw noBurst(burst, bursts.length);
-    plan = { ...plan, burst: seconds };
-    reading = await toReading(plan, await readRows(source, plan, importOptions));
+    reading = await readAgain({ burst: seconds }).then(toReading);
   }
-  const { decisions, questions } = resets;
   const { series, columns } = reading.recipe;
-  const readWithout = async (tests: ReadonlyMap<string, NumberTest>) => {
-    const keyed = series.size > 0 ? [...series] : columns.map((column) => [column.position, column] as const);
-    const testsByKey = new Map<string | number, NumberTest | undefined>(keyed.map(([key, { id }]) => [key, tests.get(id)]));
-    return toReading(plan, await readRows(source, plan, importOptions, testsByKey));
-  };
-  reading = await withoutOutliers(reading, importOptions, readWithout);
+  const keyed = series.size > 0 ? [...series] : columns.map((column) => [column.position, column] as const);
+  reading = await withoutOutliers(reading, importOptions, (tests) =>
+    readAgain({}, new Map<string | number, NumberTest | undefined>(keyed.map(([key, { id }]) => [key, tests.get(id)]))).then(toReading),
+  );
   if (burst !== undefined)
     decisions.push(say`Only burst ${burst} of ${bursts.length} is read. Import the file again for each other burst.`);
   else questions.push(...burstQuestions(bursts, pass.offset));
@@ -123,31 +119,19 @@ export async function readTable(
   return { ...reading, losses, decisions: [...reading.decisions, ...decisions], questions: [...reading.questions, ...questions] };
 }
 
-/**
- * Makes one pass over all rows, and collects their statistics.
- * `outliers` matches the numbers that count as missing, by column index or sensor key.
- */
-async function readRows(
-  source: RowSource,
-  plan: Plan,
-  { missing = [] }: ImportOptions,
-  outliers?: ReadonlyMap<string | number, NumberTest | undefined>,
-): Promise<Pass> {
-  const declaredMissing = new Set(
-    [...missing, ...missingInTitles(plan.layout)]
-      .flatMap((text) => (parseNumber(text, '.') ?? parseNumber(text, ','))?.value ?? [])
-      .map(toNumber),
-  );
+/** Makes one pass over all rows, and collects their statistics. */
+async function readRows(source: RowSource, plan: Plan, { missing = [] }: ImportOptions, outliers?: OutlierTests): Promise<Pass> {
+  const marks = [...missing, ...missingInTitles(plan.layout)].flatMap((text) => parseNumber(text, '.') ?? parseNumber(text, ',') ?? []);
+  const declaredMissing = new Set(marks.map(({ value }) => toNumber(value)));
   const { layout, mark, series: seriesColumns } = plan;
-  const summaryOf = (column: number, key: string | number) =>
+  const summaryOf: NewSummary = (column, key) =>
     new ColumnSummary(markOf(plan, column), parserOf(plan, column), declaredMissing, outliers?.get(key));
   const columns = Array.from({ length: layout.width }, (_, column) => summaryOf(column, column));
   // A time column needs only a count of its missing cells. So its summary receives only the rows that have no time.
-  const timeColumns = new Set(plan.time?.parts.map(({ column }) => column));
+  const timeColumns = new Set(timeColumnsOf(plan.time));
   const times = new TimeSummary();
-  const dates = new Map<number, TimeSummary | null>();
   const dateReaders = plan.dates.map((date) => ({ position: date.parts[0]?.column ?? 0, reader: new TimeReader(date, mark) }));
-  for (const { position } of dateReaders) dates.set(position, new TimeSummary());
+  const dates = new Map<number, TimeSummary | null>(dateReaders.map(({ position }) => [position, new TimeSummary()]));
   const series = new Map<string, SeriesSummary>();
   const offsets = new Set<number | null>();
   const bareDates = new Set<number>();
@@ -189,32 +173,17 @@ async function readRows(
   const notes = await eachFileRow(source, plan, addRow, addBlock);
   const constants = new Set(constantIds(plan, columns));
   // Drop the series that are empty, because not every machine has every column, and those that only repeat a constant id.
-  const unused =
-    seriesColumns?.values === undefined
-      ? []
-      : [...series].filter(([, sensor]) => sensor.values.missing === sensor.rows || constants.has(sensor.position));
-  if (unused.length < series.size && series.size < SERIES_MAX) for (const [key] of unused) series.delete(key);
+  const unused = [...series].filter(([, { values, rows, position }]) => values.missing === rows || constants.has(position));
+  if (seriesColumns?.values && unused.length < series.size && series.size < SERIES_MAX) for (const [key] of unused) series.delete(key);
   // Times with different offsets are reported in UTC.
-  return {
-    rows,
-    notes,
-    labels,
-    columns,
-    times,
-    dates,
-    series,
-    offset: offsets.size > 1 ? 0 : (lastOffset ?? null),
-    bareDates,
-    isPartlyZoned: (offsets.size > 1 && offsets.has(null)) || [...bareDates].some((column) => zonedDates.has(column) && dates.get(column)),
-  };
+  const offset = offsets.size > 1 ? 0 : (lastOffset ?? null);
+  const hasMixedDates = [...bareDates.intersection(zonedDates)].some((column) => dates.get(column));
+  const isPartlyZoned = (offsets.size > 1 && offsets.has(null)) || hasMixedDates;
+  return { rows, notes, labels, columns, times, dates, series, offset, bareDates, isPartlyZoned };
 }
 
 /** Returns a visitor that adds the values of each row to `series`. */
-function sensorCollector(
-  columns: SeriesColumns,
-  series: Map<string, SeriesSummary>,
-  summaryOf: (column: number, key: string) => ColumnSummary,
-): RowVisitor {
+function sensorCollector(columns: SeriesColumns, series: Map<string, SeriesSummary>, summaryOf: NewSummary): RowVisitor {
   const positions = columns.values ?? [columns.value];
   const sensorsIn = sensorFinder(columns);
   return (cells, line, time) => {
@@ -244,7 +213,6 @@ function sensorCollector(
 /** Sorts the times of an unsorted table. Uses the sorted times to count duplicate times and to find the longest gap. */
 async function compareUnsorted(source: RowSource, plan: Plan, { times, series }: Pass, scratch: Scratch): Promise<void> {
   const sorter = new RowSorter(scratch);
-  const none: readonly string[] = [];
   // Use the key strings that are already in `series`, not the strings from the cells.
   // A string from a cell is a substring of a large chunk of the file. Keeping that substring would keep the whole chunk in memory.
   const keys = new Map([...series.keys()].map((key) => [key, key]));
@@ -252,7 +220,7 @@ async function compareUnsorted(source: RowSource, plan: Plan, { times, series }:
   const values = plan.series?.values;
   await eachFileRow(source, plan, (cells, _line, time) => {
     const sensors = sensorsIn?.(cells).filter((_, index) => values === undefined || cells[values[index] as number]);
-    if (time !== null) sorter.add(sensors?.flatMap((key) => keys.get(key) ?? []) ?? none, time);
+    if (time !== null) sorter.add(sensors?.flatMap((key) => keys.get(key) ?? []) ?? [], time);
   });
   await sorter.drain((sensors, time) => {
     if (time === null) return;
@@ -270,33 +238,26 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
   const isSettled = redated === 0 && (settledBy !== null || isSame);
   const time = plan.time !== null && isSettled ? { ...plan.time, otherOrder: null, example: settledBy ?? '' } : plan.time;
   const { times, offset } = pass;
-  const decisions: LocalizedText[] = [
-    ...source.decisions,
-    ...layoutDecisions(layout),
-    ...rowDecisions(pass.notes),
-    ...columnDecisions(plan),
-    ...gapDecisions(plan, pass.notes.codes),
-    ...markDecisions(plan),
-  ];
+  const decisions = [...source.decisions, ...layoutDecisions(layout), ...rowDecisions(pass.notes), ...seriesDecisions(plan)];
+  decisions.push(...gapDecisions(plan, pass.notes.codes), ...markDecisions(plan));
   const questions = [...(source.questions ?? []), ...layoutQuestions(layout), ...splitQuestions(plan, source)];
-  const recipes = withUnitColumns(
-    pass.columns.map((column, position) => buildColumnRecipe(plan, pass, column, position, fileContext, decisions)),
-    pass.columns,
+  const recipes = withUnitColumns(pass.columns.map((_, position) => buildColumnRecipe(plan, pass, position, fileContext, decisions)));
+  const filled = recipes.filter(
+    ({ position, summary }) => layout.names[position] !== '' || summary.missing < pass.rows || summary.marks.size > 0,
   );
-  const filled = recipes.filter(({ position }) => !isEmptyAndUnnamed(plan, pass, position));
   if (filled.length < layout.width)
     decisions.push(say`Number of empty, unnamed columns that are left out: ${layout.width - filled.length}.`);
-  const dataColumns = filled.filter(({ position }) => !countsRows(plan, pass, position));
+  const dataColumns = filled.filter((column) => !countsRows(plan, column, pass.rows));
   if (dataColumns.length < filled.length) decisions.push(say`An unnamed column holds only row numbers and is left out.`);
   for (const column of constantIds(plan, pass.columns))
     decisions.push(say`The column "${nameOf(layout, column)}" is the same for all machines and is left out.`);
   const sensors = settleSeries(plan, pass, recipes, fileContext, decisions);
   if (pass.series.size >= SERIES_MAX)
     decisions.push(say`Only the first ${SERIES_MAX} sensors are read. Split the file to import any others.`);
-  const revised = reviseUnits(sensors.length > 0 ? sensors.map(({ recipe }) => recipe) : dataColumns);
+  const revised = reviseUnits(sensors.length > 0 ? sensors : dataColumns);
   questions.push(...codeQuestions(plan, pass.notes.codes, revised));
   const recorded = settleUnits(revised, importOptions, decisions, questions);
-  const series = sensors.map((sensor, index) => ({ ...sensor, recipe: recorded[index] as ColumnRecipe }));
+  const series = [...pass.series].map(([key, sensor], index) => ({ key, sensor, recipe: recorded[index] as ColumnRecipe }));
   // If the table has one row per sensor and time, the dataset stores the sensors instead of the file's own columns.
   // So discard the messages about the units of those columns.
   const kept = series.length > 0 ? settleUnits(dataColumns, {}, [], []) : recorded;
@@ -306,7 +267,7 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
   // The mark also decides the fractions of elapsed times.
   const ambiguous = time?.parts.some(({ part }) => part === 'seconds since the start') ? [] : recorded.filter(isAmbiguous);
   questions.push(...numberQuestions(plan).map((question) => aboutColumns(question, ambiguous)));
-  questions.push(...textQuestions(plan, recorded, importOptions, pass), ...timeQuestions(plan, importOptions));
+  questions.push(...textQuestions(plan, recorded, importOptions), ...timeQuestions(plan, importOptions));
   questions.push(...durationQuestions(plan, recorded, importOptions));
   questions.push(...unixTimeQuestions(plan, importOptions), ...offsetColumnQuestions(plan, importOptions));
   const recipe: Recipe = {
@@ -315,10 +276,7 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
     columns: kept,
     series: new Map(series.map(({ key, recipe }) => [key, recipe])),
     zone: zoneOf(plan, offset),
-    bareDates: recorded.flatMap(({ kind, position, title, name }) =>
-      kind === 'time' && pass.bareDates.has(position) ? (title ?? name) : [],
-    ),
-    notations: pass.columns.map(({ notation }) => notation),
+    bareDates: recorded.flatMap(({ kind, position, name }) => (kind === 'time' && pass.bareDates.has(position) ? name : [])),
     badValues: gapCount(pass.notes.codes),
     skippedLines: pass.notes.between + pass.notes.footers.length,
     times,
@@ -333,27 +291,22 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
     describeClock(plan.zone, pass.notes.clock, decisions, questions);
   if (hasTime) decisions.push(...repairDecisions(plan), ...timeWarnings(pass));
   const timeNames = time?.parts.map(({ column }) => nameOf(layout, column)) ?? [];
-  const losses = [
-    hasTime ? timeLoss(timeNames.join(' '), times, timeStorage(times).decimals) : null,
-    ...recorded.map((column) => {
-      const loss = column.times === times ? null : lossOf(column);
-      return loss && aboutColumns(loss, [column]);
-    }),
-  ];
+  const troubles = new Set([...pass.notes.misdatedLines, ...kept.flatMap(({ odd }) => odd.slice(0, 3).map(({ line }) => line))]);
+  const ofTimes = hasTime ? timeLoss(timeNames.join(' '), times, timeStorage(times).decimals) : null;
+  const ofColumns = recorded.flatMap((column) => {
+    const loss = column.times === times ? null : lossOf(column);
+    return loss === null ? [] : aboutColumns(loss, [column]);
+  });
   return {
     rows: pass.rows,
     header: layout.names,
-    columns: kept.map((recipe) => columnReading(recipe, pass.columns[recipe.position] as ColumnSummary)),
+    columns: kept.map(columnReading),
     time: hasTime ? { columns: timeNames, ...spanOf(times, offset), order: times.order } : null,
-    series: series.map(({ sensor, recipe }) => ({
-      ...columnReading(recipe, sensor.values),
-      rows: sensor.rows,
-      ...spanOf(sensor.times, offset),
-    })),
+    series: series.map(({ sensor, recipe }) => ({ ...columnReading(recipe), rows: sensor.rows, ...spanOf(sensor.times, offset) })),
     decisions,
     questions,
-    losses: losses.filter((loss) => loss !== null),
-    troubles: problemLines(pass, kept),
+    losses: ofTimes === null ? ofColumns : [ofTimes, ...ofColumns],
+    troubles: [...troubles].toSorted((left, right) => left - right).slice(0, TROUBLES_MAX),
     recipe,
   };
 }
@@ -377,20 +330,10 @@ function zoneOf({ zone }: Plan, offset: number | null): string | null {
   return offset ? isoOffset(offset) : null;
 }
 
-function problemLines({ notes }: Pass, columns: readonly ColumnRecipe[]): readonly number[] {
-  const lines = [...notes.misdatedLines, ...columns.flatMap(({ odd }) => odd.slice(0, 3).map(({ line }) => line))];
-  return [...new Set(lines)].toSorted((left, right) => left - right).slice(0, TROUBLES_MAX);
-}
-
-function columnReading(recipe: ColumnRecipe, column: ColumnSummary): ColumnReading {
+function columnReading(recipe: ColumnRecipe): ColumnReading {
   const { name, unit, kind, numbers } = recipe;
-  return {
-    name,
-    unit,
-    kind,
-    missing: missingIn(column, recipe),
-    ...(kind === 'number' ? figures(numbers) : { min: null, max: null, sum: null }),
-  };
+  const text = (value: typeof numbers.least) => (kind === 'number' && numbers.count > 0 && value !== null ? plainDecimal(value) : null);
+  return { name, unit, kind, missing: missingIn(recipe), min: text(numbers.least), max: text(numbers.greatest), sum: text(numbers.sum) };
 }
 
 function spanOf(times: TimeSummary, offset: number | null): Span {
@@ -398,21 +341,9 @@ function spanOf(times: TimeSummary, offset: number | null): Span {
   return { first: text(times.earliest), last: text(times.latest), duplicates: times.repeated };
 }
 
-function figures(numbers: NumberSummary): Pick<ColumnReading, 'min' | 'max' | 'sum'> {
-  const { least, greatest } = numbers;
-  if (least === null || greatest === null) return { min: null, max: null, sum: null };
-  return { min: plainDecimal(least), max: plainDecimal(greatest), sum: plainDecimal(numbers.sum) };
-}
-
-function isEmptyAndUnnamed({ layout }: Plan, { columns, rows }: Pass, position: number): boolean {
-  const column = columns[position] as ColumnSummary;
-  return layout.names[position] === '' && column.missing === rows && column.marks.size === 0;
-}
-
 /** Returns whether a column is an unnamed row counter that starts at 0 or 1. */
-function countsRows({ layout }: Plan, { columns, rows }: Pass, position: number): boolean {
-  const { numbers } = columns[position] as ColumnSummary;
+function countsRows({ layout }: Plan, { position, numbers }: ColumnRecipe, rows: number): boolean {
   if (!layout.hasNames || layout.names[position] !== '' || numbers.count !== rows || numbers.decimals > 0 || rows < 2) return false;
-  const [least, greatest, sum] = [numbers.least, numbers.greatest, numbers.sum].map((value) => Number(value && plainDecimal(value)));
-  return (least === 0 || least === 1) && greatest === least + rows - 1 && sum === (rows * (least + greatest)) / 2;
+  const { least, greatest } = numbers.level ?? {};
+  return (least === 0 || least === 1) && greatest === least + rows - 1 && toNumber(numbers.sum) === (rows * (least + greatest)) / 2;
 }

@@ -4,11 +4,8 @@
  * Its `Recipe` has the settings with which the import then converts the cells. A `Pass` holds the statistics from which both are derived.
  */
 import type { LocalizedText } from '../../base/sentence.ts';
-import type { Notation } from './columns/decimal-marks.ts';
 import type { LabelSurvey } from './columns/label-survey.ts';
-import type { NumberSummary } from './columns/numbers.ts';
-import type { Sketch } from './columns/sketch.ts';
-import type { ColumnSummary, NumberTest, Word } from './columns/summary.ts';
+import type { ColumnSummary, Word } from './columns/summary.ts';
 import type { Decided, ImportOptions } from './options.ts';
 import type { Loss, Plan, Question, RowNotes, RowSource } from './plan.ts';
 import type { TimeOrder, TimeSummary } from './time/summary.ts';
@@ -31,24 +28,15 @@ export interface Span {
   readonly duplicates: number;
 }
 
-export interface TimeReading extends Span {
-  readonly columns: readonly string[];
-  readonly order: TimeOrder;
-}
-
-/** One sensor of a table that has a row for each sensor and time. */
-export interface SeriesReading extends Span, ColumnReading {
-  readonly rows: number;
-}
-
 /** The result of inspecting a file. */
 export interface Reading {
   readonly rows: number;
   /** All column names as written in the file. `presetFor` uses these names to find matching saved import settings. */
   readonly header: readonly string[];
   readonly columns: readonly ColumnReading[];
-  readonly time: TimeReading | null;
-  readonly series: readonly SeriesReading[];
+  readonly time: (Span & { readonly columns: readonly string[]; readonly order: TimeOrder }) | null;
+  /** The sensors of a table that has a row for each sensor and time. */
+  readonly series: readonly (Span & ColumnReading & { readonly rows: number })[];
   readonly decisions: readonly LocalizedText[];
   readonly questions: readonly Question[];
   readonly losses: readonly Loss[];
@@ -69,8 +57,6 @@ export interface Recipe {
   /** The recipe of each sensor, by the key that `sensorOf` returns. The map is empty unless the table has one row per sensor and time. */
   readonly series: ReadonlyMap<string, ColumnRecipe>;
   readonly times: TimeSummary;
-  /** What each column of the file shows about its decimal mark. */
-  readonly notations: readonly Notation[];
   /** Set if the rows were taken from tables side by side. */
   readonly hasSides?: true;
   /** The zone of the times, or `UNKNOWN_ZONE`. Null if it is UTC. */
@@ -101,16 +87,14 @@ export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kin
   readonly hasChangingUnit?: boolean;
   /** Set if only `part` of a `text` in the column's name is a known unit. */
   readonly unitInPart?: { readonly text: string; readonly part: string };
-  readonly numbers: NumberSummary;
+  readonly numbers: ColumnSummary['numbers'];
   /** Set only for time columns. */
   readonly times: TimeSummary | null;
   /** The words that stand for a missing value. `sentinels` has the numbers that stand for a missing value. */
   readonly words: ReadonlySet<string>;
   readonly sentinels: ReadonlySet<number>;
-  /** Matches further numbers that count as missing. `outliers` is their number of cells. */
-  readonly isOutlier: NumberTest | null;
-  readonly outliers: number;
-  readonly cellsWith: ColumnSummary['cellsWith'];
+  /** The statistics of the cells. Its `isOutlier` matches further numbers that count as missing. */
+  readonly summary: ColumnSummary;
   /**
    * In a text column, a word such as `none` may be a real value instead of a missing one.
    * The owner has confirmed that for `marksKept`, and is asked about `doubtfulMarks`.
@@ -120,7 +104,7 @@ export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kin
   /** The unit that only some of the cells have, such as the `%` in a column of `0.45` and `50 %`. */
   readonly unitOfSome: string | null;
   readonly odd: readonly Word[];
-  readonly sketch: Sketch;
+  readonly sketch: ColumnSummary['sketch'];
 }
 
 /** The statistics from one pass over the file. */

@@ -38,7 +38,7 @@ export function unitForPeople(code: string): string {
   const unit = /^\{(.*)\}$/su.exec(code)?.[1] ?? code;
   if (unit.length > CODE_LENGTH_MAX || !codeShape.test(unit)) return unit;
   return spellings
-    .reduce((text, [part, spelling]) => text.replaceAll(new RegExp(`${escaped(part)}(?![a-z])`, 'g'), spelling), unit)
+    .reduce((text, [part, spelling]) => text.replaceAll(new RegExp(`${RegExp.escape(part)}(?![a-z])`, 'g'), spelling), unit)
     .replaceAll(/\[([A-Za-z\d]+)(?:_\w+)?\]/g, '$1')
     .replaceAll(/(?<=^|\.)([a-zMGT]?[WA])\.h(?=$|[./])/g, '$1h')
     .replaceAll(/\/([a-zMGT]?[WA])\/h$/g, '/$1h')
@@ -49,8 +49,4 @@ export function unitForPeople(code: string): string {
     .replace(/^\//, '1/')
     .replaceAll(/(?<=[A-Za-z])(?:-[123]|[23])(?=$|[./])/g, (power) => [...power].map((sign) => raised[sign]).join(''))
     .replaceAll('.', '·');
-}
-
-function escaped(text: string): string {
-  return text.replaceAll(/[[\]{}.]/g, '\\$&');
 }

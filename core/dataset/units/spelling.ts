@@ -24,14 +24,12 @@ const superscripts: Readonly<Record<string, string>> = { '⁻': '-', '−': '-',
 /** The owner adds these words to say that a column holds temperatures, although its title suggests differences. */
 const NO_DIFFERENCE = ' (no difference)';
 /** Maps each temperature unit to the unit of its differences. For example, a difference in °C is stored as kelvin. */
-const differenceOf: ReadonlyMap<string, string> = new Map([
-  ['Cel', 'K'],
-  ['[degF]', '[degR]'],
-]);
+const differenceOf: ReadonlyMap<string, string> = new Map(Object.entries({ Cel: 'K', '[degF]': '[degR]' }));
 const codesInBrackets = new Set([...names.values(), '[degF]', '[cft_i]'].filter((code) => /[[{]/.test(code)));
 /** The results of {@link isUnit}, which the importer calls for every cell that has a unit. */
 const unitsSeen = new Map<string, boolean>();
 const SEEN_MAX = 1000;
+const USUAL_WORD = /^([TGM]|[Ii]n|IN|MT|N[Aa]|na|[Yy]ears?|YEAR|[Dd]ay|DAY|yr|\{.*\})?$/su;
 const byLowerCase = Map.groupBy(symbols.keys(), (symbol) => symbol.toLowerCase());
 
 /**
@@ -69,30 +67,17 @@ export function isSameUnit(left: string, right: string): boolean {
 /** Returns a spelling for people that {@link readUnit} reads as `code`, such as `gram` for `g`. */
 export function unambiguousSpelling(code: string, title = ''): string {
   const displayed = unitForPeople(code);
-  const withFactorNames = code.replaceAll(/[^./]+/g, (part) =>
-    readUnit(part, title).recorded === part ? part : (nameOfCode(part) ?? part),
-  );
-  const spellings = [
-    displayed,
-    nameOfCode(code) ?? displayed,
-    withFactorNames,
-    withFactorNames.replace(/\/m$/, '/metre'),
-    displayed + NO_DIFFERENCE,
-  ];
+  const named = code.replaceAll(/[^./]+/g, (part) => (readUnit(part, title).recorded === part ? part : (nameOfCode(part) ?? part)));
+  const spellings = [displayed, nameOfCode(code) ?? displayed, named, named.replace(/\/m$/, '/metre'), displayed + NO_DIFFERENCE];
   return spellings.find((spelling) => isSameUnit(readUnit(spelling, title).recorded, code)) ?? code;
 }
 
 /** Returns whether a text in a file looks like a unit. Some spellings are more often the name of a column or an ordinary word. */
 export function isUnit(text: string): boolean {
-  let known = unitsSeen.get(text);
-  if (known === undefined) {
-    known =
-      !/^([TGM]|[Ii]n|IN|MT|N[Aa]|na|[Yy]ears?|YEAR|[Dd]ay|DAY|yr|\{.*\})?$/su.test(text.trim()) && readUnit(text).meanings.length > 0;
-    if (unitsSeen.size >= SEEN_MAX) unitsSeen.clear();
-    // Copy the key, because `text` may be a slice that would keep a whole chunk of the file in memory.
-    unitsSeen.set([...text].join(''), known);
-  }
-  return known;
+  if (unitsSeen.size >= SEEN_MAX) unitsSeen.clear();
+  const isKnown = () => !USUAL_WORD.test(text.trim()) && readUnit(text).meanings.length > 0;
+  // Copy the key, because `text` may be a slice that would keep a whole chunk of the file in memory.
+  return unitsSeen.get(text) ?? unitsSeen.getOrInsert([...text].join(''), isKnown());
 }
 
 /** Returns every code that a spelling can stand for in a column with this title. */
@@ -131,18 +116,13 @@ function normalized(spelling: string): string {
     .replace(/(?:[°º˚]|(?<![a-z[])deg(?:rees?)?[._]?) ?(?:k|kelvin)(?![a-z])/i, 'K');
 }
 
-function resolveByTitle({ usual, hints = [] }: Ambiguity, title: string): readonly string[] {
+function resolveByTitle({ usual, hints }: Ambiguity, title: string): readonly string[] {
   const [, ...meanings] = hints.find(([pattern]) => pattern.test(title)) ?? [null, ...usual];
   return meanings;
 }
 
-/** One factor of a product, such as the `m2` of `W/m2`. */
-interface Factor {
-  readonly text: string;
-  /** The sign before the factor. It is empty for the first factor. */
-  readonly sign: string;
-  readonly divides: boolean;
-}
+/** One factor of a product, such as the `m2` of `W/m2`. `sign` stands before it, and is empty for the first factor. */
+type Factor = { readonly text: string; readonly sign: string; readonly divides: boolean };
 
 /** Products that people write with a space or a hyphen. Other words with a space between them are not a product. */
 const spacedProducts = /(?<![a-z])([mkM]?N(?=[ -]m)|[mkMG]?W(?=[ -]h)|m?A(?=[ -]h)|m?Pa(?=[ -]s)|[kM]?Ohm(?=[ -]c?m))[ -]/g;
@@ -168,25 +148,21 @@ function productMeanings(text: string, title: string): readonly string[] {
   if (factors.length > FACTORS_MAX || /^(\p{L}\.){2}/u.test(plain)) return [];
   // If one symbol has the wrong letter case, the writer does not care about case. The case of the other symbols then proves nothing.
   const ignoresCase = !/[a-z]/.test(plain) && factors.some(({ text: part }) => hasWrongCase(part));
-  const meanings = factors.map((factor) => factorMeanings(factor, title, ignoresCase));
-  const asDivisors = combineFactors(factors, meanings);
+  const read = factors.map((factor) => ({ ...factor, meanings: factorMeanings(factor, title, ignoresCase) }));
   // People read `J/kg.K` as J/(kg.K), but UCUM reads it from left to right, as (J/kg).K. Such a spelling therefore gets both meanings.
-  if (!factors.some(({ sign, divides }) => divides && sign === '.')) return asDivisors;
-  const literal = factors
-    .map((factor, index) => ({ ...factor, divides: factor.sign === '/', factorIndex: index }))
-    .toSorted((left, right) => Number(left.divides) - Number(right.divides));
-  const reordered = literal.map(({ factorIndex }) => meanings[factorIndex] as readonly string[]);
-  return [...asDivisors, ...combineFactors(literal, reordered)];
+  if (!factors.some(({ sign, divides }) => divides && sign === '.')) return combineFactors(read);
+  const literal = read.map((factor) => ({ ...factor, divides: factor.sign === '/' }));
+  return [read, literal.toSorted((left, right) => Number(left.divides) - Number(right.divides))].flatMap(combineFactors);
 }
 
 /** Joins the factors into one code for each combination of their possible meanings. */
-function combineFactors(factors: readonly Factor[], meanings: readonly (readonly string[])[]): readonly string[] {
+function combineFactors(factors: readonly (Factor & Pick<UnitReading, 'meanings'>)[]): readonly string[] {
   let codes = [''];
-  for (const [index, { divides }] of factors.entries()) {
+  for (const [index, { divides, meanings }] of factors.entries()) {
     const sign = divides ? '/' : index === 0 ? '' : '.';
     // UCUM reads from left to right, so `g/kWh` must become `g/kW/h`.
     const written = (code: string) => (divides ? code.replaceAll(/[./]/g, (each) => (each === '.' ? '/' : '.')) : code);
-    codes = codes.flatMap((before) => (meanings[index] ?? []).map((code) => before + sign + written(code)));
+    codes = codes.flatMap((before) => meanings.map((code) => before + sign + written(code)));
   }
   return codes;
 }

@@ -43,12 +43,6 @@ const ambiguousEndings: readonly (readonly [measured: RegExp, ending: RegExp, un
 const factor =
   /(?:(?<![\p{L}\d])x|[×*/÷]|\bin) ?(?:10+[²³⁶]?(?:\^-?\d)?|0[.,]0*1|1e-?\d)(?![\d\p{L}]| ?(?:min|s|h|m|km)\b)|\b(?:thousands?|millions?|tausend|mio)\b/iu;
 
-interface FoundUnit {
-  readonly unit: string;
-  /** The name without the unit. */
-  readonly rest: string;
-}
-
 /** Finds the unit in a name such as `Energy (Wh)`, `Flow [m³/h]`, `Temp, °F (LGR S/N: 1)`, `P/kW` or `power_kw`. */
 export function unitInName(name: string): string | null {
   const found = findUnit(name);
@@ -66,8 +60,8 @@ export function titleWithoutUnit(title: string): string {
 }
 
 /** Splits a column's name into its unit and the rest, using the first notation that matches. Returns null if the name has no unit. */
-function findUnit(name: string): FoundUnit | null {
-  const cut = (match: RegExpExecArray, unit = match[1] as string): FoundUnit => ({
+function findUnit(name: string): ReturnType<typeof splitAtSlash> {
+  const cut = (match: RegExpExecArray, unit = match[1] as string) => ({
     unit: unit.trim(),
     rest: name.slice(0, match.index) + name.slice(match.index + match[0].length),
   });
@@ -108,18 +102,10 @@ function isUnitInBrackets(name: string, { 0: whole, 1: inner = '', index }: RegE
   if (/^[A-Z]$/.test(unit) && before.length > 1 && isUnit(before)) return false;
   if (/^[NSW]$/.test(unit) && /\b(lat|lon)|itude/i.test(name)) return false;
   const matchingQuantity = unit === 'A' ? /current|amp|strom/i : /temp|dew|capac|kapaz/i;
-  if (
-    /^[ACF]$/.test(unit) &&
-    !matchingQuantity.test(name) &&
-    /energy|power|volt|phase \(|temp|current|press|flow|level|speed|noise/i.test(name)
-  )
-    return false;
-  return (
-    whole.startsWith('[') ||
-    /\s/.test(name[index - 1] ?? '') ||
-    /^[%°VWm]$/.test(unit) ||
-    (unit === 'g' && /acc|vib|mass|weigh/i.test(name))
-  );
+  const namesOtherQuantity = /energy|power|volt|phase \(|temp|current|press|flow|level|speed|noise/i.test(name);
+  if (/^[ACF]$/.test(unit) && !matchingQuantity.test(name) && namesOtherQuantity) return false;
+  const standsApart = whole.startsWith('[') || /\s/.test(name[index - 1] ?? '');
+  return standsApart || /^[%°VWm]$/.test(unit) || (unit === 'g' && /acc|vib|mass|weigh/i.test(name));
 }
 
 const longUnits: ReadonlyMap<string, string> = new Map([

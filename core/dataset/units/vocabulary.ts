@@ -191,7 +191,7 @@ export interface Ambiguity {
   /** The meanings if no hint applies. */
   readonly usual: readonly string[];
   /** The first pattern that matches the column's title gives the meanings. A pattern without meanings makes the spelling unknown. */
-  readonly hints?: readonly (readonly [title: RegExp, ...meanings: string[]])[];
+  readonly hints: readonly (readonly [title: RegExp, ...meanings: string[]])[];
 }
 
 const acceleration = /acc(el|\b|_)|vib|shock|beschl|schwing|g.?force/i;
@@ -201,197 +201,91 @@ const speed = /speed|wind|gust|veloc|geschw/i;
 const duration = /time|dur|interval|period|elapsed|zeit|dauer/i;
 const length = /length|dist|depth|height|level|rain|precip|snow|width|displac|länge|höhe|tiefe/i;
 const temperature = /temp|dew.?p|taupunkt/i;
-const angle: Ambiguity = { usual: ['deg'], hints: [[temperature, 'Cel', '[degF]']] };
-const gallons: Ambiguity = { usual: ['[gal_us]', '[gal_br]'], hints: [[acceleration, 'cm/s2']] };
-const tons: Ambiguity = { usual: ['t', '[ston_av]', '[lton_av]'] };
-const unambiguous = (code: string): Ambiguity => ({ usual: [code] });
+const meaning = (usual: Ambiguity['usual'], ...hints: Ambiguity['hints']): Ambiguity => ({ usual, hints });
+const spelled = (spellings: string, same: Ambiguity) => splitAtSpaces(spellings).map((spelling) => [spelling, same] as const);
 
 /**
  * Ambiguous spellings of a whole unit. These entries take precedence over all other rules.
  * A key in lower case also stands for the other letter cases.
  */
 export const doubtfulUnits: ReadonlyMap<string, Ambiguity> = new Map<string, Ambiguity>([
-  [
-    'g',
-    {
-      usual: ['g', '[g]'],
-      hints: [
-        [acceleration, '[g]'],
-        [mass, 'g'],
-      ],
-    },
-  ],
-  [
-    'G',
-    {
-      usual: ['[g]', 'G', 'g'],
-      hints: [
-        [acceleration, '[g]'],
-        [/magn/i, 'G'],
-      ],
-    },
-  ],
-  [
-    'mg',
-    {
-      usual: ['mg', 'm[g]'],
-      hints: [
-        [acceleration, 'm[g]'],
-        [mass, 'mg'],
-      ],
-    },
-  ],
-  [
-    'mG',
-    {
-      usual: ['m[g]', 'mG'],
-      hints: [
-        [acceleration, 'm[g]'],
-        [/magn/i, 'mG'],
-      ],
-    },
-  ],
-  ['Mg', { usual: ['mg', 'Mg'] }],
-  ['MG', { usual: ['mg', 'Mg'] }],
-  ['mb', { usual: ['mbar', 'MBy', 'Mbit'], hints: [[pressure, 'mbar']] }],
-  ['MB', { usual: ['MBy'], hints: [[pressure, 'mbar']] }],
-  ['c', { usual: ['Cel'], hints: [[temperature, 'Cel'], [/rate/i], [/charge|ladung/i, 'C', 'Cel']] }],
-  ['f', { usual: ['[degF]'], hints: [[/capac|kapaz|^c[ps]?\b/i, 'F']] }],
-  [
-    'm',
-    {
-      usual: ['m'],
-      hints: [
-        [length, 'm'],
-        [duration, 'min', 'm'],
-      ],
-    },
-  ],
-  ['M', { usual: ['m', 'mol/L'], hints: [[length, 'm']] }],
-  [
-    'ms',
-    {
-      usual: ['ms'],
-      hints: [
-        [speed, 'm/s', 'ms'],
-        [/conduct|leitf/i, 'mS'],
-      ],
-    },
-  ],
-  ['mS', { usual: ['mS'], hints: [[duration, 'ms']] }],
-  ['Ms', { usual: ['ms', 'mS'] }],
-  ['MS', { usual: ['ms', 'mS'], hints: [[duration, 'ms']] }],
-  ['uS', { usual: ['uS'], hints: [[duration, 'us']] }],
-  [
-    'S',
-    {
-      usual: ['s', 'S'],
-      hints: [
-        [duration, 's'],
-        [/conduct|leitw/i, 'S'],
-      ],
-    },
-  ],
-  [
-    'H',
-    {
-      usual: ['h', 'H'],
-      hints: [
-        [duration, 'h'],
-        [/induct|indukt/i, 'H'],
-      ],
-    },
-  ],
-  [
-    'nm',
-    {
-      usual: ['nm'],
-      hints: [
-        [/torque|moment/i, 'N.m'],
-        [/dist|visib|range/i, '[nmi_i]', 'nm'],
-      ],
-    },
-  ],
-  ['Nm', unambiguous('N.m')],
-  ['nM', unambiguous('nmol/L')],
-  ['NM', { usual: ['N.m', '[nmi_i]', 'nm'], hints: [[/torque|moment/i, 'N.m']] }],
-  [
-    'kn',
-    {
-      usual: ['[kn_i]', 'kN'],
-      hints: [
-        [speed, '[kn_i]'],
-        [/force|load|kraft/i, 'kN'],
-      ],
-    },
-  ],
-  ['kN', unambiguous('kN')],
-  ['kt', { usual: ['[kn_i]', 'Gg'], hints: [[speed, '[kn_i]']] }],
-  ['lb', { usual: ['[lb_av]'], hints: [[/force|thrust|tension/i, '[lbf_av]']] }],
-  ['lbs', { usual: ['[lb_av]'], hints: [[/force|thrust|tension/i, '[lbf_av]']] }],
-  ['in', unambiguous('[in_i]')],
-  ['°', angle],
-  ['deg', angle],
-  ['degree', angle],
-  ['degrees', angle],
-  ['grad', { usual: [] }],
-  ['ML/d', unambiguous('ML/d')],
-  ['ML/day', unambiguous('ML/d')],
-  ['mL/d', unambiguous('mL/d')],
-  ['Ml/d', unambiguous('ML/d')],
-  ['ml/d', { usual: ['mL/d', 'ML/d'] }],
-  ['l/m', { usual: ['L/min', 'L/m'] }],
-  ['kw/h', { usual: ['kW.h', 'kW/h'] }],
-  ['gpm', { usual: ['[gal_us]/min', '[gal_br]/min'] }],
-  ['hp', { usual: ['[HP]', 'hp{metric}'] }],
-  ['ppt', { usual: ['[ppth]', '[pptr]'] }],
-  ['kbps', unambiguous('kbit/s')],
-  ['Kbps', unambiguous('kbit/s')],
-  ['kBps', unambiguous('kBy/s')],
-  ['KBps', unambiguous('kBy/s')],
-  ['Mbps', unambiguous('Mbit/s')],
-  ['mbps', { usual: ['Mbit/s', 'MBy/s'] }],
-  ['Gbps', unambiguous('Gbit/s')],
+  ['g', meaning(['g', '[g]'], [acceleration, '[g]'], [mass, 'g'])],
+  ['G', meaning(['[g]', 'G', 'g'], [acceleration, '[g]'], [/magn/i, 'G'])],
+  ['mg', meaning(['mg', 'm[g]'], [acceleration, 'm[g]'], [mass, 'mg'])],
+  ['mG', meaning(['m[g]', 'mG'], [acceleration, 'm[g]'], [/magn/i, 'mG'])],
+  ...spelled('Mg MG', meaning(['mg', 'Mg'])),
+  ['mb', meaning(['mbar', 'MBy', 'Mbit'], [pressure, 'mbar'])],
+  ['MB', meaning(['MBy'], [pressure, 'mbar'])],
+  ['c', meaning(['Cel'], [temperature, 'Cel'], [/rate/i], [/charge|ladung/i, 'C', 'Cel'])],
+  ['f', meaning(['[degF]'], [/capac|kapaz|^c[ps]?\b/i, 'F'])],
+  ['m', meaning(['m'], [length, 'm'], [duration, 'min', 'm'])],
+  ['M', meaning(['m', 'mol/L'], [length, 'm'])],
+  ['ms', meaning(['ms'], [speed, 'm/s', 'ms'], [/conduct|leitf/i, 'mS'])],
+  ['mS', meaning(['mS'], [duration, 'ms'])],
+  ['Ms', meaning(['ms', 'mS'])],
+  ['MS', meaning(['ms', 'mS'], [duration, 'ms'])],
+  ['uS', meaning(['uS'], [duration, 'us'])],
+  ['S', meaning(['s', 'S'], [duration, 's'], [/conduct|leitw/i, 'S'])],
+  ['H', meaning(['h', 'H'], [duration, 'h'], [/induct|indukt/i, 'H'])],
+  ['nm', meaning(['nm'], [/torque|moment/i, 'N.m'], [/dist|visib|range/i, '[nmi_i]', 'nm'])],
+  ['Nm', meaning(['N.m'])],
+  ['nM', meaning(['nmol/L'])],
+  ['NM', meaning(['N.m', '[nmi_i]', 'nm'], [/torque|moment/i, 'N.m'])],
+  ['kn', meaning(['[kn_i]', 'kN'], [speed, '[kn_i]'], [/force|load|kraft/i, 'kN'])],
+  ['kN', meaning(['kN'])],
+  ['kt', meaning(['[kn_i]', 'Gg'], [speed, '[kn_i]'])],
+  ...spelled('lb lbs', meaning(['[lb_av]'], [/force|thrust|tension/i, '[lbf_av]'])),
+  ['in', meaning(['[in_i]'])],
+  ...spelled('° deg degree degrees', meaning(['deg'], [temperature, 'Cel', '[degF]'])),
+  ['grad', meaning([])],
+  ...spelled('ML/d ML/day Ml/d', meaning(['ML/d'])),
+  ['mL/d', meaning(['mL/d'])],
+  ['ml/d', meaning(['mL/d', 'ML/d'])],
+  ['l/m', meaning(['L/min', 'L/m'])],
+  ['kw/h', meaning(['kW.h', 'kW/h'])],
+  ['gpm', meaning(['[gal_us]/min', '[gal_br]/min'])],
+  ['hp', meaning(['[HP]', 'hp{metric}'])],
+  ['ppt', meaning(['[ppth]', '[pptr]'])],
+  ...spelled('kbps Kbps', meaning(['kbit/s'])),
+  ...spelled('kBps KBps', meaning(['kBy/s'])),
+  ['Mbps', meaning(['Mbit/s'])],
+  ['mbps', meaning(['Mbit/s', 'MBy/s'])],
+  ['Gbps', meaning(['Gbit/s'])],
 ]);
 
 /** Ambiguous spellings of one factor of a unit, such as the `gal` of `gal/h`. Letter case matters. */
 export const doubtfulFactors: ReadonlyMap<string, Ambiguity> = new Map<string, Ambiguity>([
-  ['ML', { usual: ['ML', 'mL'] }],
-  ['Ml', { usual: ['ML', 'mL'] }],
-  ['Mg', { usual: ['mg', 'Mg'] }],
-  ['Mm', { usual: ['mm', 'Mm'] }],
-  ['Mm3', { usual: ['hm3', 'mm3'] }],
-  ['MM3', { usual: ['hm3', 'mm3'] }],
-  ['MM', { usual: ['mm', 'mmol/L'], hints: [[length, 'mm']] }],
-  ['MA', { usual: ['mA', 'MA'] }],
-  ['MV', { usual: ['mV', 'MV'] }],
-  ['Mbar', { usual: ['mbar', 'Mbar'] }],
-  ['MBAR', unambiguous('mbar')],
-  ['MT', { usual: ['t', 'mT'] }],
-  ['mt', { usual: ['t', 'mT'] }],
-  ['T', { usual: ['t', 'T'], hints: [[/magn|field/i, 'T']] }],
+  ...spelled('ML Ml', meaning(['ML', 'mL'])),
+  ['Mg', meaning(['mg', 'Mg'])],
+  ['Mm', meaning(['mm', 'Mm'])],
+  ...spelled('Mm3 MM3', meaning(['hm3', 'mm3'])),
+  ['MM', meaning(['mm', 'mmol/L'], [length, 'mm'])],
+  ['MA', meaning(['mA', 'MA'])],
+  ['MV', meaning(['mV', 'MV'])],
+  ['Mbar', meaning(['mbar', 'Mbar'])],
+  ['MBAR', meaning(['mbar'])],
+  ...spelled('MT mt', meaning(['t', 'mT'])),
+  ['T', meaning(['t', 'T'], [/magn|field/i, 'T'])],
   // `Nl` is a normal litre of gas, and a dose in `rad` is no angle.
-  ['Nl', unambiguous('NL')],
-  ['NL', unambiguous('NL')],
-  ['nl', { usual: ['nL', 'NL'] }],
-  ['rad', { usual: ['rad'], hints: [[/dos[ei]/i]] }],
-  ['mrad', { usual: ['mrad'], hints: [[/dos[ei]/i]] }],
-  ['Cal', { usual: ['kcal', 'cal'] }],
-  ['mM', unambiguous('mmol/L')],
-  ['uM', unambiguous('umol/L')],
-  ['UM', { usual: ['um', 'umol/L'] }],
-  ['Kb', { usual: ['kbit', 'kBy'] }],
-  ['kb', { usual: ['kbit', 'kBy'] }],
-  ['Mb', unambiguous('Mbit')],
-  ['mb', { usual: ['mbar', 'MBy', 'Mbit'], hints: [[pressure, 'mbar']] }],
-  ['Gb', unambiguous('Gbit')],
-  ['gb', { usual: ['GBy', 'Gbit'] }],
-  ['C', unambiguous('Cel')],
-  ['F', { usual: ['[degF]', 'F'] }],
-  ['in', unambiguous('[in_i]')],
-  ['°', unambiguous('deg')],
-  ...splitAtSpaces('gal Gal GAL gallon gallons Gallons').map((spelling) => [spelling, gallons] as const),
-  ...splitAtSpaces('ton tons Ton Tons TON TONS').map((spelling) => [spelling, tons] as const),
+  ...spelled('Nl NL', meaning(['NL'])),
+  ['nl', meaning(['nL', 'NL'])],
+  ['rad', meaning(['rad'], [/dos[ei]/i])],
+  ['mrad', meaning(['mrad'], [/dos[ei]/i])],
+  ['Cal', meaning(['kcal', 'cal'])],
+  ['mM', meaning(['mmol/L'])],
+  ['uM', meaning(['umol/L'])],
+  ['UM', meaning(['um', 'umol/L'])],
+  ...spelled('Kb kb', meaning(['kbit', 'kBy'])),
+  ['Mb', meaning(['Mbit'])],
+  ['mb', meaning(['mbar', 'MBy', 'Mbit'], [pressure, 'mbar'])],
+  ['Gb', meaning(['Gbit'])],
+  ['gb', meaning(['GBy', 'Gbit'])],
+  ['C', meaning(['Cel'])],
+  ['F', meaning(['[degF]', 'F'])],
+  ['in', meaning(['[in_i]'])],
+  ['°', meaning(['deg'])],
+  ...spelled('gal Gal GAL gallon gallons Gallons', meaning(['[gal_us]', '[gal_br]'], [acceleration, 'cm/s2'])),
+  ...spelled('ton tons Ton Tons TON TONS', meaning(['t', '[ston_av]', '[lton_av]'])),
 ]);
 
 /** Inches of water have too many spellings to list: `in. w.c.`, `"WG`, `iwc`, `inAq`, `inches of water column`. */

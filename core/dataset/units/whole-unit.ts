@@ -79,9 +79,8 @@ function compoundEnding(name: string, part: string | null): WholeUnit | null {
 
 /** Whether a word is a unit, and not just as often a label or an abbreviation. */
 function isPlainUnit(word: string): boolean {
-  return (
-    word.length > 1 && isUnit(word) && !/^(?:min|sec|met[er]{2}|h(?:ou)?r|day|ph|hp|cal|bar|var|rad|amp|volt|ft|bit|db)s?$/i.test(word)
-  );
+  const isAbbreviation = /^(?:min|sec|met[er]{2}|h(?:ou)?r|day|ph|hp|cal|bar|var|rad|amp|volt|ft|bit|db)s?$/i.test(word);
+  return word.length > 1 && isUnit(word) && !isAbbreviation;
 }
 
 /** Finds a unit that is the last word of a name, as in `Reactive_kVarh`, `importKWh` or `noise_db`. */

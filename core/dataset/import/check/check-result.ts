@@ -3,16 +3,16 @@
  * It only asks or notes. The assumed answer is always the result as it is, so the check changes no value, name, unit or time.
  * It uses the sample and the statistics of the last pass, and never reads the file again.
  */
+
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { classOf } from '../columns/cell-class.ts';
 import { markIn } from '../columns/quality.ts';
 import { BOOKKEEPING } from '../columns/roles.ts';
-import { labelIn } from '../columns/series.ts';
-import { isConstant } from '../columns/summary.ts';
+import { countDistinct, labelIn } from '../columns/series.ts';
 import { nameOf, optionName } from '../decisions.ts';
 import { unusedHeaderQuestions } from '../layout/header-checks.ts';
 import type { ImportOptions } from '../options.ts';
-import { ask, assume, type Plan, type Question } from '../plan.ts';
+import { ask, assume, type Plan, type Question, timeColumnsOf } from '../plan.ts';
 import type { Pass, Recipe } from '../recipe.ts';
 import { backwardStepQuestions } from '../time/backward-steps.ts';
 import { missedTimeQuestions } from '../time/missed-times.ts';
@@ -51,19 +51,13 @@ function unusedColumnQuestions({ plan, columns }: Recipe, options: ImportOptions
   const used = [series.value, ...series.keys, ...qualities.map(({ column }) => column)];
   const names = columns
     .filter(({ position, name }) => !used.includes(position) && !BOOKKEEPING.test(name) && markIn(name) === null)
-    .filter(({ kind, numbers, stated }) => kind === 'number' && !isConstant(numbers) && (numbers.decimals > 0 || stated.length > 0))
+    .filter(({ kind, numbers, stated }) => kind === 'number' && !numbers.isConstant && (numbers.decimals > 0 || stated.length > 0))
     .map(({ name }) => name);
   if (names.length === 0) return [];
   const about = say`These columns seem to hold readings too: ${names.join(', ')}. Which columns should each sensor get?`;
   const all = { sensor: [], split: series.keys.map((column) => optionName(layout, column)) };
-  return [
-    ask(
-      ['unused-columns', ...names],
-      about,
-      [say`only "${nameOf(layout, series.value)}"`, say`all columns`],
-      [{ value: optionName(layout, series.value) }, all],
-    ),
-  ];
+  const choices = [say`only "${nameOf(layout, series.value)}"`, say`all columns`];
+  return [ask(['unused-columns', ...names], about, choices, [{ value: optionName(layout, series.value) }, all])];
 }
 
 /** Asks if the lines that were skipped as titles hold readings, as happens when a later header moves the time column. */
@@ -72,14 +66,8 @@ function skippedRowQuestions({ layout }: Plan, { headerLine, dataLine }: ImportO
   const rows = layout.titles.filter(({ cells }) => isReading(cells.map(classOf)));
   if (rows.length < 2 || (headerLine ?? dataLine) !== undefined) return [];
   const about = say`Lines ${rows[0]?.line ?? 0} to ${rows.at(-1)?.line ?? 0} seem to hold readings, but stand above the table. How should they be read?`;
-  return [
-    ask(
-      ['skipped-rows'],
-      about,
-      [say`skip these lines`, say`all tables, joined by their times`],
-      [{ dataLine: layout.dataLine }, { table: 'all' }],
-    ),
-  ];
+  const choices = [say`skip these lines`, say`all tables, joined by their times`];
+  return [ask(['skipped-rows'], about, choices, [{ dataLine: layout.dataLine }, { table: 'all' }])];
 }
 
 /** Asks about rows without a time that are too short, such as remarks, or whose time is written in an unknown way. */
@@ -121,13 +109,13 @@ function repeatedTimeQuestions({ source, plan, series, columns }: Recipe, pass: 
 
 /** Returns the columns, or else the pairs of columns, that tell most rows of the sample with the same sensor and time apart. */
 function separatingColumns({ layout: { sample, units }, time, series, labels, faint }: Plan): number[][] {
-  const known = [...(time?.parts.map(({ column }) => column) ?? []), ...(series?.keys ?? [])];
+  const known = [...timeColumnsOf(time), ...(series?.keys ?? [])];
   const rows = [...new Map(sample.map((cells) => [cells.join('\n'), cells])).values()];
-  const repeatsWith = (more: number[]) => rows.length - new Set(rows.map((cells) => labelIn(cells, { keys: [...known, ...more] }))).size;
+  const repeatsWith = (more: number[]) => rows.length - countDistinct(rows, [...known, ...more]);
   const before = repeatsWith([]);
   const sharing = [...Map.groupBy(rows, (cells) => labelIn(cells, { keys: known })).values()].filter(({ length }) => length > 1).flat();
   // The name of a sensor comes back at other times, but the number of a row or of a step does not.
-  const recurs = (keys: number[]) => new Set(sharing.map((cells) => labelIn(cells, { keys }))).size * 2 <= sharing.length;
+  const recurs = (keys: number[]) => countDistinct(sharing, keys) * 2 <= sharing.length;
   const holdsReadings = (column: number) => !known.includes(column) && rows.some((cells) => classOf(cells[column] ?? '') === 'number');
   const leavesReadings = (more: number[]) => units.some((_, column) => !more.includes(column) && holdsReadings(column));
   const separates = (more: number[]) => repeatsWith(more) * 10 < before && recurs(more) && leavesReadings(more);

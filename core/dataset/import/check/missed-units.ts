@@ -1,13 +1,13 @@
 /** Asks about the series without a unit for which a row, a column or a name in the file seems to state one. */
+
 import { say, verbatim } from '../../../base/sentence.ts';
 import { COLUMNS_MAX } from '../../table/constants.ts';
 import { fitsQuantity, mayBeLabel, suitsName } from '../../units/quantities.ts';
 import { isUnit } from '../../units/spelling.ts';
 import { unitInCell, withoutFraction } from '../../units/titles.ts';
 import { possibleUnitIn } from '../../units/whole-unit.ts';
-import { isAmong } from '../columns/renaming.ts';
+import { choosableOf, isAmong } from '../columns/renaming.ts';
 import { isValueName, sensorFinder, unitName } from '../columns/series.ts';
-import { isConstant } from '../columns/summary.ts';
 import { namesOf, unitOptionFor } from '../columns/units.ts';
 import { unitsLabel } from '../layout/property-rows.ts';
 import type { ImportOptions } from '../options.ts';
@@ -18,7 +18,7 @@ const UNITS_SHOWN = 6;
 
 export function missedUnitQuestions(recipe: Recipe, pass: Pass, { units = {}, unitsLine }: ImportOptions): Question[] {
   const { layout } = recipe.plan;
-  const numbers = (recipe.series.size > 0 ? [...recipe.series.values()] : recipe.columns).filter(({ kind }) => kind === 'number');
+  const numbers = choosableOf(recipe).filter(({ kind }) => kind === 'number');
   const chosen = Object.keys(units);
   // A series lacks a unit of its own if it has got all the units in a column.
   const lacksUnit = ({ unit, stated }: ColumnRecipe) => unit === null || (recipe.series.size > 0 && stated.length > 1 && !isUnit(unit));
@@ -91,9 +91,9 @@ function unitsInColumns({ plan, columns, series }: Recipe, pass: Pass, numbers: 
   const found = new Map<ColumnRecipe, string>();
   const sensorsIn = plan.series && sensorFinder(plan.series);
   const named = numbers.filter(({ position }) => isValueName(plan.layout.names[position] ?? ''));
-  const values = named.length > 0 ? named : numbers.filter((column) => !isConstant(column.numbers));
-  for (const { name, position } of columns.slice(0, COLUMNS_MAX)) {
-    const words = [...(pass.columns[position]?.words.keys() ?? [])];
+  const values = named.length > 0 ? named : numbers.filter((column) => !column.numbers.isConstant);
+  for (const { name, position, summary } of columns.slice(0, COLUMNS_MAX)) {
+    const words = [...summary.words.keys()];
     const suited = values.filter((column) => words.length === 1 && suitsName(column.name, words[0] as string));
     const value = (suited.length === 1 ? suited : values).findLast((column) => column.position < position) ?? values[0];
     const isKnown = (word: string) => value?.stated.includes(word) || (word.length > 1 && possibleUnitIn(word, '') === word);

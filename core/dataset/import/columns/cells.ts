@@ -17,10 +17,9 @@ import { isMissingMark } from './cell-class.ts';
 import { cutTo, TITLE_BYTES_MAX } from './cut-text.ts';
 import { markOf } from './decimal-marks.ts';
 import { parserOf } from './durations.ts';
-import { NumberReader, POWERS } from './numbers.ts';
-import { decimalOf, keptDecimals, storedUnit, timeStorage, valueRangeOf } from './precision.ts';
+import { decimalFrom, NumberReader, POWERS, toNumber } from './numbers.ts';
+import { decimalOf, keptDecimals, storedUnit, timeStorage } from './precision.ts';
 import { cellIndexOf } from './series.ts';
-import { toNumber } from './summary.ts';
 
 const TEXTS_MAX = 1000;
 /** The unit of times that are stored in a number column instead of the table's time column. */
@@ -41,7 +40,6 @@ export class ColumnCells {
   /** The reader for a column of dates. Null for the main time column, and for columns that do not contain dates. */
   readonly #dates: TimeReader | null;
   readonly #plan: Plan;
-  readonly #range: readonly [Decimal, Decimal] | null;
   /** Maps raw cell texts to their trimmed and normalized form. Most columns repeat a few values, so `TEXTS_MAX` entries are enough. */
   readonly #texts = new Map<string, string>();
   readonly #hasMissingNumbers: boolean;
@@ -51,11 +49,10 @@ export class ColumnCells {
     this.recipe = recipe;
     this.#plan = plan;
     this.#index = cellIndexOf(plan, recipe.position);
-    this.#hasMissingNumbers = recipe.sentinels.size > 0 || recipe.isOutlier !== null;
+    this.#hasMissingNumbers = recipe.sentinels.size > 0 || recipe.summary.isOutlier !== null;
     this.#reader = new NumberReader(markOf(plan, recipe.position));
     const dates = recipe.kind === 'time' ? plan.dates.find(({ parts }) => parts[0]?.column === recipe.position) : undefined;
     this.#dates = dates === undefined ? null : new TimeReader(dates, plan.mark);
-    this.#range = valueRangeOf(recipe);
     const decimals = keptDecimals(recipe);
     this.kind = decimals === null ? 'text' : 'number';
     this.#decimals = decimals ?? 0;
@@ -66,14 +63,16 @@ export class ColumnCells {
     if (this.#dates !== null) return this.#dates.readOther(row, this.#plan.zone) === 'time' ? this.#store(decimalOf(this.#dates)) : EMPTY;
     const cell = row[this.#index] ?? '';
     const reader = this.#reader;
-    return reader.read(cell) || reader.read(cell.trim()) ? this.plain(reader.digits, reader.decimals) : this.#uncommon(cell.trim());
+    return reader.read(cell) || reader.read(cell.trim())
+      ? this.plain(reader.digits, reader.decimals)
+      : this.#store(this.#number(cell.trim()));
   }
 
   /** Works like {@link integer}, for the number digits / 10^decimals. */
   plain(digits: number, decimals: number): number | bigint {
     if (this.#hasMissingNumbers && this.#leavesOut(digits / (POWERS[decimals] as number))) return EMPTY;
     const integer = this.#decimals >= decimals ? digits * (POWERS[this.#decimals - decimals] as number) : Number.POSITIVE_INFINITY;
-    return Math.abs(integer) <= Number.MAX_SAFE_INTEGER ? integer : this.#store({ digits: BigInt(digits), exponent: -decimals });
+    return Math.abs(integer) <= Number.MAX_SAFE_INTEGER ? integer : this.#store(decimalFrom(digits, decimals));
   }
 
   /**
@@ -93,22 +92,17 @@ export class ColumnCells {
     return true;
   }
 
-  #uncommon(text: string): bigint {
-    const value = this.#number(text);
-    return value === null ? EMPTY : this.#store(value);
-  }
-
   /** Returns null if the cell counts as missing. */
   #number(text: string): Decimal | null {
-    const { words, position } = this.recipe;
-    if (text === '' || isMissingMark(text) || words.has(text)) return null;
+    const { position } = this.recipe;
+    if (isMissingText(text, this.recipe)) return null;
     const number = parserOf(this.#plan, position)(text, markOf(this.#plan, position));
     return number === null || (this.#hasMissingNumbers && this.#leavesOut(toNumber(number.value))) ? null : number.value;
   }
 
   /** Returns whether a number counts as missing, and counts it if so. */
   #leavesOut(value: number): boolean {
-    const isMissing = this.recipe.sentinels.has(value) || this.recipe.isOutlier?.(value) === true;
+    const isMissing = this.recipe.sentinels.has(value) || this.recipe.summary.isOutlier?.(value) === true;
     if (isMissing) this.outliers++;
     return isMissing;
   }
@@ -121,8 +115,7 @@ export class ColumnCells {
     const cached = this.#texts.get(cell);
     if (cached !== undefined) return cached;
     const text = cell.trim();
-    const { words, marksKept } = this.recipe;
-    const kept = text === '' || (isMissingMark(text) && !marksKept.has(text)) || words.has(text) ? '' : text.normalize('NFC').trim();
+    const kept = isMissingText(text, this.recipe) ? '' : text.normalize('NFC').trim();
     if (this.#texts.size < TEXTS_MAX) this.#texts.set(ownText(cell), ownText(kept));
     return kept;
   }
@@ -130,14 +123,14 @@ export class ColumnCells {
   /** Returns the column's metadata. Call this after all cells have been read. */
   describe(): Column {
     const unit = this.#dates === null ? this.recipe.unit : UNIX_SECONDS_UNIT;
-    const title = titleOf(this.recipe.title ?? this.recipe.name);
-    if (this.kind === 'text' || this.#range === null) return { kind: 'text', title, unit: '', decimals: 0, rounded: false };
+    const title = cutTo(this.recipe.title ?? this.recipe.name, TITLE_BYTES_MAX);
+    if (this.kind === 'text') return { kind: 'text', title, unit: '', decimals: 0, rounded: false };
     // A unit such as `0.1 °C` becomes `°C`, and the column gets one more decimal place.
     return { kind: 'number', title, ...storedUnit(this.recipe, unit ?? '', this.#decimals), rounded: this.#isRounded };
   }
 
-  #store(value: Decimal): bigint {
-    const fixed = toFixedPoint(value, this.#decimals);
+  #store(value: Decimal | null): bigint {
+    const fixed = value && toFixedPoint(value, this.#decimals);
     if (fixed === null) return EMPTY;
     if (fixed.error.digits !== 0n) this.#isRounded = true;
     return fixed.integer;
@@ -149,28 +142,21 @@ export class ColumnCells {
  * If no row has a time, the result is a text column.
  */
 export class TimeCells {
-  readonly #title: string;
-  readonly #kind: Column['kind'];
-  readonly #decimals: number;
+  readonly kind: 'number' | 'text';
+  readonly #column: Column;
   #isRounded: boolean;
 
-  readonly #zone: string | null;
-
-  constructor(title: string, times: TimeSummary, zone: string | null) {
-    this.#zone = zone;
-    this.#title = title;
+  constructor(name: string, times: TimeSummary, zone: string | null) {
     const { kind, decimals } = timeStorage(times);
-    this.#kind = kind;
-    this.#decimals = decimals;
-    this.#isRounded = times.decimals > Math.max(0, decimals);
-  }
-
-  get kind(): 'number' | 'text' {
-    return this.#kind === 'text' ? 'text' : 'number';
+    const unit = { time: 's', number: UNIX_SECONDS_UNIT, text: '' }[kind];
+    const title = cutTo(name, TITLE_BYTES_MAX);
+    this.kind = kind === 'text' ? 'text' : 'number';
+    this.#column = { kind, title, ...(kind === 'time' && zone !== null && { zone }), unit, decimals, rounded: false };
+    this.#isRounded = kind !== 'text' && times.decimals > Math.max(0, decimals);
   }
 
   integer({ seconds, nanos }: Moment): number | bigint {
-    const decimals = this.#decimals;
+    const { decimals } = this.#column;
     if (decimals >= 0) {
       const whole = seconds * (POWERS[decimals] as number);
       const fraction = nanos / (POWERS[9 - decimals] as number);
@@ -181,16 +167,10 @@ export class TimeCells {
   }
 
   describe(): Column {
-    const column = {
-      kind: this.#kind,
-      title: titleOf(this.#title),
-      ...(this.#kind === 'time' && this.#zone !== null ? { zone: this.#zone } : {}),
-    };
-    if (this.#kind === 'text') return { ...column, unit: '', decimals: 0, rounded: false };
-    return { ...column, unit: this.#kind === 'time' ? 's' : UNIX_SECONDS_UNIT, decimals: this.#decimals, rounded: this.#isRounded };
+    return { ...this.#column, rounded: this.#isRounded };
   }
 }
 
-function titleOf(name: string): string {
-  return cutTo(name, TITLE_BYTES_MAX);
+export function isMissingText(text: string, { words, marksKept }: ColumnRecipe): boolean {
+  return text === '' || (isMissingMark(text) && !marksKept.has(text)) || words.has(text);
 }

@@ -2,11 +2,12 @@
  * Detects whether an imported file uses a decimal point or a decimal comma (its *mark*), and finds single columns that use the other one.
  * A cell such as `1,234` is ambiguous, and is called *open* here. If the other cells do not resolve it, the owner is asked.
  */
+
 import type { DecimalMark } from '../../decimal.ts';
 import { ownText } from '../formats/records.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Plan, RowSource } from '../plan.ts';
-import { NumberReader, POWERS, parseNumber } from './numbers.ts';
+import { NumberReader, POWERS, parseNumber, sum, toNumber } from './numbers.ts';
 
 const NUMBER_LIKE = /^[-+(]?[\d.,'’ \u00a0\u202f]+(?:[eE][-+]?\d+)?\D{0,12}$/u;
 /** Matches an ambiguous number such as `1,234`, whose point or comma may be a decimal mark or a thousands separator. */
@@ -28,9 +29,8 @@ const isOpen = (decimals: number, size: number): boolean => decimals === 3 && si
 export class Notation {
   /** The number of cells that are numbers with some mark. */
   cells = 0;
-  /** `own` counts the cells that clearly have `mark` as their decimal mark, and `other` those that clearly have the other one. */
-  own = 0;
-  other = 0;
+  /** For each mark, the number of cells that clearly have it as their decimal mark. */
+  readonly clear = { '.': 0, ',': 0 };
   /** For each mark, the number of cells that imply it through their thousands separators. For example, `1,234,567` implies a point. */
   readonly grouped = { '.': 0, ',': 0 };
   /**
@@ -55,12 +55,11 @@ export class Notation {
   addPlain(decimals: number, value: number, text = ''): void {
     this.cells++;
     const size = Math.abs(value);
-    if (isOpen(decimals, size) && !text.startsWith('0')) {
-      this.#addOpen(text, this.mark, Math.floor(size));
-      return;
+    if (isOpen(decimals, size) && !text.startsWith('0')) this.#addOpen(text, this.mark, Math.floor(size));
+    else {
+      if (decimals > 0) this.clear[this.mark]++;
+      if (size > this.greatest && size < 1000) this.greatest = size;
     }
-    if (decimals > 0) this.own++;
-    if (size > this.greatest && size < 1000) this.greatest = size;
   }
 
   /** Whether a plain number would become the example of an ambiguous cell. */
@@ -80,15 +79,10 @@ export class Notation {
       return;
     }
     this.hasGroups ||= text.includes(otherThan(mark));
-    if (text.includes(mark)) this[isNumber ? 'own' : 'other']++;
+    if (text.includes(mark)) this.clear[mark]++;
     else if (text.includes(otherThan(mark))) this.grouped[mark]++;
     const size = Math.abs(Number.parseInt(text, 10));
     if (size > this.greatest && size < 1000) this.greatest = size;
-  }
-
-  /** Returns how many cells clearly have `mark` as their decimal mark. */
-  needs(mark: DecimalMark): number {
-    return mark === this.mark ? this.own : this.other;
   }
 
   #addOpen(text: string, sign: DecimalMark, whole: number): void {
@@ -121,7 +115,7 @@ export function valueIn(plan: Plan, cells: readonly string[], column: number): n
   const reader = readers[mark];
   if (reader.read(cell)) return reader.digits / (POWERS[reader.decimals] as number);
   const value = numberParserOf(plan, column)(cell.trim(), mark)?.value;
-  return value === undefined ? Number.NaN : Number(`${value.digits}e${value.exponent}`);
+  return value === undefined ? Number.NaN : toNumber(value);
 }
 
 /** Returns `parseNumber`, or for a column with both marks, a parser that tries the other mark too. */
@@ -142,7 +136,7 @@ export function numberParserOf({ mixedMarks }: Plan, column: number): typeof par
 export function mixedRuleOf(column: Notation, mark: DecimalMark, delimiter: string, chosen: ChosenMark) {
   const { open, greatest, openLeast, hasGroups } = column;
   const other = otherThan(mark);
-  const isMixed = column.needs(other) > 0;
+  const isMixed = column.clear[other] > 0;
   const isFar = greatest > 0 && openLeast * 1000 > THOUSANDS_RATIO_MAX * greatest;
   // In a comma-separated file, the comma in a quoted `1,234` separates thousands.
   const seemsDecimal = (isFar || (greatest === 0 && open[mark] !== undefined)) && (isMixed || other !== delimiter);
@@ -160,17 +154,17 @@ export function marksOf(columns: readonly Notation[], source: Pick<RowSource, 'd
   const found = source.decimals ?? fileMarkOf(columns, source.delimiter);
   const mark = chosen === undefined || chosen === 'both' ? found.mark : chosen;
   const other = otherThan(mark);
-  const differs = (column: Notation) => column.needs(mark) === 0 && column.needs(other) > Math.min(column.cells / 2, ENOUGH_CELLS - 1);
+  const differs = (column: Notation) => column.clear[mark] === 0 && column.clear[other] > Math.min(column.cells / 2, ENOUGH_CELLS - 1);
   const columnMarks = new Map(columns.flatMap((column, index) => (differs(column) ? [[index, other] as const] : [])));
-  const odd = columns
-    .map((column, index) => implausibleThousandsCell(column, columnMarks.get(index) ?? mark))
-    .find((cell) => cell !== undefined);
+  // A cell such as `3,125` may count as thousands, far above the other values of its column.
+  const isOdd = (column: Notation) => column.opens < column.cells && !areThousandsPlausible(column);
+  const odd = columns.flatMap((column, index) => (isOdd(column) && column.open[otherThan(columnMarks.get(index) ?? mark)]) || [])[0];
   return { mark, columnMarks, openNumber: chosen === undefined ? (found.open ?? odd ?? null) : null };
 }
 
 /** If the mark is ambiguous, `open` holds an ambiguous cell such as `1,234`. */
 function fileMarkOf(columns: readonly Notation[], delimiter: string): NonNullable<RowSource['decimals']> {
-  const evidence = (mark: DecimalMark) => columns.reduce((sum, column) => sum + column.needs(mark) + column.grouped[mark], 0);
+  const evidence = (mark: DecimalMark) => sum(columns.map((column) => column.clear[mark] + column.grouped[mark]));
   // In a column with only cells such as `52.121`, the point may be a decimal mark although other columns have commas.
   if (evidence(',') > evidence('.'))
     return { mark: ',', open: columns.find(({ opens, cells, open }) => opens === cells && open['.'])?.open['.'] ?? null };
@@ -188,15 +182,7 @@ function fileMarkOf(columns: readonly Notation[], delimiter: string): NonNullabl
   return { mark: open.includes(',') === isGrouped ? '.' : ',', open };
 }
 
-/**
- * Whether it is plausible that the column's ambiguous cells are thousands.
- * It is if the column uses thousands separators elsewhere, or if its other values come near that size.
- */
+/** The ambiguous cells may be thousands if the column separates thousands elsewhere, or if its other values come near that size. */
 function areThousandsPlausible({ greatest, openLeast, hasGroups }: Notation): boolean {
   return hasGroups || greatest * 5 >= openLeast * 1000;
-}
-
-/** Returns a cell such as `3,125` that would count as thousands, far above the other values of its column. */
-function implausibleThousandsCell(column: Notation, mark: DecimalMark): string | undefined {
-  return column.opens < column.cells && !areThousandsPlausible(column) ? column.open[otherThan(mark)] : undefined;
 }

@@ -8,12 +8,11 @@ import { say } from '../../../base/sentence.ts';
 import type { DecimalMark } from '../../decimal.ts';
 import { columnId } from '../decisions.ts';
 import type { ImportOptions } from '../options.ts';
-import { assume, type DurationColumn, type Layout, type Plan, type Question, type TimePlan } from '../plan.ts';
+import { assume, type Layout, type Plan, type Question, type TimePlan } from '../plan.ts';
 import type { ColumnRecipe } from '../recipe.ts';
 import { isMissingMark } from './cell-class.ts';
 import { numberParserOf } from './decimal-marks.ts';
-import { type MeasuredNumber, parseNumber } from './numbers.ts';
-import { toNumber } from './summary.ts';
+import { type MeasuredNumber, parseNumber, toNumber } from './numbers.ts';
 
 const HOUR_SECONDS = 3600;
 const QUESTIONS_MAX = 10;
@@ -31,8 +30,7 @@ const spellingsIn = new WeakMap<readonly string[], ReadonlyMap<string, readonly 
 export function isDurationName(name: string, names: readonly string[]): boolean {
   if (!durationName.test(name) || clockName.test(name)) return false;
   const dateName = name.toLowerCase().replace('time', 'date');
-  const spellings = spellingsIn.get(names) ?? Map.groupBy(new Set(names), (other) => other.toLowerCase());
-  spellingsIn.set(names, spellings);
+  const spellings = spellingsIn.getOrInsertComputed(names, () => Map.groupBy(new Set(names), (other) => other.toLowerCase()));
   return (spellings.get(dateName) ?? []).every((other) => other === name);
 }
 
@@ -54,18 +52,12 @@ function parseDuration(text: string, mark: DecimalMark): MeasuredNumber | null {
  * Finds the columns that may hold durations. In a spreadsheet workbook, clear cases are converted to seconds automatically.
  * In other files, a column is converted only if the owner chooses that.
  */
-export function durationsOf(
-  layout: Layout,
-  time: TimePlan | null,
-  mark: DecimalMark,
-  isWorkbook: boolean,
-  { kinds }: ImportOptions,
-): Plan['durations'] {
-  const found = new Map<number, DurationColumn>();
+export function durationsOf(layout: Layout, time: TimePlan | null, mark: DecimalMark, isWorkbook: boolean, { kinds }: ImportOptions) {
+  const found = new Map<number, { isInSeconds: boolean; isAsked: boolean }>();
   for (const [position, name] of layout.names.entries()) {
     const chosen = kinds?.[columnId(position)] ?? kinds?.[name] ?? kinds?.[position + 1];
     if (chosen === 'text' || time?.parts.some(({ column }) => column === position)) continue;
-    const cells = sampleOf(layout, position);
+    const cells = layout.sample.map((row) => row[position] ?? '').filter((cell) => cell !== '' && !isMissingMark(cell));
     const hasDurationNotation = cells.some((cell) => notation.test(cell) || (isWorkbook && cell.endsWith(' s')));
     if (!hasDurationNotation && cells.length > 0) continue;
     const numbers = cells.flatMap((cell) => parseDuration(cell, mark) ?? []);
@@ -93,13 +85,8 @@ export function durationQuestions(plan: Plan, columns: readonly ColumnRecipe[], 
 function kindQuestion({ id, name, kind }: ColumnRecipe): Question {
   const choices = [say`yes, read them in seconds`, say`no, keep the column as text`] as const;
   const about = say`Does the column "${name}" hold durations?`;
-  return assume(
-    ['durations', name],
-    about,
-    choices,
-    [{ kinds: { [id]: 'number' } }, { kinds: { [id]: 'text' } }],
-    kind === 'number' ? 0 : 1,
-  );
+  const answers = (['number', 'text'] as const).map((each) => ({ kinds: { [id]: each } }));
+  return assume(['durations', name], about, choices, answers, kind === 'number' ? 0 : 1);
 }
 
 /** Whether a workbook's column may hold durations as days. pandas writes them that way, such as 0.0104166666666667 for 15 minutes. */
@@ -111,8 +98,4 @@ function daysQuestion({ id, name }: ColumnRecipe): Question {
   const about = say`Are the numbers in "${name}" days? Workbooks store durations in days, and this column gives no unit.`;
   const answers = ['d', ''].map((unit) => ({ units: { [id]: { unit, insteadOf: '' } } }));
   return assume(['durations', name], about, [say`yes`, say`no unit`], answers, 1);
-}
-
-function sampleOf({ sample }: Layout, position: number): string[] {
-  return sample.map((row) => row[position] ?? '').filter((cell) => cell !== '' && !isMissingMark(cell));
 }

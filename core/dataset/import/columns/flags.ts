@@ -10,16 +10,19 @@ import { STATE } from '../../fields/quality.ts';
 import { ownText } from '../formats/records.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Plan, QualityColumn, RowSource } from '../plan.ts';
+import { timeColumnsOf } from '../plan.ts';
 import type { Pass } from '../recipe.ts';
 import { eachFileRow } from '../rows/rows.ts';
 import { valueIn } from './decimal-marks.ts';
+import { sum } from './numbers.ts';
 import { answersIn, codeIn, markIn } from './quality.ts';
 import { sensorFinder, sensorNames } from './series.ts';
-import { type ColumnSummary, toNumber } from './summary.ts';
+import { type ColumnSummary } from './summary.ts';
 
 const CODES_MAX = 20;
 const FLAGS_MAX = 20;
 const TARGETS_MAX = 100;
+const asStatus = { role: 'status', isBesideValue: true, scheme: 'plain' } as const;
 
 /** Counts a series' zeros and other values in the rows with one code. `least` and `greatest` cover only the other values. */
 interface Tally extends Level {
@@ -58,37 +61,25 @@ export async function flagsOf(source: RowSource, plan: Plan, pass: Pass, options
   });
   const codesWithVerdict = new Set(pass.notes.codes.flatMap(({ column, code, verdict }) => (verdict === null ? [] : `${column} ${code}`)));
   return flags.flatMap((column, index): QualityColumn[] => {
+    const words = splitKeyWords(plan.layout.names[column] ?? '');
     const found = targets.flatMap(({ position, rests, tallies }) => {
-      const [mainTally, ...rare] = [...(tallies[index]?.values() ?? [])].toSorted((left, right) => right.others - left.others);
+      const [main, ...rare] = [...(tallies[index]?.values() ?? [])].toSorted((left, right) => right.others - left.others);
+      if (main === undefined) return [];
       // Ignore codes that name a machine state if the quantity is unknown, because it may really be 0 while the machine is off.
-      const isState = (code: string) => rests === null && [code, ...splitKeyWords(plan.layout.names[column] ?? '')].some(namesState);
-      const codes =
-        mainTally === undefined
-          ? []
-          : suspectsOf(mainTally, rare).filter((code) => !isState(code) && !codesWithVerdict.has(`${column} ${code}`));
-      return codes.length === 0 ? [] : { position, codes, usual: mainTally?.code ?? null };
+      const isState = (code: string) => rests === null && [code, ...words].some((word) => STATE.test(word));
+      const codes = suspectsOf(main, rare).filter((code) => !isState(code) && !codesWithVerdict.has(`${column} ${code}`));
+      return codes.length === 0 ? [] : { position, codes, usual: main.code };
     });
     if (found[0] === undefined) return [];
-    const mark = {
-      column,
-      role: 'status',
-      isBesideValue: true,
-      scheme: 'plain',
-      usual: found[0].usual,
-      answers: answersIn(options),
-    } as const;
     const suspects = [...new Set(found.flatMap(({ codes }) => codes))];
-    return [{ ...mark, targets: [...new Set(found.map(({ position }) => position))], suspects }];
+    const positions = [...new Set(found.map(({ position }) => position))];
+    return [{ ...asStatus, column, usual: found[0].usual, answers: answersIn(options), targets: positions, suspects }];
   });
 }
 
-const namesState = (word: string) => STATE.test(word);
-
 function count(codes: Map<string, Tally>, code: string, value: number): void {
-  if (!codes.has(code) && codes.size < 10 * CODES_MAX) {
-    const own = ownText(code);
-    codes.set(own, { code: own, zeros: 0, others: 0, least: Number.POSITIVE_INFINITY, greatest: Number.NEGATIVE_INFINITY });
-  }
+  if (!codes.has(code) && codes.size < 10 * CODES_MAX)
+    codes.set(ownText(code), { code: ownText(code), zeros: 0, others: 0, least: Infinity, greatest: -Infinity });
   const tally = codes.get(code);
   if (tally === undefined) return;
   tally[value === 0 ? 'zeros' : 'others']++;
@@ -98,11 +89,11 @@ function count(codes: Map<string, Tally>, code: string, value: number): void {
 }
 
 function possibleFlags({ layout, time, series }: Plan, { columns }: Pass): number[] {
-  const taken = new Set([...(time?.parts.map(({ column }) => column) ?? []), ...(series?.keys ?? []), series?.unit]);
+  const taken = new Set([...timeColumnsOf(time), ...(series?.keys ?? []), series?.unit]);
   const hasFewCodes = ({ numbers, words, texts, missing }: ColumnSummary, name: string) => {
     const isConstant = words.size === 1 && missing + numbers.count === 0;
     if (texts >= numbers.count) return words.size > 0 && words.size <= CODES_MAX && !isConstant;
-    const isBit = numbers.decimals === 0 && numbers.least?.digits === 0n && numbers.greatest !== null && toNumber(numbers.greatest) === 1;
+    const isBit = numbers.decimals === 0 && numbers.level?.least === 0 && numbers.level.greatest === 1;
     return isBit || markIn(name) !== null;
   };
   return [...columns.keys()]
@@ -114,14 +105,11 @@ function possibleFlags({ layout, time, series }: Plan, { columns }: Pass): numbe
 function targetsOf(plan: Plan, { columns, series }: Pass, flags: readonly number[]): Target[] {
   const { names, units } = plan.layout;
   const sensors = sensorNames(plan, [...series.keys()]);
+  const isSplit = plan.series?.values !== undefined;
   const all =
     plan.series === null
       ? columns.map((values, position) => ({ sensor: null, values, position, units: values.units, name: names[position] }))
-      : [...series].map(([sensor, each], index) => ({
-          ...each,
-          sensor,
-          name: plan.series?.values ? names[each.position] : sensors[index],
-        }));
+      : [...series].map(([sensor, each], index) => ({ ...each, sensor, name: isSplit ? names[each.position] : sensors[index] }));
   return all
     .filter(({ position, values: { zeros, numbers } }) => zeros > 0 && zeros * 2 <= numbers.count && !flags.includes(position))
     .flatMap(({ sensor, position, name = '', units: [unit] }) => {
@@ -132,11 +120,8 @@ function targetsOf(plan: Plan, { columns, series }: Pass, flags: readonly number
 }
 
 /** Returns the rare codes whose rows mostly have a 0, provided that the values with the usual code stay well away from 0. */
-function suspectsOf(mainTally: Tally, rare: readonly Tally[]): string[] {
-  const isMajority = mainTally.others > 2 && mainTally.others >= rare.reduce((sum, { others }) => sum + others, 0);
-  const staysFarFromZero =
-    mainTally.zeros === 0 && Math.max(mainTally.least, -mainTally.greatest) * 10 > mainTally.greatest - mainTally.least;
-  return isMajority && staysFarFromZero
-    ? rare.filter(({ code, zeros, others }) => code !== '' && zeros >= others).map(({ code }) => code)
-    : [];
+function suspectsOf(main: Tally, rare: readonly Tally[]): string[] {
+  const isMajority = main.others > 2 && main.others >= sum(rare.map(({ others }) => others));
+  const staysFarFromZero = main.zeros === 0 && Math.max(main.least, -main.greatest) * 10 > main.greatest - main.least;
+  return isMajority && staysFarFromZero ? rare.flatMap(({ code, zeros, others }) => (code !== '' && zeros >= others ? code : [])) : [];
 }

@@ -9,10 +9,5 @@ const indexes = new WeakMap<Names, ReadonlyMap<unknown, readonly number[]>>();
 
 /** Returns the columns that have this name, from left to right. `names` must not change afterwards. */
 export function columnsNamed(names: Names, name: string): readonly number[] {
-  let index = indexes.get(names);
-  if (index === undefined) {
-    index = Map.groupBy(names.keys(), (column) => names[column]);
-    indexes.set(names, index);
-  }
-  return index.get(name) ?? [];
+  return indexes.getOrInsertComputed(names, () => Map.groupBy(names.keys(), (column) => names[column])).get(name) ?? [];
 }

@@ -6,7 +6,9 @@
 
 import { looksLikePlaceholder } from '../../fields/placeholders.ts';
 import type { Plan } from '../plan.ts';
+import { timeColumnsOf } from '../plan.ts';
 import { valueIn } from './decimal-marks.ts';
+import { sum } from './numbers.ts';
 
 export interface TimedRow {
   readonly cells: readonly string[];
@@ -14,9 +16,7 @@ export interface TimedRow {
 }
 
 /** A row with its value in the candidate column. */
-interface LabelledRow extends TimedRow {
-  readonly label: string;
-}
+type LabelledRow = TimedRow & { readonly label: string };
 
 const TURNS_MIN = 3;
 /** The limit for the mean number of rows in a turn. Machines that send at random times average 2, and a process phase lasts longer. */
@@ -39,7 +39,7 @@ export interface Candidate {
  * @param groups the rows of each series that is known so far, in time order
  */
 export function separatesInterleavedSeries(plan: Plan, groups: readonly (readonly TimedRow[])[], { columns, kind }: Candidate): boolean {
-  const taken = new Set([...columns, ...(plan.time?.parts.map((part) => part.column) ?? [])]);
+  const taken = new Set([...columns, ...timeColumnsOf(plan.time)]);
   const measured = [...plan.layout.names.slice(0, MEASURED_MAX).keys()].filter((other) => !taken.has(other));
   const separatedGroups = groups.filter((rows) => {
     const turns = labelRows(rows, columns);
@@ -53,15 +53,8 @@ export function separatesInterleavedSeries(plan: Plan, groups: readonly (readonl
  * The first and the last turn are cut to one row each, so that only the part in which labels alternate remains.
  */
 function labelRows(rows: readonly TimedRow[], columns: readonly number[]): readonly LabelledRow[] {
-  const labelled = rows
-    .map((row) => ({
-      ...row,
-      label: columns
-        .map((column) => row.cells[column])
-        .join(' ')
-        .trim(),
-    }))
-    .filter(({ label }) => label !== '');
+  const labelOf = ({ cells }: TimedRow) => columns.map((column) => cells[column]).join(' ');
+  const labelled = rows.map((row) => ({ ...row, label: labelOf(row).trim() })).filter(({ label }) => label !== '');
   const turns = [...new Map(labelled.map((turn) => [`${turn.time} ${turn.label}`, turn])).values()];
   const second = turns.findIndex(({ label }) => label !== turns[0]?.label);
   const end = turns.findLastIndex(({ label }) => label !== turns.at(-1)?.label);
@@ -110,7 +103,7 @@ function differsByLabel(turns: readonly LabelledRow[], column: number, plan: Pla
     latest.set(label, value);
     before = label;
   }
-  const mean = (steps: readonly number[]) => steps.reduce((sum, step) => sum + step, 0) / steps.length;
+  const mean = (steps: readonly number[]) => sum(steps) / steps.length;
   // Whether the levels differ must not depend on a single outlier. An outlier causes two large steps, so ignore the two largest.
   const trimmedSteps = across.toSorted((left, right) => left - right).slice(0, -2);
   return across.length >= TURNS_MIN && (isText || mean(within) > 0) && mean(trimmedSteps) > LEVEL_RATIO * mean(within);

@@ -10,18 +10,20 @@ import { anyOf } from '../../fields/any-of.ts';
 import { keyOf } from '../../fields/keys.ts';
 import { splitAtSlash } from '../../units/quantities.ts';
 import { unitInLegend, unitInName } from '../../units/titles.ts';
-import { nameOf } from '../decisions.ts';
+import { columnId, nameOf } from '../decisions.ts';
 import { columnNamed, legendOf } from '../layout/layout.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Plan } from '../plan.ts';
 import type { ColumnRecipe, Pass } from '../recipe.ts';
 import { columnsNamed } from './header-index.ts';
+import { sum, toNumber } from './numbers.ts';
 import { exact, needsRounding } from './precision.ts';
 import { KEY_SEPARATOR, sensorNames, unitName } from './series.ts';
-import { type ColumnSummary, isConstant, toNumber } from './summary.ts';
+import { type ColumnSummary } from './summary.ts';
 import { areBareLetters } from './unit-columns.ts';
 
 const ODD_TEXTS_MAX = 3;
+const NONE: ReadonlySet<never> = new Set();
 const serialName = /serial.?(n|#|$)|seriennummer|^s\/n$|^ean.?(code.*)?$|^imei$/i;
 const identifierName = /(?:^|[^a-z])(?:id|uid|no|nr|num|number|nummer|key|code|hash|iccid|imsi)(?:$|[^a-z])|[a-z]I[dD]$/i;
 /** Placeholders for a missing number that may also be real values in a text column. */
@@ -41,58 +43,41 @@ function missingWords(columns: readonly ColumnSummary[]): ReadonlySet<string> {
   return new Set([...rare, ...besideNumbers.filter((word) => outageWords.test(keyOf(word).word))]);
 }
 
-/** Finds the columns that would be numeric except for a few texts, and returns those texts. */
-export function oddTexts(columns: readonly ColumnRecipe[]): ReadonlySet<string> {
-  return new Set(columns.flatMap(({ kind, odd }) => (kind === 'text' && odd.length <= ODD_TEXTS_MAX ? odd.map(({ text }) => text) : [])));
+/** Returns the texts of a column that would be numeric except for a few texts. */
+export function oddTexts({ kind, odd }: ColumnRecipe): string[] {
+  return kind === 'text' && odd.length <= ODD_TEXTS_MAX ? odd.map(({ text }) => text) : [];
 }
 
-/**
- * What applies to all columns of a file. `words` are the texts that mean "missing", and `readings` are the cells that the user has declared
- * to be real values. `hasNines` says whether any column uses a sentinel such as 999.
- */
-export interface FileContext {
-  readonly words: ReadonlySet<string>;
-  readonly readings: ReadonlySet<string>;
-  /** Sentinels that are assumed to be readings, because they are plausible in each of their columns. `readings` includes them. */
-  readonly plausible: ReadonlyMap<string, readonly ColumnSummary[]>;
-  readonly hasNines: boolean;
-  readonly isWorkbook: boolean;
-  /** The kinds that the user chose, by column index or sensor name. */
-  readonly kinds: ReadonlyMap<number | string, ChosenKind>;
-}
-
-type ChosenKind = 'number' | 'text' | undefined;
+export type FileContext = ReturnType<typeof fileContextOf>;
+type Decisions = LocalizedText[];
 type SettledNumbers = Omit<ColumnRecipe, 'id' | 'name' | 'position' | 'unit' | 'stated'>;
 
 /** Collects the findings and options that apply to all columns. @throws AppError `DATASET_NO_COLUMN` */
-export function fileContextOf(plan: Plan, { columns, series }: Pass, importOptions: ImportOptions): FileContext {
+export function fileContextOf(plan: Plan, { columns, series }: Pass, importOptions: ImportOptions) {
   const { layout, isWorkbook } = plan;
   const readings = new Set(importOptions.readings);
   const summaries = series.size > 0 ? [...series.values()].map(({ values }) => values) : columns;
   const sensors = sensorNames(plan, [...series.keys()]);
+  const kinds = Object.entries(importOptions.kinds ?? {});
   const hasNines = summaries.some((summary) => summary.hasNines);
-  const plausible = new Map(plausibleSentinels(summaries, hasNines).filter(([value]) => !readings.has(value)));
+  const outside = summaries.flatMap((summary) => summary.sentinelsOutside(hasNines).map((value) => ({ value, summary })));
+  const plausible = Map.groupBy(outside, ({ value }) => String(value));
+  for (const { value, summary } of outside) if (readings.has(String(value)) || !summary.isPlausible(value)) plausible.delete(String(value));
   return {
+    /** The cells that the user has declared to be real values, and the sentinels that are `plausible` in each of their columns. */
     readings: new Set([...readings, ...plausible.keys()]),
     plausible,
+    /** The texts that mean "missing". */
     words: new Set([...missingWords(summaries), ...(importOptions.missing ?? [])].filter((word) => !readings.has(word))),
     isWorkbook,
     hasNines,
-    kinds: new Map(
-      Object.entries(importOptions.kinds ?? {}).map(([name, kind]) => [sensors.includes(name) ? name : columnNamed(layout, name), kind]),
-    ),
+    /** The kinds that the user chose, by column index or sensor name. */
+    kinds: new Map(kinds.map(([name, kind]) => [sensors.includes(name) ? name : columnNamed(layout, name), kind])),
   };
 }
 
-function plausibleSentinels(summaries: readonly ColumnSummary[], hasNines: boolean): [string, ColumnSummary[]][] {
-  const outside = summaries.flatMap((summary) => summary.sentinelsOutside(hasNines).map((value) => ({ value, summary })));
-  return [...Map.groupBy(outside, ({ value }) => value)]
-    .filter(([value, some]) => some.every(({ summary }) => summary.isPlausible(value)))
-    .map(([value, some]) => [String(value), some.map(({ summary }) => summary)]);
-}
-
 /** Counts the cells of a column that are treated as missing. */
-export function missingIn(column: ColumnSummary, { kind, words, sentinels, marksKept }: SettledNumbers): number {
+export function missingIn({ summary: column, kind, words, sentinels, marksKept }: ColumnRecipe): number {
   let missing = column.missing + column.outliers;
   if (kind === 'number') missing += column.texts;
   for (const value of kind === 'number' ? sentinels : words) missing += column.cellsWith(value);
@@ -106,8 +91,8 @@ function classifyColumn(
   column: ColumnSummary,
   unit: string | null,
   context: FileContext,
-  chosenKind: ChosenKind,
-  decisions: LocalizedText[],
+  chosenKind: 'number' | 'text' | undefined,
+  decisions: Decisions,
 ): SettledNumbers {
   const { numbers, units, code, odd } = column;
   const plain = defaultRecipeFields(column);
@@ -120,19 +105,16 @@ function classifyColumn(
     return { ...plain, kind: 'text' };
   }
   const words = new Set([...column.words.keys()].filter((word) => context.words.has(word)));
-  const texts = [...words].reduce((rest, word) => rest - column.cellsWith(word), column.texts);
+  const texts = column.texts - sum([...words].map((word) => column.cellsWith(word)));
   const settled = { ...plain, words, sentinels, odd };
   if (chosenKind === 'number' && texts > 0) decisions.push(say`Text cells in the column "${name}" count as missing (cells: ${texts}).`);
   // Some cells look like measurements but are not. Outside a workbook, a constant duration such as `60min` is a label.
   // A number with a leading zero, such as `007`, is an identifier if the column has no unit.
-  const isLabel =
-    (!context.isWorkbook && [...units].some((each) => /^(s|min|h|d)$/i.test(each)) && isConstant(numbers) && numbers.count > 1) ||
-    (code !== null && unit === null);
+  const isInterval = !context.isWorkbook && [...units].some((each) => /^(s|min|h|d)$/i.test(each)) && numbers.isConstant;
+  const isLabel = (isInterval && numbers.count > 1) || (code !== null && unit === null);
   // A column without readings is still numeric if it has a unit or contains `NaN`.
-  const isMeasured =
-    numbers.count + column.outliers + words.size + sentinels.size > 0 ||
-    unit !== null ||
-    [...column.marks.keys()].some((mark) => /^nan$/i.test(mark));
+  const hasNan = column.marks.keys().some((mark) => /^nan$/i.test(mark));
+  const isMeasured = numbers.count + column.outliers + words.size + sentinels.size > 0 || unit !== null || hasNan;
   const isPartial = units.size === 1 && column.withUnit < numbers.count && chosenKind === undefined;
   if (units.size < 2 && (chosenKind === 'number' || (isMeasured && texts === 0 && !isLabel)))
     return { ...settled, kind: 'number', unitOfSome: isPartial ? ([...units][0] as string) : null };
@@ -144,20 +126,27 @@ function classifyColumn(
     const doubtfulMarks = column.texts === 0 ? [] : marks.filter((mark) => wordMarks.test(mark) && !marksKept.has(mark));
     return { ...plain, marksKept, doubtfulMarks, kind: column.words.size < 50 ? 'category' : 'text' };
   }
-  explainText(name, column, words, decisions);
-  return { ...settled, sentinels: plain.sentinels, kind: 'text' };
+  const reason = column.words.values().find(({ text }) => !words.has(text)) ?? code;
+  if (reason !== null) decisions.push(say`The column "${name}" is text because of line ${reason.line}: "${reason.text}".`);
+  else if (units.size > 1)
+    decisions.push(say`The column "${name}" is text because its numbers have different units: ${[...units].join(', ')}.`);
+  return { ...settled, sentinels: NONE, kind: 'text' };
 }
 
-function defaultRecipeFields({ numbers, sketch, isOutlier, outliers, cellsWith }: ColumnSummary): Omit<SettledNumbers, 'kind'> {
-  const none = {
-    words: new Set<string>(),
-    sentinels: new Set<number>(),
-    marksKept: new Set<string>(),
+function defaultRecipeFields(summary: ColumnSummary): Omit<SettledNumbers, 'kind'> {
+  const { numbers, sketch } = summary;
+  return {
+    summary,
+    numbers,
+    sketch,
+    times: null,
+    words: NONE,
+    sentinels: NONE,
+    marksKept: NONE,
     odd: [],
     doubtfulMarks: [],
     unitOfSome: null,
   };
-  return { ...none, numbers, sketch, isOutlier, outliers, cellsWith, times: null };
 }
 
 /**
@@ -184,13 +173,7 @@ function withUnitFromName(stated: readonly string[], name: string): readonly str
 }
 
 /** Decides the kind of each sensor, in a table with one row per sensor and time. `columns` are those of the file. */
-export function settleSeries(
-  plan: Plan,
-  { series }: Pass,
-  columns: readonly ColumnRecipe[],
-  context: FileContext,
-  decisions: LocalizedText[],
-) {
+export function settleSeries(plan: Plan, { series }: Pass, columns: readonly ColumnRecipe[], context: FileContext, decisions: Decisions) {
   const names = sensorNames(plan, [...series.keys()]);
   const unitCells = [...new Set([...series.values()].flatMap(({ units }) => [...units]))];
   return [...series].map(([key, sensor], index) => {
@@ -207,7 +190,7 @@ export function settleSeries(
     const settled = classifyColumn(name, values, stated[0] ?? null, context, chosenKind, decisions);
     const isUnitInferred = own.length > 0 ? isFromOddColumn : column.isUnitInferred === true;
     const aboutUnit = { unit: null, stated, isUnitInferred, hasChangingUnit: units.size > 1 };
-    return { key, sensor, recipe: { ...settled, ...shared, ...aboutUnit, id: name, name, position } };
+    return { ...settled, ...shared, ...aboutUnit, id: name, name, position };
   });
 }
 
@@ -218,20 +201,14 @@ function unitsOfSensor({ name, stated }: ColumnRecipe, key: string): readonly st
 }
 
 /** Builds the recipe for one column of the file: its kind, its missing values and its stated units. */
-export function buildColumnRecipe(
-  plan: Plan,
-  pass: Pass,
-  column: ColumnSummary,
-  position: number,
-  context: FileContext,
-  decisions: LocalizedText[],
-): ColumnRecipe {
+export function buildColumnRecipe(plan: Plan, pass: Pass, position: number, context: FileContext, decisions: Decisions): ColumnRecipe {
+  const column = pass.columns[position] as ColumnSummary;
   const chosenKind = context.kinds.get(position);
   const { layout, time } = plan;
   const name = nameOf(layout, position);
   const part = time?.parts.find((candidate) => candidate.column === position)?.part;
   const dates = pass.dates.get(position) ?? null;
-  const id = columnsNamed(layout.names, name).length === 1 ? name : `(column ${position + 1})`;
+  const id = columnsNamed(layout.names, name).length === 1 ? name : columnId(position);
   const base = { ...defaultRecipeFields(column), id, name, position, stated: [] };
   if (part !== undefined)
     return { ...base, unit: part === 'seconds since the start' ? (layout.units[position] ?? 's') : null, kind: 'time', times: pass.times };
@@ -248,16 +225,4 @@ export function buildColumnRecipe(
   const settled = classifyColumn(name, column, unit, context, chosenKind, plan.series === null ? decisions : []);
   if (isDuration && settled.kind === 'number') decisions.push(say`The durations in the column "${name}" are read in seconds.`);
   return { ...base, ...settled, unit: null, stated, isUnitInferred: splitAtSlash(name) !== null };
-}
-
-function explainText(
-  name: string,
-  { code, units, words: found }: ColumnSummary,
-  words: ReadonlySet<string>,
-  decisions: LocalizedText[],
-): void {
-  const reason = [...found.values()].find(({ text }) => !words.has(text)) ?? code;
-  if (reason !== null) decisions.push(say`The column "${name}" is text because of line ${reason.line}: "${reason.text}".`);
-  else if (units.size > 1)
-    decisions.push(say`The column "${name}" is text because its numbers have different units: ${[...units].join(', ')}.`);
 }

@@ -8,6 +8,7 @@ import { CleanBlock } from '../formats/clean-block.ts';
 import { ownText } from '../formats/records.ts';
 import { SAMPLE_ROWS } from '../layout/layout.ts';
 import type { Plan } from '../plan.ts';
+import { timeColumnsOf } from '../plan.ts';
 import type { TimeSummary } from '../time/summary.ts';
 import { type Moment, secondsOf } from '../time/times.ts';
 import type { TimedRow } from './interleaving.ts';
@@ -52,8 +53,7 @@ export class LabelSurvey {
 
   constructor(plan: Plan) {
     const { layout, time, labels } = plan;
-    const times = new Set(time?.parts.map(({ column }) => column));
-    const others = [...layout.names.keys()].filter((column) => !times.has(column) && mayLabel(layout, column));
+    const others = [...layout.names.keys()].filter((column) => !timeColumnsOf(time).includes(column) && mayLabel(layout, column));
     const columns = time === null ? [] : [...new Set([...labels.map(({ column }) => column), ...others])];
     this.#plan = plan;
     this.#watched = columns.slice(0, WATCHED_MAX).map((column) => ({
@@ -134,9 +134,7 @@ export class LabelSurvey {
   }
 }
 
-/**
- * Finds the time ranges in which a label overlaps earlier ones. Returns the start and the middle of the first and of the last such range.
- */
+/** Returns the start and the middle of the first and of the last time range in which a label overlaps earlier ones. */
 function overlapWindowStarts(spans: ReadonlyMap<string, Span>): number[] {
   const shared: (readonly [start: number, middle: number])[] = [];
   let end = Number.NEGATIVE_INFINITY;

@@ -12,11 +12,13 @@ import { isUnit } from '../../units/spelling.ts';
 import { SAMPLE_ROWS } from '../layout/layout.ts';
 import type { LabelColumn, Layout, Plan } from '../plan.ts';
 import { TimeReader } from '../time/reader.ts';
+import { secondsOf } from '../time/times.ts';
 import { classOf } from './cell-class.ts';
 import { type Candidate, hasRegularInterval, separatesInterleavedSeries, type TimedRow } from './interleaving.ts';
+import { sum } from './numbers.ts';
 import { markIn } from './quality.ts';
-import { isValueName } from './series.ts';
-import { type ColumnSummary, isConstant } from './summary.ts';
+import { isValueName, labelIn } from './series.ts';
+import { type ColumnSummary } from './summary.ts';
 
 type Cells = readonly string[];
 
@@ -99,36 +101,33 @@ export function labelsOf(layout: Layout, columns: readonly number[], laterRows: 
 export function faintOf(layout: Layout, columns: readonly number[], labels: readonly LabelColumn[], laterRows: readonly Cells[]): number[] {
   const rows = [...layout.sample.slice(0, SAMPLE_ROWS), ...laterRows];
   const taken = new Set(labels.map(({ column }) => column));
-  const faint: number[] = [];
-  for (const column of columns) {
-    if (faint.length >= FAINT_MAX || taken.has(column) || !mayLabel(layout, column)) continue;
-    const values = labelValues(rows, column);
-    if (values.length > 0 && values.length <= Math.max(1, rows.length / 3)) faint.push(column);
-  }
-  return faint;
+  const isFaint = (column: number) => {
+    const { length } = !taken.has(column) && mayLabel(layout, column) ? labelValues(rows, column) : [];
+    return length > 0 && length <= Math.max(1, rows.length / 3);
+  };
+  return [...columns.values().filter(isFaint).take(FAINT_MAX)];
 }
 
-interface Keys {
-  readonly keys: readonly number[];
-  /** The keys that the owner is asked about. */
-  readonly doubtful: readonly number[];
-}
-
-/** Returns the further keys that distinguish more series than the `known` keys do, in any of these samples of rows. */
-export function keysAmong(plan: Plan, known: readonly number[], samples: readonly (readonly Cells[])[]): Keys {
-  let found: Keys = { keys: [], doubtful: [] };
+/**
+ * Returns the further `keys` that distinguish more series than the `known` keys do, in any of these samples of rows.
+ * The owner is asked about the `doubtful` ones.
+ */
+export function keysAmong(plan: Plan, known: readonly number[], samples: readonly (readonly Cells[])[]) {
+  const keys: number[] = [];
+  const doubtful: number[] = [];
   for (const sampleRows of samples) {
-    const more = keysIn(plan, [...known, ...found.keys], sampleRows);
-    found = { keys: [...found.keys, ...more.keys], doubtful: [...found.doubtful, ...more.doubtful] };
+    const more = keysIn(plan, [...known, ...keys], sampleRows);
+    keys.push(...more.keys);
+    doubtful.push(...more.doubtful);
   }
-  return found;
+  return { keys, doubtful };
 }
 
 /**
  * Finds further keys in one sample of rows. A candidate becomes a key if its name is clear, if it tells rows with equal times apart, or if
  * its values alternate as the names of machines do.
  */
-function keysIn(plan: Plan, known: readonly number[], sampleRows: readonly Cells[]): Keys {
+function keysIn(plan: Plan, known: readonly number[], sampleRows: readonly Cells[]) {
   const labels = plan.labels.filter(({ column }) => !known.includes(column));
   const faint = plan.faint.filter((column) => !known.includes(column));
   const rows = labels.length + faint.length === 0 ? [] : timedRows(plan, sampleRows);
@@ -153,11 +152,11 @@ function keysIn(plan: Plan, known: readonly number[], sampleRows: readonly Cells
     // Rule out a measurement, which also differs between rows with the same time.
     // Unlike machine numbers, its values do not each occur at nearly every time.
     if (strength === 'unnamed' && !label.isText && series * countDistinctTimes([]) > 1.25 * rows.length) continue;
-    const changes = changesIn(groups);
+    const changes = sum(groups.map((values) => values.filter((value, row) => row > 0 && value !== values[row - 1]).length));
+    const alternates = () => valuesAlternate(label, groups, changes, minorityRows) && !isOfOneMachine(column);
     const isSure = strength === 'sure' || (mayCount && (sharesTimes || (changes > series && changes * 1.5 >= minorityRows)));
     if (isSure && (recurs || sharesTimes || series <= FEW_SERIES)) sure.push(column);
-    else if (!recurs || minorityRows < 2 || !(sharesTimes || (valuesAlternate(label, groups, minorityRows) && !isOfOneMachine(column))))
-      continue;
+    else if (!recurs || minorityRows < 2 || !(sharesTimes || alternates())) continue;
     else if (!sharesTimes || strength === 'unnamed') doubtful.push(column);
     keys.push(column);
   }
@@ -209,20 +208,15 @@ function timedRows({ time, mark }: Plan, sampleRows: readonly Cells[]): readonly
   if (time === null) return [];
   const reader = new TimeReader(time, mark);
   return [...new Map(sampleRows.map((cells) => [cells.join('\n'), cells])).values()]
-    .flatMap((cells) => (reader.read(cells) === 'time' ? [{ cells, time: reader.seconds + reader.nanos / 1e9 }] : []))
+    .flatMap((cells) => (reader.read(cells) === 'time' ? [{ cells, time: secondsOf(reader) }] : []))
     .toSorted((left, right) => left.time - right.time);
-}
-
-function changesIn(groups: readonly Cells[]): number {
-  return sum(groups.map((values) => values.filter((value, row) => row > 0 && value !== values[row - 1]).length));
 }
 
 /**
  * Whether a column's values alternate, as those of machines with staggered timestamps do. A state would last longer.
  * Each group has the values for one series, in time order.
  */
-function valuesAlternate({ isText, strength }: LabelColumn, groups: readonly Cells[], minorityRows: number): boolean {
-  const changes = changesIn(groups);
+function valuesAlternate({ isText, strength }: LabelColumn, groups: readonly Cells[], changes: number, minorityRows: number): boolean {
   if (isText && strength === 'possible') return changes >= 3 && changes * 2 >= minorityRows;
   const values = new Set(groups.flat());
   const isNumbered = new Set([...values].map((value) => value.replace(/\d+|(?<=[ _-])[A-Z]$/g, '#'))).size === 1;
@@ -235,23 +229,17 @@ function valuesAlternate({ isText, strength }: LabelColumn, groups: readonly Cel
   return isNumbered && isCyclic && changes >= 5 && !values.has('0') && (isText || strength !== 'unnamed');
 }
 
-function keyIn({ cells }: TimedRow, columns: readonly number[]): string {
-  return columns.map((column) => cells[column]?.trim()).join('\n');
-}
+const keyIn = ({ cells }: TimedRow, keys: readonly number[]) => labelIn(cells, { keys });
 
 function highestFrequency(values: Cells): number {
   return Math.max(...[...Map.groupBy(values, String).values()].map(({ length }) => length));
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, number) => total + number, 0);
 }
 
 /** Finds columns such as `plant_id` that have one value in the whole file. Each machine would get a copy of them. */
 export function constantIds({ series, layout }: Plan, columns: readonly ColumnSummary[]): readonly number[] {
   return (series?.values ?? []).filter((column) => {
     const { numbers, words } = columns[column] as ColumnSummary;
-    const isOneValue = numbers.count === 0 ? words.size === 1 : words.size === 0 && isConstant(numbers);
+    const isOneValue = numbers.count === 0 ? words.size === 1 : words.size === 0 && numbers.isConstant;
     return isOneValue && column !== series?.value && /^(id|other-id|bare-id|quantity)$/.test(keyOf(layout.names[column] ?? '').label ?? '');
   });
 }

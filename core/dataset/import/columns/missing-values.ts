@@ -1,10 +1,12 @@
 /** Reports the words and the marks such as -999 that count as missing in an imported file, and asks about the doubtful ones. */
+
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { sentinelQuestion } from '../decisions.ts';
 import type { ImportOptions } from '../options.ts';
 import { ask, assume, type Question } from '../plan.ts';
 import type { ColumnRecipe } from '../recipe.ts';
 import { type FileContext, oddTexts } from './kinds.ts';
+import { sum } from './numbers.ts';
 import { outlierOptionOf } from './outliers.ts';
 import { aboutColumns } from './renaming.ts';
 
@@ -36,26 +38,24 @@ export function describeMissing(
     const outliers = Object.fromEntries(columns.map(({ id }) => [id, 'missing'] as const));
     questions.push(sentinelQuestion(value, { outliers }));
   }
-  for (const [value, summaries] of plausible) {
+  for (const [value, found] of plausible) {
     const about = say`Is ${value} a reading? It is close to the other values in its column, but often stands for a missing value.`;
-    const columns = recipes.filter(({ numbers }) => summaries.some((summary) => summary.numbers === numbers));
+    const columns = recipes.filter((recipe) => found.some(({ summary }) => summary === recipe.summary));
     questions.push(aboutColumns(ask(['plausible-sentinel', value], about, missingOrReading, answersFor(value), 1), columns));
   }
-  for (const word of oddTexts(recipes)) {
+  for (const word of new Set(recipes.flatMap(oddTexts))) {
     if (words.has(word) || readings.has(word)) continue;
-    const columns = recipes.filter((recipe) => oddTexts([recipe]).has(word));
+    const columns = recipes.filter((recipe) => oddTexts(recipe).includes(word));
     questions.push(aboutColumns(ask(['missing-number', word], aboutWord(word), missingOrText, answersFor(word), 1), columns));
   }
 }
 
 /** Returns each word or number of a field, with its columns and its number of cells. */
 function tally(recipes: readonly ColumnRecipe[], field: 'words' | 'doubtfulMarks' | 'sentinels') {
-  const all = recipes.flatMap((column) =>
-    [...column[field]].map((value) => ({ value: String(value), cells: column.cellsWith(value), column })),
-  );
-  return [...Map.groupBy(all, ({ value }) => value)].map(([value, some]) => ({
+  const all = recipes.flatMap((column) => [...column[field]].map((value) => ({ value, column })));
+  return [...Map.groupBy(all, ({ value }) => String(value))].map(([value, some]) => ({
     value,
-    cells: some.reduce((sum, { cells }) => sum + cells, 0),
+    cells: sum(some.map((each) => each.column.summary.cellsWith(each.value))),
     columns: some.map(({ column }) => column),
   }));
 }

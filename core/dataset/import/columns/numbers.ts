@@ -2,7 +2,9 @@
  * Parses the numbers in an imported file, including thousands separators, currency signs and units, and collects statistics for a column.
  * Values and sums are exact decimals. In this file, a value's "size" is its absolute value.
  */
-import { compareDecimals, type Decimal, type DecimalMark, formatDecimal, parseDecimal } from '../../decimal.ts';
+import { compareDecimals, DECIMAL_ZERO, type Decimal, type DecimalMark, parseDecimal } from '../../decimal.ts';
+import { type Level } from '../../fields/placeholders.ts';
+import { decimalText } from '../../table/facts.ts';
 import { powerOfTen } from '../../table/integers.ts';
 import { isUnit } from '../../units/spelling.ts';
 
@@ -105,9 +107,8 @@ export interface Band {
   count: number;
 }
 
-export function countIn(bands: readonly Band[]): number {
-  return bands.reduce((sum, { count }) => sum + count, 0);
-}
+export const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
+export const countIn = (bands: readonly Band[]): number => sum(bands.map(({ count }) => count));
 
 /** Tracks the count, the minimum, the maximum and the exact sum of a column's numbers. */
 export class NumberSummary {
@@ -125,50 +126,35 @@ export class NumberSummary {
   #finestPlace = Number.POSITIVE_INFINITY;
   /** By the sign and the exponent of a 32-bit float. */
   readonly #bands = new Array<Band | undefined>(512);
-  #least = Number.POSITIVE_INFINITY;
-  #greatest = Number.NEGATIVE_INFINITY;
-  /** The minimum and the maximum of the values passed to {@link add}. Each is stored as its digits and its number of decimal places. */
-  readonly #ends = [0, 0, 0, 0];
+  /** The extremes of the values passed to {@link add}. They change in place, because a counter has a new maximum in each row. */
+  readonly #least = { value: Number.POSITIVE_INFINITY, digits: 0, decimals: 0 };
+  readonly #greatest = { value: Number.NEGATIVE_INFINITY, digits: 0, decimals: 0 };
   /** The minimum and maximum passed to {@link addDecimal}. */
   #leastLong: Decimal | null = null;
   #greatestLong: Decimal | null = null;
   /**
    * The sums of the `digits` passed to {@link add}, with one sum for each number of decimal places.
-   * A JavaScript number loses precision at 2^53. So before a sum gets that large, `add` moves it to the bigint in `#totals`.
+   * A JavaScript number loses precision at 2^53. So before a sum gets that large, `add` moves it to `#sumLong`.
    */
-  readonly #parts: number[] = [];
-  readonly #totals: bigint[] = [];
-  #sumLong: Decimal = { digits: 0n, exponent: 0 };
+  readonly #parts = new Array<number>(DIGITS_MAX + 1).fill(0);
+  #sumLong = DECIMAL_ZERO;
 
   /** `value` must be digits / 10^decimals. */
   add(digits: number, decimals: number, value: number): void {
     this.count++;
-    while (this.#parts.length <= decimals) {
-      this.#parts.push(0);
-      this.#totals.push(0n);
-    }
     const part = (this.#parts[decimals] as number) + digits;
-    if (part > 2 ** 52 || part < -(2 ** 52)) {
-      this.#totals[decimals] = (this.#totals[decimals] as bigint) + BigInt(part);
-      this.#parts[decimals] = 0;
-    } else this.#parts[decimals] = part;
-    if (value < this.#least) {
-      this.#least = value;
-      this.#ends[0] = digits;
-      this.#ends[1] = decimals;
-    }
-    if (value > this.#greatest) {
-      this.#greatest = value;
-      this.#ends[2] = digits;
-      this.#ends[3] = decimals;
-    }
+    const isFull = Math.abs(part) > 2 ** 52;
+    if (isFull) this.#sumLong = sumOf(this.#sumLong, decimalFrom(part, decimals));
+    this.#parts[decimals] = isFull ? 0 : part;
+    if (value < this.#least.value) moveEnd(this.#least, value, digits, decimals);
+    if (value > this.#greatest.value) moveEnd(this.#greatest, value, digits, decimals);
     this.#addToBand(value, 1);
     if (digits === 0) return;
     const size = Math.abs(value);
     // Update `smallest` and `finest` only if this value is nearer to 0, or has a digit to the right of the last digit of `finest`.
     const finerPlaces = this.#finestPlace + decimals;
     if (size < this.#smallestSize || (finerPlaces > 0 && digits % 10 ** finerPlaces !== 0))
-      this.#noteExample({ digits: BigInt(digits), exponent: -decimals }, size);
+      this.#noteExample(decimalFrom(digits, decimals), size);
   }
 
   #addToBand(value: number, count: number): void {
@@ -206,33 +192,50 @@ export class NumberSummary {
   /** Adds `value` to the summary. `times` is the number of cells that hold this value. */
   addDecimal(value: Decimal, times = 1): void {
     this.count += times;
-    const number = Number(`${value.digits}e${value.exponent}`);
+    const number = toNumber(value);
     this.#addToBand(number, times);
     if (value.digits !== 0n) this.#noteExample(value, Math.abs(number));
-    if (this.#leastLong === null || compareDecimals(value, this.#leastLong) < 0) this.#leastLong = value;
-    if (this.#greatestLong === null || compareDecimals(value, this.#greatestLong) > 0) this.#greatestLong = value;
+    this.#leastLong = extreme(this.#leastLong, value, -1);
+    this.#greatestLong = extreme(this.#greatestLong, value, 1);
     this.#sumLong = sumOf(this.#sumLong, { ...value, digits: value.digits * BigInt(times) });
   }
 
   get least(): Decimal | null {
-    return extreme(this.#least === Number.POSITIVE_INFINITY ? null : this.#end(0), this.#leastLong, -1);
+    return extreme(decimalAt(this.#least), this.#leastLong, -1);
   }
 
   get greatest(): Decimal | null {
-    return extreme(this.#greatest === Number.NEGATIVE_INFINITY ? null : this.#end(2), this.#greatestLong, 1);
+    return extreme(decimalAt(this.#greatest), this.#greatestLong, 1);
+  }
+
+  /** The approximate range of the values. */
+  get level(): Level | null {
+    const { least, greatest } = this;
+    return least && greatest && { least: toNumber(least), greatest: toNumber(greatest) };
+  }
+
+  /** Whether all numbers are the same. */
+  get isConstant(): boolean {
+    const { least, greatest } = this;
+    return least !== null && greatest !== null && compareDecimals(least, greatest) === 0;
   }
 
   get sum(): Decimal {
-    return this.#parts.reduce(
-      (sum, part, decimals) => sumOf(sum, { digits: (this.#totals[decimals] as bigint) + BigInt(part), exponent: -decimals }),
-      this.#sumLong,
-    );
-  }
-
-  #end(at: 0 | 2): Decimal {
-    return { digits: BigInt(this.#ends[at] as number), exponent: -(this.#ends[at + 1] as number) };
+    return this.#parts.reduce((total, part, decimals) => (part === 0 ? total : sumOf(total, decimalFrom(part, decimals))), this.#sumLong);
   }
 }
+
+type End = Record<'value' | 'digits' | 'decimals', number>;
+
+function moveEnd(end: End, value: number, digits: number, decimals: number): void {
+  end.value = value;
+  end.digits = digits;
+  end.decimals = decimals;
+}
+
+const decimalAt = ({ value, digits, decimals }: End) => (Number.isFinite(value) ? decimalFrom(digits, decimals) : null);
+export const decimalFrom = (digits: number, decimals: number): Decimal => ({ digits: BigInt(digits), exponent: -decimals });
+export const toNumber = ({ digits, exponent }: Decimal): number => Number(`${digits}e${exponent}`);
 
 function extreme(left: Decimal | null, right: Decimal | null, sign: number): Decimal | null {
   if (left === null || right === null) return left ?? right;
@@ -246,12 +249,7 @@ function sumOf(left: Decimal, right: Decimal): Decimal {
 }
 
 /** Formats a decimal without scientific notation. */
-export function plainDecimal(value: Decimal): string {
-  const text = formatDecimal(value);
-  if (!text.includes('e')) return text;
-  const digits = String(value.digits < 0n ? -value.digits : value.digits);
-  const places = Math.max(0, -value.exponent);
-  const whole = digits.padStart(places + 1, '0') + '0'.repeat(Math.max(0, value.exponent));
-  const split = whole.length - places;
-  return `${value.digits < 0n ? '-' : ''}${whole.slice(0, split)}${places === 0 ? '' : `.${whole.slice(split).replace(/0+$/, '')}`}`;
+export function plainDecimal({ digits, exponent }: Decimal): string {
+  const text = decimalText(digits, -exponent);
+  return exponent < 0 ? text.replace(/\.?0+$/, '') : text;
 }

@@ -33,33 +33,31 @@ export async function withoutOutliers(
 ): Promise<Reading> {
   const readings = new Set(options.readings?.map(Number));
   const tests = new Map<string, NumberTest>();
-  const examples = new Map<string, number>();
+  const examples = new Map<string, Suspects['example']>();
   const questions: Question[] = [];
   const open = new Set<string>();
   let reading = given;
   for (const find of [suspectsBySign, suspectsByDistance]) {
     let isChanged = false;
     for (const column of measuredColumnsOf(reading)) {
-      const { id, sentinels, isOutlier } = column;
+      const { id, sentinels, summary } = column;
       const option = outlierOptionOf(column, options);
       const suspects = option === 'reading' || open.has(id) ? null : find(column, readings);
       if (suspects === null) continue;
       if (option === undefined) questions.push(questionAbout(suspects, id));
-      if (option === undefined && !suspects.isMissing) {
-        open.add(id);
-        continue;
+      if (option === undefined && !suspects.isMissing) open.add(id);
+      else {
+        const isNew = (value: number) => suspects.test(value) && !readings.has(value) && !sentinels.has(value);
+        tests.set(id, (value) => isNew(value) || summary.isOutlier?.(value) === true);
+        examples.set(id, suspects.example);
+        isChanged = true;
       }
-      tests.set(id, (value) => (suspects.test(value) && !readings.has(value) && !sentinels.has(value)) || isOutlier?.(value) === true);
-      examples.set(id, suspects.example);
-      isChanged = true;
     }
     if (isChanged) reading = await readWithout(tests);
   }
-  const decisions = choosableOf(reading.recipe).flatMap(({ id, name, outliers }) => {
+  const decisions = choosableOf(reading.recipe).flatMap(({ id, name, summary }) => {
     const example = examples.get(id);
-    return example === undefined
-      ? []
-      : say`Values such as ${exact(decimalOfReading(example))} count as missing in "${name}" (cells: ${outliers}).`;
+    return example === undefined ? [] : say`Values such as ${example} count as missing in "${name}" (cells: ${summary.outliers}).`;
   });
   return { ...reading, decisions: [...reading.decisions, ...decisions], questions: [...reading.questions, ...questions] };
 }
@@ -97,7 +95,7 @@ function suspectsByDistance({ name, numbers }: ColumnRecipe, readings: ReadonlyS
   const shown = exact(decimalOfReading(example));
   return {
     test: (value) => Math.abs(value) > limit,
-    example,
+    example: shown,
     topic: [isCoarse ? 'rounding-outlier' : 'outlier', name, shown.decimal, String(cells)],
     about: isCoarse
       ? say`Is ${shown} in "${name}" a reading? It is far from the other values (cells like it: ${cells}), and keeping it rounds them.`

@@ -35,7 +35,7 @@ const UNIT_BYTES_MAX = 100;
 const NUMBER_END = powerOfTen(20);
 
 /** Returns the minimum and maximum of a column, or null for a text column. */
-export function valueRangeOf({ kind, numbers, times }: ColumnRecipe): readonly [Decimal, Decimal] | null {
+function valueRangeOf({ kind, numbers, times }: ColumnRecipe): readonly [Decimal, Decimal] | null {
   if (times?.earliest && times.latest) return [decimalOf(times.earliest), decimalOf(times.latest)];
   return kind === 'number' && numbers.least !== null && numbers.greatest !== null ? [numbers.least, numbers.greatest] : null;
 }
@@ -99,10 +99,9 @@ export function timeStorage({ earliest, latest, decimals: needed, gap: whole }: 
   if (earliest === null || latest === null) return { kind: 'text', decimals: 0 } as const;
   // If the times have fractions of a second, the real gap can be up to one second longer than its whole seconds.
   const gap = whole + (needed > 0 ? 1 : 0);
-  if (gap > SPREAD_MAX) {
-    const [first, last] = [earliest, latest].map(({ seconds }) => decimalOf({ seconds, nanos: 0 })) as [Decimal, Decimal];
-    return { kind: 'number', decimals: fittingDecimals(first, last, 0) ?? DECIMALS_LEAST } as const;
-  }
+  const inSeconds = ({ seconds }: Moment) => decimalOf({ seconds, nanos: 0 });
+  if (gap > SPREAD_MAX)
+    return { kind: 'number', decimals: fittingDecimals(inSeconds(earliest), inSeconds(latest), 0) ?? DECIMALS_LEAST } as const;
   let decimals = needed;
   while (decimals > 0 && gap * 10 ** decimals > SPREAD_MAX) decimals--;
   return { kind: 'time', decimals } as const;
@@ -123,16 +122,13 @@ export function needsCoarseRounding(numbers: NumberSummary): boolean {
   const { least, greatest, smallest, finest, decimals: needed } = numbers;
   if (least === null || greatest === null || smallest === null || finest === null || !needsRounding(numbers)) return false;
   const decimals = fittingDecimals(least, greatest, needed);
+  const digitsOf = ({ digits }: Decimal) => String(digits).replaceAll(/^-|0+$/g, '').length;
   if (decimals === null || (needed <= STEP_DECIMALS_MAX && digitsOf(finest) < FLOAT_DIGITS)) return true;
   const readings = numbers.bands.filter(({ far }) => Math.abs(far) > NOISE_MAX);
   const harmed = readings.filter(({ far }) => Math.abs(far) < FINE_STEPS_MIN / 10 ** decimals);
   // While a machine is idle, a computed value is noise near 0, and that may be most of the time.
   const mayBeNoise = decimals >= STEP_DECIMALS_MAX && digitsOf(smallest) >= FLOAT32_DIGITS;
   return countIn(harmed) > countIn(readings) * (mayBeNoise ? 0.9 : 0.1);
-}
-
-function digitsOf({ digits }: Decimal): number {
-  return String(digits).replaceAll(/^-|0+$/g, '').length;
 }
 
 /** States what storing a column changes, with an example from the file. */
@@ -144,12 +140,9 @@ export function lossOf(column: ColumnRecipe): Loss | null {
   if (column.kind !== 'number' || least === null || greatest === null || smallest === null || finest === null) return null;
   const from = exact(withoutFloatNoise(least));
   const to = exact(withoutFloatNoise(greatest));
+  const loss = (kind: string, about: Sentence): Loss => ({ ...about, topic: [kind, name], needsAnswer: needsCoarseRounding(numbers) });
   if (decimals === null)
-    return {
-      topic: ['too-large', name],
-      needsAnswer: true,
-      ...say`The column "${name}" is stored as text, because its numbers are too large: from ${from} to ${to}.`,
-    };
+    return loss('too-large', say`The column "${name}" is stored as text, because its numbers are too large: from ${from} to ${to}.`);
   // Choose an example of the rounding. Prefer the value nearest to 0, which loses the most in proportion.
   // Otherwise take `finest`, the value with the most decimal places, which changes if any value does.
   const value = rounded(smallest, decimals) === null ? finest : smallest;
@@ -157,19 +150,10 @@ export function lossOf(column: ColumnRecipe): Loss | null {
   if (stored === null) return null;
   // The example keeps all its digits if only the last ones change.
   const example = exact(compareDecimals(withoutFloatNoise(value), stored) === 0 ? value : withoutFloatNoise(value));
-  const needsAnswer = needsCoarseRounding(numbers);
-  if (decimals > STEP_DECIMALS_MAX)
-    return {
-      topic: ['rounded-to-places', name],
-      needsAnswer,
-      ...say`The column "${name}" is rounded to ${decimals} decimal places: ${example} becomes ${exact(stored)}. More places do not fit its range from ${from} to ${to}.`,
-    };
   const step = { decimal: decimalText(1n, decimals) };
-  return {
-    topic: ['rounded-to-steps', name],
-    needsAnswer,
-    ...say`The column "${name}" is rounded to the nearest ${step}: ${example} becomes ${exact(stored)}. More digits do not fit its range from ${from} to ${to}.`,
-  };
+  const toPlaces = say`The column "${name}" is rounded to ${decimals} decimal places: ${example} becomes ${exact(stored)}. More places do not fit its range from ${from} to ${to}.`;
+  const toSteps = say`The column "${name}" is rounded to the nearest ${step}: ${example} becomes ${exact(stored)}. More digits do not fit its range from ${from} to ${to}.`;
+  return decimals > STEP_DECIMALS_MAX ? loss('rounded-to-places', toPlaces) : loss('rounded-to-steps', toSteps);
 }
 
 /** Drops the decimal places after the 15th digit. They are the noise of floating point, which writes 0.3 as 0.30000000000000004. */
@@ -184,13 +168,10 @@ export function timeLoss(name: string, { finest }: TimeSummary, decimals: number
   if (finest === null || stored === null) return null;
   const nanos = stored.digits * powerOfTen(NANO_DECIMALS - decimals);
   const rest = ((nanos % 10n ** 9n) + 10n ** 9n) % 10n ** 9n;
-  const [before, after] = [finest, { seconds: Number((nanos - rest) / 10n ** 9n), nanos: Number(rest) }].map((time) => isoTime(time, 0));
+  const after = isoTime({ seconds: Number((nanos - rest) / 10n ** 9n), nanos: Number(rest) }, 0);
   const step = { decimal: decimalText(1n, decimals) };
-  return {
-    topic: ['rounded-times', name],
-    needsAnswer: decimals < MILLISECOND_DECIMALS,
-    ...say`The times in "${name}" are rounded to the nearest ${step} s, because some lie far apart: ${before as string} becomes ${after as string}. Different times can become equal.`,
-  };
+  const about = say`The times in "${name}" are rounded to the nearest ${step} s, because some lie far apart: ${isoTime(finest, 0)} becomes ${after}. Different times can become equal.`;
+  return { ...about, topic: ['rounded-times', name], needsAnswer: decimals < MILLISECOND_DECIMALS };
 }
 
 /** Returns the rounded value, or null if rounding does not change it. */

@@ -4,7 +4,7 @@
  * different systems, so we also detect each mark's *scheme*, such as OPC Classic or OPC UA. `verdictOf` then interprets a code.
  */
 
-import { keyOf, type QualityRole, splitKeyWords } from '../../fields/keys.ts';
+import { type Key, keyOf, type QualityRole, splitKeyWords } from '../../fields/keys.ts';
 import {
   ALARM,
   CLASSIC_BAD,
@@ -21,11 +21,14 @@ import { titleWithoutUnit } from '../../units/titles.ts';
 import { columnNamed } from '../layout/layout.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Layout, Plan, QualityColumn } from '../plan.ts';
+import { timeColumnsOf } from '../plan.ts';
 import { classOf, isMissingMark } from './cell-class.ts';
+import { sum } from './numbers.ts';
 import { isValueName } from './series.ts';
 
 /** How often each code occurs in a column. */
 export type CodeCounts = ReadonlyMap<string, number>;
+export type CodesByColumn = ReadonlyMap<number, CodeCounts>;
 type Table = Pick<Plan, 'layout' | 'time'>;
 /** A possible quality column. `isBesideValue` means that it describes particular values, and not the row as a whole. */
 type Mark = Pick<QualityColumn, 'column' | 'role' | 'targets' | 'isBesideValue'> & {
@@ -43,6 +46,7 @@ const NEM12_FLAG = /^([AEFNSV]\d*)?$/;
 /** A column such as `air quality` holds a measured result, and is not a mark. */
 const MEASURED_QUALITY =
   /air|luft|water|wasser|oil|gas|power|signal|link|wifi|part|teil|produ[ck]t|batch|weld|surface|print|material|sleep|road/;
+const OPC_TITLE = /(opcquality|qualitydetail)$/;
 const CODE_LENGTH_MAX = 100;
 const WINCC_GOOD = 128;
 /** The quality codes of the Wonderware historian. The code 133 only marks the first value of a query, so it is good. */
@@ -52,10 +56,8 @@ const industrialEdgeCodes: Readonly<Record<number, Verdict>> = { 0: 'bad', 1: 'b
 const FRACTION = /^[-+−]? ?\d*[.,](?:\d*[1-9]\d*|\d+e[-+]?\d+) ?%?$/i;
 /** Column names from process historians, in addition to those that `keyOf` knows. */
 const historianRoles: readonly (readonly [QualityRole, RegExp])[] = [
-  [
-    'quality',
-    /^(dataintegrity|quality(detail|name)|qstatus|qlevel|qcode|qa(qc)?(flags?|code)?|g(ü|ue)te|(daten)?qualit(ä|ae|a)t(scode|skennung)?)$/,
-  ],
+  ['quality', /^(dataintegrity|quality(detail|name)|qstatus|qlevel|qcode|qa(qc)?(flags?|code)?)$/],
+  ['quality', /^(g(ü|ue)te|(daten)?qualit(ä|ae|a)t(scode|skennung)?)$/],
   ['status', /^((data|value)?flag|(mess)?wertstatus)$/],
   ['valid', /^g(ü|ue)ltigkeit$/],
   ['invalid', /^((is)?questionable|ung(ü|ue)ltig)$/],
@@ -88,24 +90,19 @@ export function markIn(name: string): { readonly role: QualityRole; readonly wor
  * @param values the columns that may hold values @param seen the codes in the whole file, by column. Without them, the sample decides.
  * @throws AppError `DATASET_NO_COLUMN`
  */
-export function qualitiesOf(
-  table: Table,
-  values: readonly number[],
-  options: ImportOptions,
-  seen?: ReadonlyMap<number, CodeCounts>,
-): QualityColumn[] {
+export function qualitiesOf(table: Table, values: readonly number[], options: ImportOptions, seen?: CodesByColumn): QualityColumn[] {
   const { layout, time } = table;
   const chosen = options.quality?.map((name) => columnNamed(layout, name));
   if (time === null && chosen === undefined) return [];
   const answers = answersIn(options);
-  const keys = layout.names.map((name) => keyOf(name));
-  const hints = { hasOpc: keys.some(({ word }) => isOpc(word)), hasStatistics: keys.some(({ isStatistic }) => isStatistic) };
+  const hints = hintsOf(layout);
   return marksOf(table, values, chosen).map((mark) => {
     const counts = seen?.get(mark.column) ?? sampleCodes(layout, mark.column);
     const isState = chosen === undefined && mark.role !== 'quality' && holdsStates(counts);
     const saysGood = mark.role === 'status' && !mark.isVague && rowsWith(counts, (code) => /^(good|gut$)/.test(keyOf(code).word)) > 0;
     const isBesideValue = !isState && (mark.isBesideValue || saysGood);
-    const scheme = schemeOf(layout, hints, { ...mark, isBesideValue }, counts) ?? (chosen === undefined ? 'data' : 'plain');
+    const found = schemeOf(hints, { ...mark, isBesideValue }, counts);
+    const scheme: QualityColumn['scheme'] = found ?? (chosen === undefined ? 'data' : 'plain');
     const quality = { column: mark.column, role: mark.role, targets: mark.targets, isBesideValue, scheme, answers, usual: null };
     return { ...quality, usual: presumedGoodCode(quality, counts) };
   });
@@ -117,7 +114,7 @@ export function answersIn({ codes = {} }: ImportOptions): QualityColumn['answers
 }
 
 function rowsWith(counts: CodeCounts, test: (code: string) => boolean): number {
-  return [...counts].reduce((sum, [code, rows]) => sum + (test(code) ? rows : 0), 0);
+  return sum([...counts].map(([code, rows]) => (test(code) ? rows : 0)));
 }
 
 /** Whether the codes that pass `test` occur in more than one stray row. A single row must not change what the whole column means. */
@@ -126,18 +123,14 @@ function isCommon(counts: CodeCounts, test: (code: string) => boolean): boolean 
   return rows > 1 || (rows > 0 && rowsWith(counts, () => true) <= 3);
 }
 
-/**
- * Whether the column holds machine states, such as `running`, more often than numbers or words for a good value. Alarms count as neither.
- */
+/** Whether the column holds states such as `running` more often than numbers or words for a good value. Alarms count as neither. */
 function holdsStates(counts: CodeCounts): boolean {
   const isState = (code: string) => STATE.test(keyOf(code).word) && !ALARM.test(keyOf(code).word);
   const isGood = (code: string) => numberIn(code) !== null || verdictOfText({ role: 'quality', isBesideValue: true }, code) === 'good';
   return isCommon(counts, isState) && rowsWith(counts, isState) > rowsWith(counts, isGood);
 }
 
-function holdsFractions(counts: CodeCounts): boolean {
-  return isCommon(counts, (code) => FRACTION.test(code));
-}
+const holdsFractions = (counts: CodeCounts) => isCommon(counts, (code) => FRACTION.test(code));
 
 function sampleCodes({ sample }: Layout, column: number): CodeCounts {
   return new Map([...Map.groupBy(sample, (cells) => codeIn(cells[column]))].map(([code, rows]) => [code, rows.length]));
@@ -157,14 +150,14 @@ function presumedGoodCode(quality: QualityColumn, counts: CodeCounts): string | 
 /** Pairs each column that is named like a mark with the values that it describes. */
 function marksOf({ layout, time }: Table, values: readonly number[], chosen: readonly number[] | undefined): Mark[] {
   const { names, sample, units } = layout;
-  const titles = new Set(names.map((name) => splitKeyWords(name).join('')));
+  const wholeNames = names.map((name) => splitKeyWords(name).join(''));
+  const titles = new Set(wholeNames);
   const found = names.map((name, column) => markIn(name) ?? (units[column] !== '°F' ? affixIn(name, titles) : null));
-  const times = new Set(time?.parts.map(({ column }) => column));
   const mayMark = (column: number) =>
     found[column] !== null &&
     (units[column] === null || found[column]?.stem !== '') &&
     !(values.length === 1 && values[0] === column) &&
-    !times.has(column) &&
+    !timeColumnsOf(time).includes(column) &&
     !holdsFractions(sampleCodes(layout, column));
   const columns = new Set(chosen?.toSorted((left, right) => left - right) ?? [...names.keys()].filter(mayMark));
   if (columns.size === 0) return [];
@@ -176,7 +169,6 @@ function marksOf({ layout, time }: Table, values: readonly number[], chosen: rea
     .filter((column) => others.length === 1 || has(column, 'number') || !(has(column, 'text') || has(column, 'time')));
   const spelled = others.flatMap((column) => [...new Set(spellingsOf(names[column] ?? ''))].map((stem) => ({ stem, column })));
   const byStem = Map.groupBy(spelled, ({ stem }) => stem);
-  const wholeNames = names.map((name) => splitKeyWords(name).join(''));
   const isOneValue = values.length === 1 || measured.some((column) => isValueName(names[column] ?? ''));
   const marks = [...Map.groupBy(columns, (column) => found[column]?.word)].flatMap(([, sameWordColumns]) => {
     const isAfter = (measured[0] ?? Number.POSITIVE_INFINITY) < (sameWordColumns[0] ?? 0);
@@ -190,12 +182,10 @@ function marksOf({ layout, time }: Table, values: readonly number[], chosen: rea
       const neighbour = measured[isAfter ? next - 1 : next];
       const beside = neighbour === undefined ? [] : [neighbour];
       const named = stem === '' ? [] : [stem, `${stem}s`].flatMap((each) => byStem.get(each) ?? []).map((each) => each.column);
-      const targets =
-        ifNotEmpty([...new Set(named)]) ??
-        ifNotEmpty(alternates ? beside : []) ??
-        ifNotEmpty(stem === '' ? measured : measured.filter((other) => wholeNames[other]?.startsWith(stem))) ??
-        ifNotEmpty(sameWordColumns.length > 1 ? beside : measured);
-      if (targets === undefined) return [];
+      let targets: readonly number[] = named.length === 0 && alternates ? beside : [...new Set(named)];
+      if (targets.length === 0) targets = stem === '' ? measured : measured.filter((other) => wholeNames[other]?.startsWith(stem));
+      if (targets.length === 0) targets = sameWordColumns.length > 1 ? beside : measured;
+      if (targets.length === 0) return [];
       if (chosen !== undefined) return [{ column, role: role === 'state' ? 'status' : role, targets, isBesideValue: true, isVague: false }];
       const isBesideValue = named.length > 0 || alternates || (/^\d*$/.test(stem) && isOneValue);
       const isVague = !isBesideValue && (stem !== '' || /^q[cf]?$/.test(word));
@@ -205,10 +195,6 @@ function marksOf({ layout, time }: Table, values: readonly number[], chosen: rea
     });
   });
   return marks.toSorted((left, right) => left.column - right.column);
-}
-
-function ifNotEmpty(columns: readonly number[]): readonly number[] | undefined {
-  return columns.length > 0 ? columns : undefined;
 }
 
 /** Recognizes `F_Turb` or `Turb_cd` beside a column `Turb`. */
@@ -231,9 +217,8 @@ export function codeIn(cell = ''): string {
 /** Returns the stems by which a mark may refer to a column such as `Temp.Value (°C)`. */
 function spellingsOf(name: string): readonly string[] {
   const words = splitKeyWords(titleWithoutUnit(name));
-  return [splitKeyWords(name), words, words.filter((word) => !keyOf(word).isValue && !/^(pv|cv|avg|mean|istwert)$/.test(word))].map(
-    (each) => each.join(''),
-  );
+  const specific = words.filter((word) => !keyOf(word).isValue && !/^(pv|cv|avg|mean|istwert)$/.test(word));
+  return [splitKeyWords(name), words, specific].map((each) => each.join(''));
 }
 
 function numberIn(code: string): number | null {
@@ -241,21 +226,16 @@ function numberIn(code: string): number | null {
   return found === null ? null : Number(found[0]);
 }
 
-function isOpc(word: string): boolean {
-  return /(opcquality|qualitydetail)$/.test(word);
-}
-
-/** Whether the table has an OPC quality column, or a statistic such as `rssi`. Both change what a column named `quality` means. */
-interface TableHints {
-  readonly hasOpc: boolean;
-  readonly hasStatistics: boolean;
+/** An OPC quality column, and a statistic such as `rssi`, both change what a column named `quality` means. */
+function hintsOf({ names }: Layout) {
+  const keys = names.map((name) => keyOf(name));
+  return { keys, hasOpc: keys.some(({ word }) => OPC_TITLE.test(word)), hasStatistics: keys.some(({ isStatistic }) => isStatistic) };
 }
 
 /** Detects which system of codes a mark uses. Returns null if the codes show that the column is not a mark. */
-function schemeOf(layout: Layout, hints: TableHints, mark: Mark, counts: CodeCounts): QualityColumn['scheme'] | null {
-  const { names } = layout;
+function schemeOf({ keys, hasOpc, hasStatistics }: ReturnType<typeof hintsOf>, mark: Mark, counts: CodeCounts) {
   const { column, role, isBesideValue, isVague } = mark;
-  const { word } = keyOf(names[column] ?? '');
+  const { word, text } = keys[column] as Key;
   const numbers = [...counts.keys()].flatMap((code) => numberIn(code) ?? []);
   const isOften = (test: (code: number) => boolean) =>
     isCommon(counts, (code) => numberIn(code) !== null && test(numberIn(code) as number));
@@ -265,7 +245,7 @@ function schemeOf(layout: Layout, hints: TableHints, mark: Mark, counts: CodeCou
     const isAmount = role === 'error' && (isOften((code) => code < 0) || [1, 2].every((step) => isOften((code) => code === step)));
     return isVague || numbers.length > 4 || (isAmount && !/(code|flag)$/.test(word)) ? null : 'plain';
   }
-  const isNem12 = names.length === 4 && names.join() === 'channel,time,value,quality';
+  const isNem12 = keys.length === 4 && keys.map((key) => key.text).join() === 'channel,time,value,quality';
   if (isNem12 && !isCommon(counts, (code) => !NEM12_FLAG.test(code))) return 'nem12';
   const [mostFrequent = '', next = ''] = byFrequency(counts);
   const isMostlyGood = numberIn(mostFrequent) === 192 && (counts.get(mostFrequent) ?? 0) > (counts.get(next) ?? 0);
@@ -277,23 +257,19 @@ function schemeOf(layout: Layout, hints: TableHints, mark: Mark, counts: CodeCou
   const hasGood = numbers.some((code) => isGood(code) || (code === WINCC_GOOD && role === 'quality' && isSure));
   if (hasGood && fits((code) => CLASSIC_GOOD.has(code) || CLASSIC_BAD.has(code) || isUaFailure(code))) return 'classic';
   if (numbers.some(isUaFailure) && fits((code) => isUaFailure(code) || isUaGood(code)) && !isVague) return 'ua';
-  if (isOpc(word)) return 'classic';
-  if (word === 'quality' && hints.hasOpc) return 'wonderware';
-  if (markIn(names[column] ?? '')?.word === 'qc' && mostFrequent === '3' && !isOften((code) => industrialEdgeCodes[code] === undefined))
-    return 'edge';
+  if (OPC_TITLE.test(word)) return 'classic';
+  if (word === 'quality' && hasOpc) return 'wonderware';
+  if (markIn(text)?.word === 'qc' && mostFrequent === '3' && !isOften((code) => industrialEdgeCodes[code] === undefined)) return 'edge';
   const saysGood = role === 'quality' && !MEASURED_QUALITY.test(word) && [...counts.keys()].some((code) => /^good/i.test(code));
   if (isVague) return (saysGood || /^q[cf]?$/.test(word)) && !isOften(() => true) ? 'plain' : null;
   if (numbers.length > PLAIN_CODES_MAX) return null;
   // Where 0 is the usual status of a value, it means that nothing is wrong. A rare 0 may mean the opposite.
   if (role === 'status' && isBesideValue && isUaGood(numberIn(mostFrequent) ?? -1)) return 'ua';
   const isPercentage = isOften((code) => code > 32 && code < 100 && !CLASSIC_BAD.has(code));
-  return !isBesideValue && (isPercentage || hints.hasStatistics) ? null : 'plain';
+  return !isBesideValue && (isPercentage || hasStatistics) ? null : 'plain';
 }
 
-/**
- * Returns what a code says about its readings, taking the owner's answers into account.
- * Returns null if the code says nothing about their quality.
- */
+/** Returns what a code, or the owner's answer about it, says about its readings. Null means that it says nothing about their quality. */
 export function verdictOf(quality: QualityColumn, code: string): Verdict {
   const { scheme, answers, suspects, role, isBesideValue } = quality;
   if (scheme === 'data' || code === '' || suspects?.includes(code) === false) return null;

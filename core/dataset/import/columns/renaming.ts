@@ -10,16 +10,15 @@ import type { ColumnRecipe, Reading, Recipe } from '../recipe.ts';
 import { badName, noColumn, sharedName, takenName } from '../refusals.ts';
 import { cutTo, TITLE_BYTES_MAX } from './cut-text.ts';
 
+type Named = Pick<ColumnRecipe, 'id' | 'name' | 'sharedName'>;
+
 /** Returns the columns that the owner chooses from. In a table with one row per sensor and time, these are the sensors. */
 export function choosableOf({ series, columns }: Recipe): readonly ColumnRecipe[] {
   return series.size > 0 ? [...series.values()] : columns;
 }
 
 /** Returns whether a list of chosen columns has this one. A name stands for all columns with that name, and an id for one of them. */
-export function isAmong(
-  chosen: readonly string[],
-  { id, name, sharedName = name }: Pick<ColumnRecipe, 'id' | 'name' | 'sharedName'>,
-): boolean {
+export function isAmong(chosen: readonly string[], { id, name, sharedName = name }: Named): boolean {
   return chosen.includes(name) || chosen.includes(id) || chosen.includes(sharedName);
 }
 
@@ -77,10 +76,8 @@ export function withNames(reading: Reading, { names = {} }: ImportOptions): Read
 /** Returns the options to save for later files, with each new name keyed by its column's id. */
 export function namesForLater({ recipe }: Reading, importOptions: ImportOptions): ImportOptions {
   if (importOptions.names === undefined || recipe.series.size > 0) return importOptions;
-  return {
-    ...importOptions,
-    names: Object.fromEntries(recipe.columns.flatMap(({ id, title }) => (title === undefined ? [] : [[id, title]]))),
-  };
+  const names = recipe.columns.flatMap(({ id, title }) => (title === undefined ? [] : [[id, title]]));
+  return { ...importOptions, names: Object.fromEntries(names) };
 }
 
 function columnOf(recipe: Recipe, key: string): ColumnRecipe | undefined {

@@ -9,13 +9,12 @@ import { STATE } from '../../fields/quality.ts';
 import { nameOf, optionName } from '../decisions.ts';
 import { columnNamed, SAMPLE_ROWS } from '../layout/layout.ts';
 import type { ImportOptions } from '../options.ts';
-import { assume, type Plan, type Question, type RowSource, type SeriesColumns } from '../plan.ts';
+import { assume, type Plan, type Question, type RowSource, timeColumnsOf } from '../plan.ts';
 import { notLongFormat } from '../refusals.ts';
 import { classOf } from './cell-class.ts';
 import { faintOf, keysAmong, labelsOf } from './labels.ts';
-import { type CodeCounts, markIn, qualitiesOf } from './quality.ts';
-import { withSensorNames } from './sensor-names.ts';
-import { isValueName, seriesOf, unfoldedSeries, unitName } from './series.ts';
+import { type CodesByColumn, markIn, qualitiesOf } from './quality.ts';
+import { isValueName, seriesOf, unfoldedSeries, unitName, withSensorNames } from './series.ts';
 import { withSeriesUnits } from './unit-columns.ts';
 
 /** Internal columns that process historians export next to the value. They are not measurements. */
@@ -27,7 +26,7 @@ interface Survey {
   readonly rows: readonly (readonly string[])[];
   /** Windows of rows in which several machines may alternate. */
   readonly windows: readonly (readonly (readonly string[])[])[];
-  readonly codes: ReadonlyMap<number, CodeCounts>;
+  readonly codes: CodesByColumn;
 }
 
 /**
@@ -42,8 +41,7 @@ export function withRoles(
 ): Plan {
   const { layout, time } = base;
   if (source.isUnfolded) return { ...base, series: unfoldedSeries(layout, source.keys), labels: [], faint: [], qualities: [] };
-  const times = new Set(time?.parts.map(({ column }) => column));
-  const nonTimeColumns = [...layout.names.keys()].filter((column) => !times.has(column));
+  const nonTimeColumns = [...layout.names.keys()].filter((column) => !timeColumnsOf(time).includes(column));
   const later = survey?.rows ?? [];
   const labels = time === null ? [] : labelsOf(layout, nonTimeColumns, later);
   const faint = time === null ? [] : faintOf(layout, nonTimeColumns, labels, later);
@@ -61,13 +59,7 @@ export function withRoles(
 }
 
 /** Chooses the key, value and unit columns that split the rows into series. Returns null if the table needs no splitting. */
-function seriesIn(
-  source: RowSource,
-  plan: Plan,
-  nonTimeColumns: readonly number[],
-  options: ImportOptions,
-  samples: Survey['windows'],
-): SeriesColumns | null {
+function seriesIn(source: RowSource, plan: Plan, nonTimeColumns: number[], options: ImportOptions, samples: Survey['windows']) {
   const { layout, time } = plan;
   const chosen = options.split?.map((name) => columnNamed(layout, name));
   const isChosen = chosen !== undefined && chosen.length > 0;

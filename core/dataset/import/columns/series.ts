@@ -77,13 +77,13 @@ function keysOf({ names, width, sample }: Layout, time: TimePlan | null): readon
   const columnsWithName = (test: (name: string) => boolean) => names.flatMap((name, column) => (test(name.trim()) ? [column] : []));
   if (names.includes('_field')) return [names.indexOf('_field'), ...columnsWithName((name) => name !== '_field' && !influxName.test(name))];
   if (time === null || width > WIDTH_MAX) return [];
-  const countDistinct = (...columns: number[]) => new Set(sample.map((cells) => columns.map((column) => cells[column]).join())).size;
+  const distinct = (...columns: number[]) => countDistinct(sample, columns);
   const keys = columnsWithName((name) => sensorName.test(name))
     .filter((column) => sample.some((cells) => /[^\d.,-]/.test(cells[column] ?? '')))
-    .toSorted((left, right) => countDistinct(right) - countDistinct(left));
+    .toSorted((left, right) => distinct(right) - distinct(left));
   for (const column of columnsWithName((name) => sensorName.test(name) || vagueName.test(name))) {
     const known = [...time.parts.map((part) => part.column), ...keys];
-    if (countDistinct(column) * 2 <= sample.length && countDistinct(...known, column) >= 1.5 * countDistinct(...known)) keys.push(column);
+    if (distinct(column) * 2 <= sample.length && distinct(...known, column) >= 1.5 * distinct(...known)) keys.push(column);
   }
   return keys;
 }
@@ -93,10 +93,7 @@ export function sensorOf(cells: readonly string[], series: SeriesColumns): strin
   return series.values === undefined ? labelIn(cells, series) : (cells[0] as string);
 }
 
-/**
- * Returns the index of a column's cell in the rows that `eachRow` passes on.
- * If a file's row has several values, `eachRow` passes each as the pair [sensor, cell].
- */
+/** Returns the index of a column's cell in a row from `eachRow`, which passes a row with several values as pairs [sensor, cell]. */
 export function cellIndexOf({ series }: Plan, position: number): number {
   return series?.values === undefined ? position : 1;
 }
@@ -108,11 +105,9 @@ export function sensorFinder(series: SeriesColumns): (cells: readonly string[]) 
   const known = new Map<string, readonly string[]>();
   return (cells) => {
     const label = labelIn(cells, series);
-    let sensors = known.get(label);
-    if (sensors === undefined) {
-      sensors = values.map((column) => ownText(`${column}${KEY_SEPARATOR}${label}`));
-      if (known.size * values.length < SERIES_MAX) known.set(ownText(label), sensors);
-    }
+    const cached = known.get(label);
+    const sensors = cached ?? values.map((column) => ownText(`${column}${KEY_SEPARATOR}${label}`));
+    if (cached === undefined && known.size * values.length < SERIES_MAX) known.set(ownText(label), sensors);
     return sensors;
   };
 }
@@ -143,4 +138,37 @@ function splitName(layout: Layout, { keys }: SeriesColumns, column: number, labe
   const parts = labels.map((label, index) => (/^\d+$/.test(label) ? `${nameOf(layout, keys[index] as number)} ${label}` : label));
   const isRepeated = layout.names[column] !== '' && columnsNamed(layout.names, layout.names[column] ?? '')[0] !== column;
   return [...parts, nameOf(layout, column), isRepeated ? columnId(column) : ''].filter((part) => part !== '').join(' ');
+}
+
+/** Counts the different combinations of cells that the rows have in these columns. */
+export function countDistinct(rows: readonly (readonly string[])[], keys: readonly number[]): number {
+  return new Set(rows.map((cells) => labelIn(cells, { keys }))).size;
+}
+
+/** The titles of columns that say what a numbered sensor is, the best first. */
+const namingTitles = [
+  /name|\b(?:nom|nombre|nome|naam|namn|navn|nazwa|název)\b|имя|название|名|이름/i,
+  /label|alias|title|caption|desc|d[ée]signation|libell|bezeichnung|beschreibung|omschrijving|text$|location|standort|messort/i,
+  /^(?:equipment|asset|mas?chine|meter|room|zone|place|site|object|quantity|anlage|gerät|zähler|raum|ort|messpunkt|messgröße)$/i,
+];
+
+/** In `Time, Point, Name, Value`, makes `Name` the first key if each number has one name. The number stays a key, as names may repeat. */
+export function withSensorNames({ names, sample }: Layout, series: SeriesColumns | null, options: ImportOptions): SeriesColumns | null {
+  if (series === null || series.values !== undefined || options.sensor !== undefined) return series;
+  const { keys } = series;
+  const numbered = keys.filter((key) => sample.every((cells) => /^[\d.]+$/.test(cells[key]?.trim() ?? '')));
+  if (numbered.length === 0) return series;
+  const namesSensors = (column: number) => {
+    const others = keys.filter((key) => key !== column);
+    const worded = others.filter((key) => !numbered.includes(key));
+    return (
+      ![series.value, series.unit].includes(column) &&
+      (options.split === undefined || keys.includes(column)) &&
+      sample.every((cells) => classOf(cells[column]?.trim() ?? '') === 'text') &&
+      countDistinct(sample, [...others, column]) === countDistinct(sample, others) &&
+      countDistinct(sample, [...worded, column]) > countDistinct(sample, worded)
+    );
+  };
+  const namedBy = namingTitles.flatMap((title) => [...names.keys()].filter((column) => title.test(names[column] ?? ''))).find(namesSensors);
+  return namedBy === undefined ? series : { ...series, namedBy, keys: [...new Set([namedBy, ...keys])] };
 }

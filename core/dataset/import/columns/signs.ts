@@ -17,7 +17,7 @@ import type { NumberTest } from './summary.ts';
 /** The doubtful numbers of a column. `isMissing` is the suggestion. */
 export interface Suspects extends Pick<Question, 'topic' | 'about' | 'needsAnswer'> {
   readonly test: NumberTest;
-  readonly example: number;
+  readonly example: ReturnType<typeof exact>;
   readonly isMissing: boolean;
 }
 
@@ -60,7 +60,8 @@ export function suspectsBySign(column: ColumnRecipe, readings: ReadonlySet<numbe
 
   const shown = exact(decimalOfReading(example));
   const found = (about: Suspects['about'], isMissing: boolean): Suspects => {
-    return { test, example, about, topic: ['implausible', name, isMissing ? 'missing' : 'reading'], isMissing, needsAnswer: !isMissing };
+    const topic = ['implausible', name, isMissing ? 'missing' : 'reading'] as const;
+    return { test, example: shown, about, topic, isMissing, needsAnswer: !isMissing };
   };
   if (wrap !== null && isWrapped(example))
     return found(
@@ -77,10 +78,8 @@ export function suspectsBySign(column: ColumnRecipe, readings: ReadonlySet<numbe
   }
   // A motor that starts may reach a number as small as 255 by chance.
   const isSure = peak > 0 && (!rests || isAtEdge(example));
-  return found(
-    say`Is ${shown} in "${name}" a reading? It is far from the other values, and devices report faults with this number.`,
-    isSure,
-  );
+  const about = say`Is ${shown} in "${name}" a reading? It is far from the other values, and devices report faults with this number.`;
+  return found(about, isSure);
 }
 
 /**

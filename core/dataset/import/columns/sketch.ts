@@ -5,45 +5,36 @@
 
 const PARTS = 64;
 
+type Range = [least: number, greatest: number];
+
 export class Sketch {
-  #least: Float64Array | null = null;
-  #greatest: Float64Array | null = null;
+  #parts: (Range | undefined)[] = [];
   /** A part has 2^shift rows. */
   #shift = 0;
-  #parts = 0;
 
   /** Adds the value of a row. The caller must add rows in file order. */
   add(row: number, value: number): void {
     while (row >>> this.#shift >= PARTS) this.#joinParts();
-    this.#least ??= new Float64Array(PARTS).fill(Number.NaN);
-    this.#greatest ??= new Float64Array(PARTS).fill(Number.NaN);
-    const part = row >>> this.#shift;
-    // An empty part contains NaN, and `<=` and `>=` are always false for NaN. So the negated comparisons are true for an empty part.
-    if (!((this.#least[part] as number) <= value)) this.#least[part] = value;
-    if (!((this.#greatest[part] as number) >= value)) this.#greatest[part] = value;
-    this.#parts = part + 1;
+    this.#widen(row >>> this.#shift, value);
   }
 
   /** The minimum and maximum of each part, or null for a part without numbers. */
-  get ranges(): readonly (readonly [least: number, greatest: number] | null)[] {
-    return Array.from({ length: this.#parts }, (_, part) => {
-      const least = this.#least?.[part] ?? Number.NaN;
-      return Number.isNaN(least) ? null : [least, this.#greatest?.[part] ?? least];
-    });
+  get ranges(): readonly (Readonly<Range> | null)[] {
+    return Array.from(this.#parts, (range) => range ?? null);
+  }
+
+  #widen(part: number, value: number): void {
+    const range = this.#parts[part];
+    if (range === undefined) this.#parts[part] = [value, value];
+    else if (value < range[0]) range[0] = value;
+    else if (value > range[1]) range[1] = value;
   }
 
   /** Makes room by merging neighbouring parts in pairs. */
   #joinParts(): void {
-    this.#shift++;
     const { ranges } = this;
-    this.#least?.fill(Number.NaN);
-    this.#greatest?.fill(Number.NaN);
-    this.#parts = Math.ceil(ranges.length / 2);
-    for (const [part, range] of ranges.entries()) {
-      if (range === null || this.#least === null || this.#greatest === null) continue;
-      const joined = part >> 1;
-      if (!((this.#least[joined] as number) <= range[0])) this.#least[joined] = range[0];
-      if (!((this.#greatest[joined] as number) >= range[1])) this.#greatest[joined] = range[1];
-    }
+    this.#parts = [];
+    this.#shift++;
+    for (const [part, range] of ranges.entries()) for (const value of range ?? []) this.#widen(part >> 1, value);
   }
 }

@@ -3,15 +3,17 @@
  * They later decide the column's type. *Sentinels*, numbers such as -999 that may stand for a missing value, are counted separately until
  * the range of the other values is known.
  */
-import { compareDecimals, type Decimal, type DecimalMark } from '../../decimal.ts';
-import { isNear, OVERFLOW, SENTINELS } from '../../fields/placeholders.ts';
+
+import { type Decimal, type DecimalMark } from '../../decimal.ts';
+import { isFarFrom, isNear, OVERFLOW, SENTINELS } from '../../fields/placeholders.ts';
 import { type CleanBlock, NOT_PLAIN } from '../formats/clean-block.ts';
 import { ownText } from '../formats/records.ts';
 import { isMissingMark } from './cell-class.ts';
 import { Notation } from './decimal-marks.ts';
-import { type MeasuredNumber, NumberReader, NumberSummary, POWERS, type parseNumber } from './numbers.ts';
+import { decimalFrom, type MeasuredNumber, NumberReader, NumberSummary, POWERS, type parseNumber, toNumber } from './numbers.ts';
 import { Sketch } from './sketch.ts';
 
+export { toNumber };
 export type NumberTest = (value: number) => boolean;
 
 /** A non-numeric text, the number of cells that contain the text, and the first line on which the text appears. */
@@ -21,9 +23,7 @@ export interface Word {
   count: number;
 }
 
-/**
- * A quick filter before the lookup in `SENTINELS`, indexed by the low 16 bits of a value's whole part. It rules out nearly all readings.
- */
+/** A quick filter before the lookup in `SENTINELS`, by the low 16 bits of a value's whole part. It rules out nearly all readings. */
 const SIEVE_MASK = 0xffff;
 const sieve = new Uint8Array(SIEVE_MASK + 1);
 for (const value of SENTINELS) sieve[value & SIEVE_MASK] = 1;
@@ -57,11 +57,9 @@ export class ColumnSummary {
   withUnit = 0;
   readonly notation: Notation;
   #row = -1;
-  readonly #mark: DecimalMark;
   readonly #reader: NumberReader;
   readonly #parse: typeof parseNumber;
   readonly #cache = new Map<string, MeasuredNumber | null>();
-
   readonly #declaredMissing: ReadonlySet<number>;
   /** Matches numbers that count as missing (outliers.ts). */
   readonly isOutlier: NumberTest | null;
@@ -71,7 +69,6 @@ export class ColumnSummary {
   constructor(mark: DecimalMark, parse: typeof parseNumber, declaredMissing: ReadonlySet<number>, isOutlier: NumberTest | null = null) {
     this.isOutlier = isOutlier;
     this.#declaredMissing = declaredMissing;
-    this.#mark = mark;
     this.notation = new Notation(mark);
     this.#parse = parse;
     this.#reader = new NumberReader(mark);
@@ -79,19 +76,16 @@ export class ColumnSummary {
 
   add(cell: string, line: number): void {
     this.#row++;
-    let text = cell;
     const reader = this.#reader;
-    if (!reader.read(text)) {
-      if (text !== '' && (text.charCodeAt(0) <= SPACE || text.charCodeAt(text.length - 1) <= SPACE)) text = text.trim();
-      if (text === cell || !reader.read(text)) {
-        if (text === '') this.missing++;
-        else this.#addUncommon(text, line);
-        return;
-      }
-    }
-    const { digits, decimals } = reader;
-    if (decimals === 0 && text.length > 1 && text.charCodeAt(0) === ZERO && digits >= 0) this.code ??= { text, line, count: 1 };
-    this.#addPlain(digits, decimals, digits / (POWERS[decimals] as number), text);
+    const isPlain = reader.read(cell);
+    const isPadded = !isPlain && cell !== '' && (cell.charCodeAt(0) <= SPACE || cell.charCodeAt(cell.length - 1) <= SPACE);
+    const text = isPadded ? cell.trim() : cell;
+    if (isPlain || (isPadded && reader.read(text))) {
+      const { digits, decimals } = reader;
+      if (decimals === 0 && text.length > 1 && text.charCodeAt(0) === ZERO && digits >= 0) this.code ??= { text, line, count: 1 };
+      this.#addPlain(digits, decimals, digits / (POWERS[decimals] as number), text);
+    } else if (text === '') this.missing++;
+    else this.#addUncommon(text, line);
   }
 
   /** Adds this column's cells of a block that begins in `line`. */
@@ -113,7 +107,7 @@ export class ColumnSummary {
     if (digits === 0) this.zeros++;
     this.notation.addPlain(decimals, value, text);
     if (this.isOutlier?.(value)) this.outliers++;
-    else if (this.#isSentinel(value)) this.#addSentinel(value, { digits: BigInt(digits), exponent: -decimals });
+    else if (this.#isSentinel(value)) this.#addSentinel(value, decimalFrom(digits, decimals));
     else {
       this.numbers.add(digits, decimals, value);
       this.sketch.add(this.#row, value);
@@ -127,7 +121,7 @@ export class ColumnSummary {
 
   /** Whether the column uses a sentinel that starts with 999, such as 999 or 9999.9. */
   get hasNines(): boolean {
-    return [...this.sentinels].some(([value, { count }]) => String(value).startsWith('999') && this.#isOutside(value, count));
+    return this.sentinels.keys().some((value) => String(value).startsWith('999') && this.#isOutside(value));
   }
 
   /**
@@ -142,28 +136,29 @@ export class ColumnSummary {
   }
 
   /** Counts the cells that have a sentinel, a word, or a mark such as `none`. */
-  readonly cellsWith = (value: number | string): number =>
-    (typeof value === 'number' ? this.sentinels.get(value)?.count : (this.words.get(value)?.count ?? this.marks.get(value))) ?? 0;
+  cellsWith(value: number | string): number {
+    return (typeof value === 'number' ? this.sentinels.get(value)?.count : (this.words.get(value)?.count ?? this.marks.get(value))) ?? 0;
+  }
 
   /** Returns the sentinels that are declared missing, or lie far outside the range of the other values. */
   sentinelsOutside(hasNines: boolean): number[] {
-    const outside = [...this.sentinels].filter(
-      ([value, { count }]) => this.#declaredMissing.has(value) || ((hasNines || value < 0 || value > 100) && this.#isOutside(value, count)),
-    );
-    return outside.map(([value]) => value);
+    const mayCount = (value: number) => hasNines || value < 0 || value > 100;
+    return [...this.sentinels.keys()].filter((value) => this.#declaredMissing.has(value) || (mayCount(value) && this.#isOutside(value)));
   }
 
   /** Whether a sentinel has about the size of the other values, so that it may be a reading. */
   isPlausible(value: number): boolean {
-    const { least, greatest } = this.numbers;
-    if (least === null || greatest === null || this.#declaredMissing.has(value)) return false;
-    return isNear(value, { least: toNumber(least), greatest: toNumber(greatest) });
+    const { level } = this.numbers;
+    return level !== null && !this.#declaredMissing.has(value) && isNear(value, level);
   }
 
-  #isOutside(value: number, count: number): boolean {
-    const { least, greatest } = this.numbers;
-    if (least === null || greatest === null) return count > 1 && /^(-|99|888[.8])/.test(String(value));
-    return isFarFrom(value, count, toNumber(least), toNumber(greatest));
+  /** Whether a sentinel is far from the other values. One that repeats needs less: to be the only negative value, or large and not near. */
+  #isOutside(value: number): boolean {
+    const { level } = this.numbers;
+    const repeats = this.cellsWith(value) > 1;
+    if (level === null) return repeats && /^(-|99|888[.8])/.test(String(value));
+    const standsApart = (value < 0 && level.least >= 0) || (Math.abs(value) > SMALL_SENTINEL_MAX && !isNear(value, level));
+    return isFarFrom(value, level) || (repeats && standsApart);
   }
 
   #isSentinel(value: number): boolean {
@@ -174,34 +169,23 @@ export class ColumnSummary {
   }
 
   #addSentinel(value: number, decimal: Decimal): void {
-    const known = this.sentinels.get(value);
-    if (known === undefined) this.sentinels.set(value, { value: decimal, count: 1 });
-    else known.count++;
+    this.sentinels.getOrInsert(value, { value: decimal, count: 0 }).count++;
   }
 
   #addUncommon(text: string, line: number): void {
-    const known = this.words.get(text);
-    if (known !== undefined) {
-      this.texts++;
-      known.count++;
-      this.notation.add(text, false);
-      return;
-    }
-    if (isMissingMark(text)) {
+    const word = this.words.get(text);
+    if (word === undefined && isMissingMark(text)) {
       this.missing++;
       const count = this.marks.get(text);
       this.marks.set(count === undefined ? ownText(text) : text, (count ?? 0) + 1);
       return;
     }
-    // To save time in a column with many texts and no number so far, parse only the cells that look like numbers.
-    let number = this.texts > CACHE_MAX && this.numbers.count === 0 && !MAY_BE_NUMBER.test(text) ? null : this.#cache.get(text);
-    if (number === undefined) {
-      number = this.#parse(text, this.#mark);
-      if (this.#cache.size < CACHE_MAX) this.#cache.set(ownText(text), number);
-    }
+    const number = word === undefined ? this.#numberIn(text) : null;
     this.notation.add(text, number !== null);
     if (number === null) {
-      this.#addWord(text, line);
+      this.texts++;
+      if (word !== undefined) word.count++;
+      else if (this.words.size < WORDS_MAX) this.words.set(ownText(text), { text: ownText(text), line, count: 1 });
       return;
     }
     if (number.unit !== '') {
@@ -218,31 +202,13 @@ export class ColumnSummary {
     }
   }
 
-  #addWord(text: string, line: number): void {
-    this.texts++;
-    if (this.words.size >= WORDS_MAX) return;
-    const word = ownText(text);
-    this.words.set(word, { text: word, line, count: 1 });
+  #numberIn(text: string): MeasuredNumber | null {
+    // To save time in a column with many texts and no number so far, parse only the cells that look like numbers.
+    if (this.texts > CACHE_MAX && this.numbers.count === 0 && !MAY_BE_NUMBER.test(text)) return null;
+    const cached = this.#cache.get(text);
+    if (cached !== undefined) return cached;
+    const number = this.#parse(text, this.notation.mark);
+    if (this.#cache.size < CACHE_MAX) this.#cache.set(ownText(text), number);
+    return number;
   }
-}
-
-export function toNumber({ digits, exponent }: Decimal): number {
-  return Number(`${digits}e${exponent}`);
-}
-
-/**
- * Returns whether `value` is an outlier, given that the other values range from `least` to `greatest`.
- * `value` is an outlier if its distance from that range is greater than the width of the range.
- * A `value` that occurs more than once needs less: to be the only negative value, or to be large and not near the range.
- */
-function isFarFrom(value: number, count: number, least: number, greatest: number): boolean {
-  if (value >= least && value <= greatest) return false;
-  const distance = value < least ? least - value : value - greatest;
-  const standsApart = (value < 0 && least >= 0) || (Math.abs(value) > SMALL_SENTINEL_MAX && !isNear(value, { least, greatest }));
-  return distance > greatest - least || (count > 1 && standsApart);
-}
-
-/** Returns whether all numbers are the same. */
-export function isConstant({ least, greatest }: NumberSummary): boolean {
-  return least !== null && greatest !== null && compareDecimals(least, greatest) === 0;
 }

@@ -2,14 +2,18 @@
  * Finds the columns of an imported file whose cells give the unit of another column, as in `time, value, unit`.
  * It then works out which number column each of them describes.
  */
+import { say } from '../../../base/sentence.ts';
 import { splitKeyWords } from '../../fields/keys.ts';
 import { fitsQuantity, mayBeLabel, suitsName } from '../../units/quantities.ts';
 import { isUnit } from '../../units/spelling.ts';
+import { optionName } from '../decisions.ts';
 import type { Layout, SeriesColumns } from '../plan.ts';
+import { type Question } from '../plan.ts';
 import type { ColumnRecipe } from '../recipe.ts';
+import { type Reading } from '../recipe.ts';
 import { classOf } from './cell-class.ts';
+import { choosableOf } from './renaming.ts';
 import { isValueName, unitName } from './series.ts';
-import type { ColumnSummary } from './summary.ts';
 
 const UNITS_SHOWN = 4;
 const unitWord = /unit|uom|einheit|unidad|(?<![a-z])eg?u(?![a-z])/i;
@@ -32,10 +36,7 @@ export function areBareLetters(name: string, cells: readonly string[], measured:
   return !(isUnnamed && cells.some((cell) => fitsQuantity(measured, cell)));
 }
 
-/**
- * In a table with one row per sensor and time, the unit column may have an unknown name.
- * This function then finds that column by the content of its cells.
- */
+/** Finds the unit column of a table with one row per sensor and time by its cells, because it may have an unknown name. */
 export function withSeriesUnits({ names, sample }: Layout, series: SeriesColumns | null): SeriesColumns | null {
   if (series === null || series.unit >= 0) return series;
   const unit = names.findIndex((name, column) => {
@@ -47,9 +48,9 @@ export function withSeriesUnits({ names, sample }: Layout, series: SeriesColumns
 }
 
 /** Adds the units in each unit column to the `stated` units of the number column that it describes. */
-export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: readonly ColumnSummary[]): ColumnRecipe[] {
+export function withUnitColumns(columns: readonly ColumnRecipe[]): ColumnRecipe[] {
   const changed = [...columns];
-  const unitsIn = (position: number) => (columns[position]?.kind === 'number' ? [] : [...(summaries[position]?.words.keys() ?? [])]);
+  const unitsIn = (position: number) => (columns[position]?.kind === 'number' ? [] : [...(columns[position]?.summary.words.keys() ?? [])]);
   const valueColumnOf = valueColumnFinder(columns, (position) => unitsIn(position).some(isUnit));
   const checked = (position: number, assumed: number) => describedColumn(columns, position, unitsIn(position), assumed);
   // In `Unit, A, Unit, B`, each column of units comes before its values.
@@ -61,7 +62,7 @@ export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: rea
   const first = named[0]?.position ?? 0;
   const isSideOpen = mayLead && unitsIn(first).some((unit) => suitsName(columns[first - 1]?.name ?? '', unit) === false);
   let lastNumber = -1;
-  for (const { name, kind, position } of columns) {
+  for (const { name, kind, position, numbers } of columns) {
     if (kind === 'number') lastNumber = position;
     const units = unitsIn(position);
     if (units.length === 0) continue;
@@ -78,7 +79,7 @@ export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: rea
       continue;
     }
     const column = units.every(isUnit) ? changed[checked(position, valueColumnOf(position))] : undefined;
-    if (column?.stated.length === 0 && summaries[position]?.numbers.count === 0 && areUnits(name, units, column.name)) {
+    if (column?.stated.length === 0 && numbers.count === 0 && areUnits(name, units, column.name)) {
       const stated = areBareLetters(name, units, column.name) ? [] : units.slice(0, UNITS_SHOWN);
       changed[column.position] = { ...column, ...origin, stated, isUnitInferred: true };
     }
@@ -126,4 +127,22 @@ function valueColumnFinder(columns: readonly ColumnRecipe[], mayHoldUnits: (posi
     if (values.length === 1) return values[0]?.position ?? -1;
     return isNumber(position + side) && !isNumber(position + 2 * side) ? position + side : -1;
   };
+}
+
+/** Returns the first question about a unit that changes from row to row, and adds the suggestion to split the series by its unit. */
+export function unitChangeQuestion({ recipe, questions }: Reading): Question | undefined {
+  const { layout, series, time } = recipe.plan;
+  if (time === null || series?.isUnfolded) return undefined;
+  for (const question of questions.filter(({ topic }) => topic[0] === 'several-units')) {
+    const column = choosableOf(recipe).find(({ id }) => question.columns?.includes(id));
+    const position = (series === null ? column?.unitColumn : series.unit) ?? -1;
+    const keys = series?.keys.filter((key) => !recipe.source.keys?.includes(key)) ?? [];
+    if (position < 0 || keys.includes(position) || !column?.hasChangingUnit) continue;
+    const suggested = say`one series for each unit`;
+    const choices = [suggested, ...question.choices];
+    const split = [...keys, position].map((key) => optionName(layout, key));
+    // The split changes the ids of the columns, so the question is about the whole file.
+    return { ...question, suggested, choices, answers: [{ split }, ...question.answers], columns: undefined };
+  }
+  return undefined;
 }

@@ -7,31 +7,29 @@
 
 import { type LocalizedText, listed, type Sentence, say, verbatim } from '../../../base/sentence.ts';
 import { unitForPeople } from '../../units/for-people.ts';
+import { fitsQuantity } from '../../units/quantities.ts';
 import { isSameUnit, readUnit, unambiguousSpelling, unconverted } from '../../units/spelling.ts';
-import { withoutFraction } from '../../units/titles.ts';
+import { titleWithoutUnit, unitInName, withoutFraction } from '../../units/titles.ts';
+import { machineLengths } from '../../units/vocabulary.ts';
+import { wholeUnitIn } from '../../units/whole-unit.ts';
 import type { ImportOptions, UnitOption } from '../options.ts';
 import { ask, assume, type Question } from '../plan.ts';
 import type { ColumnRecipe } from '../recipe.ts';
 import { noNumberColumn } from '../refusals.ts';
-import type { Topic } from '../topics.ts';
 import { aboutColumns, isAmong } from './renaming.ts';
 
 const NAMES_SHOWN = 3;
 const EITHER = ' or ';
 
-/**
- * A column's unit, and what to report about it. `words` builds the message for the owner from the columns' names.
- * Columns with the same `group` are reported in one message.
- */
+/** A column's unit, and what to report about it. Columns with the same `group` are reported together. */
 interface Finding {
   readonly unit: string | null;
   readonly group?: string;
-  readonly words?: (names: Sentence) => Sentence;
-  /**
-   * Set if the owner must choose among `units`. `topic` identifies the question, together with the columns' names.
-   * Until the owner answers, the import uses `unit`.
-   */
-  readonly question?: { readonly topic: Topic; readonly units: readonly string[] };
+  /** Builds the message from the columns' names. */
+  readonly message?: (names: Sentence) => Sentence;
+  /** Set if the owner must choose among `units`. It identifies the question, together with the columns' names. */
+  readonly topic?: Question['topic'];
+  readonly units?: readonly string[];
 }
 
 /** Returns the columns with their final units. @throws AppError `ARGUMENT_INVALID` if an option names no number column */
@@ -45,15 +43,15 @@ export function settleUnits(
   const numbers = columns.filter(({ kind }) => kind === 'number');
   for (const [key, { insteadOf }] of unitOptions)
     if (insteadOf === undefined && numbers.every((column) => !isAmong([key], column))) throw noNumberColumn(key);
-  const findings = new Map(
-    numbers.map((column) => [column, findingOf(column, unitOptions.get(column.id) ?? unitOptions.get(column.sharedName ?? column.name))]),
-  );
+  const optionOf = ({ id, name, sharedName = name }: ColumnRecipe) => unitOptions.get(id) ?? unitOptions.get(sharedName);
+  const findings = new Map(numbers.map((column) => [column, findingOf(column, optionOf(column))]));
   for (const entries of Map.groupBy(findings, ([column, { group }]) => `${group} ${fileUnitOf(column)}`).values()) {
     const alike = entries.map(([column]) => column);
-    const [[, { unit, words, question }]] = entries as [[ColumnRecipe, Finding]];
-    if (words === undefined) continue;
-    if (question === undefined) decisions.push(words(namesOf(alike)));
-    else questions.push(unitQuestion(words(namesOf(alike)), alike, question, unit ?? ''));
+    const [[, finding]] = entries as [[ColumnRecipe, Finding]];
+    const about = finding.message?.(namesOf(alike));
+    if (about === undefined) continue;
+    if (finding.topic === undefined) decisions.push(about);
+    else questions.push(unitQuestion(about, alike, finding.topic, finding));
   }
   for (const { id, name, unitOfSome, stated } of numbers) {
     if (unitOfSome === null || stated.length > 1) continue;
@@ -62,7 +60,7 @@ export function settleUnits(
     const answers = (['number', 'text'] as const).map((kind) => ({ kinds: { [id]: kind } }));
     questions.push({ ...ask(['partial-unit', name, unitOfSome], about, choices, answers), columns: [id] });
   }
-  return columns.map((column) => ({ ...column, unit: findings.has(column) ? (findings.get(column) as Finding).unit : column.unit }));
+  return columns.map((column) => ({ ...column, unit: (findings.get(column) ?? column).unit }));
 }
 
 /**
@@ -101,46 +99,35 @@ function findingOf(column: ColumnRecipe, option: UnitOption | undefined): Findin
   if (option !== undefined && (option.insteadOf ?? inFile) === inFile) {
     const finding = spellingFinding(chosen, name);
     const isFromFile = stated.some((spelling) => covers(spelling, chosen, name)) || /^\{.*\}$/su.test(chosen);
-    if (isFromFile || finding.question !== undefined || (inFile === '' && finding.words !== undefined) || inFile === chosen) return finding;
-    const given = inFile;
+    if (isFromFile || finding.topic !== undefined || (inFile === '' && finding.message !== undefined) || inFile === chosen) return finding;
     const taken = chosen === '' ? say`no unit` : chosen;
-    const buildMessage = (names: Sentence) =>
+    const message = (names: Sentence) =>
       inFile === ''
         ? say`The file gives no unit for ${names}. The numbers are recorded in ${chosen}.`
-        : say`The file gives the unit ${given} for ${names}, but you chose ${taken}. The numbers stay as they are.`;
-    return { unit: finding.unit, group: `chosen ${chosen}`, words: buildMessage };
+        : say`The file gives the unit ${inFile} for ${names}, but you chose ${taken}. The numbers stay as they are.`;
+    return { unit: finding.unit, group: `chosen ${chosen}`, message };
   }
   if (column.unitInPart !== undefined) {
     const { text, part } = column.unitInPart;
-    const buildMessage = (names: Sentence) => say`Only a part of "${text}" in ${names} is a known unit. In which unit are the numbers?`;
-    return { unit: null, group: `part ${text}`, words: buildMessage, question: { topic: ['unit-in-part', text], units: [part, text] } };
+    const message = (names: Sentence) => say`Only a part of "${text}" in ${names} is a known unit. In which unit are the numbers?`;
+    return { unit: null, group: `part ${text}`, message, topic: ['unit-in-part', text], units: [part, text] };
   }
   if (stated.length > 1) {
-    const buildMessage = (names: Sentence) =>
+    const message = (names: Sentence) =>
       say`The file gives different units for ${names}: ${stated.join(', ')}. In which unit are the numbers?`;
     const units = stated.flatMap((spelling) => choicesOf(spelling, name));
-    return {
-      unit: unconverted(inFile),
-      group: 'differ',
-      words: buildMessage,
-      question: { topic: ['several-units', stated.join(', ')], units },
-    };
+    return { unit: unconverted(inFile), group: 'differ', message, topic: ['several-units', stated.join(', ')], units };
   }
   const finding = spellingFinding(inFile, name);
   // Any option that is left here was saved for another file, or comes from a buyer's request.
   // It must not override this file, so ask the owner if the two disagree.
-  if (chosen === '' || finding.question !== undefined || covers(inFile, chosen, name)) return finding;
-  const buildMessage = (names: Sentence) =>
+  if (chosen === '' || finding.topic !== undefined || covers(inFile, chosen, name)) return finding;
+  const message = (names: Sentence) =>
     inFile === ''
       ? say`The file gives no unit for ${names}, but an earlier file did. In which unit are the numbers?`
       : say`The file gives the unit ${inFile} for ${names}, but the request or preset has ${chosen}. In which unit are the numbers?`;
-  const topic: Topic = inFile === '' ? ['lost-unit'] : ['other-unit', inFile, chosen];
-  return {
-    unit: finding.unit,
-    group: `expected ${chosen}`,
-    words: buildMessage,
-    question: { topic, units: [inFile, chosen].filter((unit) => unit !== '') },
-  };
+  const topic = inFile === '' ? (['lost-unit'] as const) : (['other-unit', inFile, chosen] as const);
+  return { unit: finding.unit, group: `expected ${chosen}`, message, topic, units: [inFile, chosen].filter(Boolean) };
 }
 
 /** Returns an unambiguous spelling for each possible meaning of a unit. */
@@ -150,10 +137,7 @@ function choicesOf(spelling: string, title: string): readonly string[] {
   return meanings.length < 2 ? [spelling] : meanings.map((code) => fraction + unambiguousSpelling(code, title));
 }
 
-/**
- * Interprets one spelling of a unit.
- * The finding has a message if the unit is ambiguous or unknown, or if its meaning depends on the column's title.
- */
+/** Interprets one spelling. The finding has a message if the unit is ambiguous or unknown, or if the title decides its meaning. */
 function spellingFinding(spelling: string, title: string): Finding {
   if (spelling === '') return { unit: null };
   const { unit } = withoutFraction(spelling);
@@ -161,47 +145,42 @@ function spellingFinding(spelling: string, title: string): Finding {
   const isDifference = meanings.some((code) => ['K', '[degR]'].includes(code)) && !readUnit(unit).meanings.includes(recorded);
   const group = `${spelling} ${meanings}`;
   if (meanings.length > 1) {
-    const buildMessage = (names: Sentence) =>
+    const message = (names: Sentence) =>
       isDifference
         ? say`Are the numbers in ${names} temperatures, or differences between temperatures?`
         : say`The unit "${unit}" of ${names} has several meanings. Which one is right?`;
-    const topic: Topic = isDifference ? ['temperature-difference'] : ['ambiguous-unit', unit];
-    return { unit: spelling, group, words: buildMessage, question: { topic, units: choicesOf(spelling, title) } };
+    const topic: Question['topic'] = isDifference ? ['temperature-difference'] : ['ambiguous-unit', unit];
+    return { unit: spelling, group, message, topic, units: choicesOf(spelling, title) };
   }
   if (meanings.length === 0) {
-    const buildMessage = (names: Sentence) => say`The unit "${unit}" of ${names} is not known. It is kept as text, and is never converted.`;
-    return { unit: spelling, group, words: buildMessage };
+    const message = (names: Sentence) => say`The unit "${unit}" of ${names} is not known. It is kept as text, and is never converted.`;
+    return { unit: spelling, group, message };
   }
   if (readUnit(unit).recorded === recorded) return { unit: spelling };
-  const buildMessage = (names: Sentence) =>
+  const meaning = recorded === '[g]' ? say`standard gravity` : verbatim(unambiguousSpelling(recorded));
+  const message = (names: Sentence) =>
     isDifference
       ? say`The numbers in ${names} are read as differences between temperatures, in ${unitForPeople(recorded)}.`
-      : say`Because of the column's name, the unit "${unit}" of ${names} is read as ${nameForPeople(recorded)}.`;
-  return { unit: spelling, group, words: buildMessage };
+      : say`Because of the column's name, the unit "${unit}" of ${names} is read as ${meaning}.`;
+  return { unit: spelling, group, message };
 }
 
-function nameForPeople(code: string): Sentence {
-  return code === '[g]' ? say`standard gravity` : verbatim(unambiguousSpelling(code));
-}
-
-function unitQuestion(
-  about: Sentence,
-  columns: readonly ColumnRecipe[],
-  { topic, units }: NonNullable<Finding['question']>,
-  assumed: string,
-): Question {
-  const optionOf = (unit: string) => unitOptionFor(columns, unit);
-  const choices: LocalizedText[] = units.map(describeUnitChoice);
-  const importOptions = units.map(optionOf);
-  if (!units.includes(assumed)) {
-    choices.push(assumed === '' ? say`no unit` : say`do not convert`);
+/** Until the owner answers, the import uses the finding's unit. */
+function unitQuestion(about: Sentence, columns: readonly ColumnRecipe[], topic: Question['topic'], finding: Finding): Question {
+  const assumed = finding.unit ?? '';
+  const units = [...(finding.units ?? [])];
+  const choices = units.map(describeUnitChoice);
+  const suggested = units.indexOf(assumed);
+  if (suggested < 0) {
     const { unit, fraction } = withoutFraction(assumed);
-    importOptions.push(optionOf(assumed === '' || unit.startsWith('{') ? assumed : `${fraction}{${unit}}`));
+    choices.push(assumed === '' ? say`no unit` : say`do not convert`);
+    units.push(assumed === '' || unit.startsWith('{') ? assumed : `${fraction}{${unit}}`);
   }
   // No unit cannot be wrong, and neither can a spelling that is never converted. Numbers in several units must not share a column.
   const isHarmless = assumed === '' || topic[0] === 'ambiguous-unit' || topic[0] === 'temperature-difference';
-  const subjects: Topic = [...topic, ...columns.map(({ name }) => name)];
-  return aboutColumns((isHarmless ? assume : ask)(subjects, about, choices, importOptions, units.indexOf(assumed)), columns);
+  const answers = units.map((unit) => unitOptionFor(columns, unit));
+  const question = (isHarmless ? assume : ask)([...topic, ...columns.map(({ name }) => name)], about, choices, answers, suggested);
+  return aboutColumns(question, columns);
 }
 
 export function unitOptionFor(columns: readonly ColumnRecipe[], unit: string): ImportOptions {
@@ -220,4 +199,35 @@ export function namesOf(columns: readonly ColumnRecipe[]): Sentence {
   const names = columns.slice(0, NAMES_SHOWN).map(({ name }) => say`"${name}"`);
   const shown = listed(names, ', ');
   return columns.length > NAMES_SHOWN ? say`${shown} and ${columns.length - NAMES_SHOWN} more` : shown;
+}
+
+/** Checks the stated units against the whole name of each column, and drops those that rest on a single letter. */
+export function reviseUnits(columns: readonly ColumnRecipe[]): readonly ColumnRecipe[] {
+  const titles = new Set(columns.map(({ name }) => name));
+  return columns.map((column) => (column.kind === 'number' ? { ...column, ...revise(column, titles) } : column));
+}
+
+function revise({ name, sharedName = name, stated }: ColumnRecipe, titles: ReadonlySet<string>): Partial<ColumnRecipe> {
+  const inName = unitInName(sharedName);
+  if (stated.every((unit) => unit === inName)) {
+    if (inName !== null && isLabel(name, inName, titles)) return { stated: [] };
+    const whole = wholeUnitIn(sharedName);
+    if (whole !== null) return 'unit' in whole ? { stated: [whole.unit] } : { stated: [], unitInPart: whole };
+  }
+  return { stated: stated.map((unit) => asLength(unit, name)) };
+}
+
+/** Whether a letter counts things, as in `Pump (A)` beside `Pump (B)`, or `Winding (V)` beside `Winding (U)`. */
+function isLabel(name: string, letter: string, titles: ReadonlySet<string>): boolean {
+  const sibling = /^[AC]$/.test(letter) ? 'B' : /^[VW]$/.test(letter) ? 'U' : null;
+  if (sibling === null || fitsQuantity(titleWithoutUnit(name), letter)) return false;
+  const at = name.lastIndexOf(letter);
+  return titles.has(name.slice(0, at) + sibling + name.slice(at + 1));
+}
+
+/** Settles `MM`, `UM` and `M` under the name of a length, and `MM/S` under that of a speed. */
+function asLength(unit: string, name: string): string {
+  if (!/^(?:[MU]?M|Mm)(?:\/(?:S|SEC|MIN|H|s|min|h)[2²]?)?$/.test(unit) || readUnit(unit, name).meanings.length === 1) return unit;
+  const isSpeed = unit.includes('/') && /speed|vel|feed|geschw|vorschub/i.test(name);
+  return isSpeed || machineLengths.test(name) ? unit.toLowerCase() : unit;
 }
