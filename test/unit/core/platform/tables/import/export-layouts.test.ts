@@ -224,7 +224,8 @@ describe('a folder source', () => {
   test('keeps the scale of an earlier series until it is reset', async () => {
     const source = folderJournal();
     await source.readEarlier('a.csv', divided(0), [['a', claim('a'), ms(0), 350]]);
-    await source.add({ 'a.csv': timed('§,351', 1) });
+    expect(await source.add({ 'a.csv': timed('§,351', 1) })).toMatchObject({ count: 1, ...refusal('factor') });
+    await source.savePreset({ ...dividing, answers: { factors: 'ignore' } });
     expect(await source.add({ 'b.csv': divided(2) })).toMatchObject({ ...quiet, values: { a: [350, 351, 350] } });
     await source.savePreset(dividing);
     expect(await source.add({ 'c.csv': divided(3) })).toMatchObject({ count: 3, ...refusal('another scale') });
@@ -232,23 +233,25 @@ describe('a folder source', () => {
     expect([error, values.a?.at(-1), values.a?.includes(350)]).toEqual([null, 35, false]);
   });
 
-  test('keeps the numbers of earlier sensors', async () => {
+  const changed = { open: [{ code: 'changed-file' }] };
+
+  test('asks if earlier sensors had numbers instead of names', async () => {
     const source = folderJournal();
-    await source.readEarlier('a.csv', numbered('Point,Name,Value'), [
+    await source.readEarlier('1.csv', numbered('Point,Name,Value'), [
       ['1', { column: 'Value', keys: ['Point'], labels: { Point: '1' } }, ms(0), 30],
     ]);
-    expect((await source.add({ 'b.csv': numbered('Point,Name,Value', 5) })).values).toEqual({ 1: [30, 30, 30], 2: [20, 20] });
+    expect(await source.add({ '2.csv': numbered('Point,Name,Value', 5) })).toMatchObject({ count: 1, ...changed });
   });
 
-  test('keeps reading an earlier table that looks like the log of an adapter', async () => {
+  test('holds back an earlier table that looks like the log of an adapter', async () => {
     const source = folderJournal();
     await source.readEarlier('a.txt', timed('§|x|1'), [['(column 3)', claim('(column 3)'), ms(0), 1]]);
-    expect(await source.add({ 'a.txt': timed('§|x|2', 1) })).toMatchObject({ values: { '(column 3)': [1, 2] } });
+    expect(await source.add({ 'a.txt': timed('§|x|2', 1) })).toMatchObject({ count: 1, ...changed });
   });
 
   test('does not continue series whose names were shifted', async () => {
     const source = folderJournal();
     await source.readEarlier('a.csv', timed('time,Z[1,1],b\n§,1,2'), [['Z[1', claim('Z[1'), ms(0), 1]]);
-    expect(await source.add({ 'a.csv': timed('§,1,2', 1) })).toMatchObject({ count: 1, ...refusal('two names') });
+    expect(await source.add({ 'a.csv': timed('§,1,2', 1) })).toMatchObject({ count: 1, ...changed });
   });
 });
