@@ -10,8 +10,6 @@ import { ask, assume, type Layout, type Question, type Row } from '../plan.ts';
 import type { Topic } from '../topics.ts';
 import { propertyLabel, unitsLabel } from './property-rows.ts';
 
-export const headerTopics: readonly Topic[0][] = ['factors', 'skipped-units', 'header-width'];
-
 const CELLS_SHOWN = 6;
 const factorLabel =
   /divis|divid|teiler|del(?:er|are)|dzielnik|jakaja|multipl|moltipl|mnożnik|fa[ck]tor|facteur|fattore|scal(?:e|ing|a)|skal|[ée]chelle|\bgain|verstärkung|slope|coeff|koeff|\bratio\b|wandler|делитель|множитель|коэфф|倍率|[系係]数|배율/i;

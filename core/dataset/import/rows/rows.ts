@@ -3,6 +3,7 @@
  * and counted in `RowNotes`. This file also derives the `Plan`, the settings for reading the file, from a sample of its rows.
  */
 
+import { createMidnightTest } from '../time/date-order.ts';
 import { looksLikeTime } from '../columns/cell-class.ts';
 import { markOf, marksOf, notationsOf } from '../columns/decimal-marks.ts';
 import { durationsOf } from '../columns/durations.ts';
@@ -147,10 +148,11 @@ export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVis
   let absentCells = 0;
   const held: Row[] = [];
   let isOrderAmbiguous = time !== null && time.otherOrder !== null;
+  const passesMidnight = createMidnightTest();
   const emit = (cells: readonly string[], line: number, hasTime: boolean): void => {
     rows++;
-    if (isOrderAmbiguous && hasTime) {
-      isOrderAmbiguous = otherReader?.read(cells) !== 'other';
+    if (isOrderAmbiguous && hasTime && reader !== null) {
+      isOrderAmbiguous = otherReader?.read(cells) === 'time' && !passesMidnight(reader.seconds, otherReader.seconds);
       if (!isOrderAmbiguous) notes.settledBy = (cells[time?.parts[0]?.column ?? 0] ?? '').trim();
       notes.dependsOnOrder ||= otherReader?.seconds !== reader?.seconds;
     }

@@ -79,6 +79,9 @@ export async function inOneOrder(source: RowSource, { plan, pass }: Checked, opt
   const answers = [{ clock: 'changing-order' }, { clock: 'as-written' }] as const;
   const days = byFile.flat().map((run, index) => run.days[found[index] as Order]);
   const isSteady = days.length > 2 && days.every((day, index) => Math.abs(day - (days[index - 1] ?? day)) <= PAUSE_DAYS);
+  // A given order that fits every date holds. Only an order from a preset yields, and only to dates that continue without a jump.
+  const isGiven = options.dateOrder !== undefined && options.clock === undefined && !isIso && !hasInvalid;
+  if (isGiven && (options.decided === undefined || !isSteady)) return null;
   const question = (isSteady ? assume : ask)(['changing-order'], say`${change} How should the dates be read?`, choices, answers);
   const swap = (cells: readonly string[]) => cells.with(column, swapIn(cells[column] as string));
   // The sample only serves the detection, so it is enough that its dates are valid.

@@ -179,8 +179,10 @@ function detectPlan(layout: Layout, mark: DecimalMark, delimiter: string, import
         offsetInText(`${layout.names[column]} ${layout.units[column] ?? ''}`) ?? offsetInLegend(legendOf(layout, column) ?? ''),
     )
     .find((found) => found !== null);
+  const { unlikelyOrder = null, ...order } = orderOf(plan.parts, cells, isEuropean);
   return {
-    ...orderOf(plan.parts, cells, isEuropean),
+    ...order,
+    otherOrder: order.otherOrder ?? unlikelyOrder,
     ...(plan.start === start ? start.ambiguity : null),
     ...plan,
     hasTightSpans: hasTightSpans(cells[plan.parts[0]?.column ?? 0] ?? []),

@@ -34,11 +34,6 @@ export function halfOfDay(word: string): 'AM' | 'PM' | null {
   return halfAlone.test(word) ? 'AM' : null;
 }
 
-/** Whether a time has a word for a.m. or p.m. that stands before it, or is not English. */
-export function hasRareHalfOfDay(text: string): boolean {
-  return halfBefore.test(text) || (halfAfter.test(text) && !/[ap]\.? ?m/i.test(text));
-}
-
 /** Japanese counts the hours of each half from 0, so `午後0:30` is 12:30 PM. */
 function englishClock(hour: string, rest: string, word: string): string {
   const isMidnight = word === '晚上' && hour === '12';
