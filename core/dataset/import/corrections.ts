@@ -2,17 +2,18 @@
  * Applies the options with which an owner corrects how a file is read: a pattern for the time, the skipping of damaged lines, and a
  * sampling interval. Each rewrites the file's rows, so the later steps of the import need not know about it.
  */
+
 import { say } from '../../base/sentence.ts';
 import { classOf } from './columns/cell-class.ts';
 import { columnId, layoutDecisions, layoutQuestions, nameOf } from './decisions.ts';
 import { withFactors } from './layout/factors.ts';
-import { columnNamed, isTotal, layoutOf, namedLayout } from './layout/layout.ts';
+import { columnNamed, isTotal, layoutOf } from './layout/layout.ts';
 import { chosenTables, tablesIn } from './layout/tables.ts';
 import { likelyStartOf, startOf } from './layout/titles.ts';
 import type { ImportOptions } from './options.ts';
-import type { Layout, RowSource } from './plan.ts';
+import type { RowSource } from './plan.ts';
 import { optionNotApplicable } from './refusals.ts';
-import { type RowFunction, rewritten } from './rows/rewritten.ts';
+import { type RowFunction, reported, rewritten, withHeader } from './rows/rewritten.ts';
 import { isHeader } from './rows/rows.ts';
 import { ShortRows } from './rows/short-rows.ts';
 import { compactTimesIn, isCompact } from './time/compact-times.ts';
@@ -26,24 +27,27 @@ export async function corrected(source: RowSource, options: ImportOptions): Prom
   if (options.interval === undefined) return withFactors(whole, options);
   const untimed = { ...options, time: [] };
   const scaled = withFactors(whole, untimed);
-  return withSampleTimes(await chosenTables(scaled, await tablesIn(scaled, untimed), untimed), options);
+  return withSampleTimes(await chosenTables(scaled, untimed), options);
 }
 
 /** Applies the suggested pattern to times such as `2602160600`, unless the owner has said how to get the times. */
 function withCompactTimes(source: RowSource, options: ImportOptions): RowSource {
   const isChosen = (options.timePattern ?? options.start ?? options.interval) !== undefined;
   if (isChosen || !source.first.some(({ cells }) => cells.some(isCompact))) return source;
-  const found = compactTimesIn(layoutIn(source, options), options);
+  const found = compactTimesIn(layoutOf(source, options), options);
   if (found === null) return source;
-  const asked = { ...source, questions: [...(source.questions ?? []), found.question] };
-  return withTimePattern(asked, { ...options, timePattern: found.pattern, time: [columnId(found.column)] });
+  return withTimePattern(reported(source, [], [found.question]), {
+    ...options,
+    timePattern: found.pattern,
+    time: [columnId(found.column)],
+  });
 }
 
 /** The pattern applies to the column, or the pair of a date and a time of day, that it fits most often. */
 function withTimePattern(source: RowSource, options: ImportOptions): RowSource {
   const { timePattern } = options;
   if (timePattern === undefined || timePattern === UNIX_PATTERN) return source;
-  const layout = layoutIn(source, options);
+  const layout = layoutOf(source, options);
   const read = patternReader(timePattern);
   const readIn = (cells: readonly string[], columns: readonly number[]) => read(columns.map((column) => cells[column]?.trim()).join(' '));
   const chosen = options.time?.map((name) => columnNamed(layout, name)) ?? [...layout.names.keys()];
@@ -81,7 +85,7 @@ async function withoutDamagedLines(source: RowSource, options: ImportOptions): P
 
 /** A row is damaged if it has too few or too many cells, or an invalid time. Headers, remarks and totals are not damaged. */
 async function damageTest(source: RowSource, options: ImportOptions): Promise<RowFunction<boolean>> {
-  const { dataLine, sample, width, names } = layoutIn(source, options);
+  const { dataLine, sample, width, names } = layoutOf(source, options);
   const usual = sample.toSorted((left, right) => left.length - right.length)[sample.length >> 1] ?? [];
   const time = usual.findIndex((cell) => classOf(cell) === 'time');
   const found = await tablesIn(source, options);
@@ -104,7 +108,7 @@ function withSampleTimes(source: RowSource, options: ImportOptions): RowSource {
   const step = intervalOf(options.interval ?? '');
   if (step === null) return source;
   if (options.time?.length) throw optionNotApplicable(say`Both a time column and a sampling interval are chosen.`);
-  const layout = layoutIn(source, options);
+  const layout = layoutOf(source, options);
   const { width, names, units, titles, dataLine } = layout;
   if ((startOf(layout, options, false) ?? likelyStartOf(layout, options, false)) === null)
     throw optionNotApplicable(say`A sampling interval is set, but no start time.`, say`Enter the start time of the first row.`);
@@ -125,25 +129,16 @@ function withSampleTimes(source: RowSource, options: ImportOptions): RowSource {
       return [...Array.from({ length: width }, (_, column) => arranged[column] ?? ''), elapsed, ...cells.slice(width)];
     };
   });
+  const title = names.includes('Time') ? 'Time of the sample' : 'Time';
+  const header = { names: [...names, title], units: [...units, 'us'], titles, unusedRows: layout.unusedRows };
+  const first = timed.first.filter(({ cells }) => cells.length > width);
   return {
-    ...timed,
-    header: {
-      names: [...names, names.includes('Time') ? 'Time of the sample' : 'Time'],
-      units: [...units, 'us'],
-      titles,
-      unusedRows: layout.unusedRows,
-    },
+    ...withHeader({ ...timed, first }, header, (cells, line) => line >= dataLine && cells.length > 0),
     get decisions() {
       return [...timed.decisions, ...shortRows.decisions];
     },
     get questions() {
       return [...(source.questions ?? []), ...layoutQuestions(layout), ...(layout.questions ?? []), ...shortRows.questions];
     },
-    first: timed.first.filter(({ cells, line }) => line >= dataLine && cells.length > width),
-    rows: (sink) => timed.rows((cells, line) => (line < dataLine || cells.length === 0 ? undefined : sink(cells, line))),
   };
-}
-
-function layoutIn(source: RowSource, options: ImportOptions): Layout {
-  return source.header === undefined ? layoutOf(source, options) : namedLayout(source.header, source.first);
 }

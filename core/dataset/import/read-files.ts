@@ -5,10 +5,10 @@
  */
 
 import { isAppError } from '../../base/app-error.ts';
-import { classOf } from './columns/cell-class.ts';
 import { corrected } from './corrections.ts';
 import type { RowSink } from './formats/records.ts';
 import { withAddedColumns } from './layout/added-columns.ts';
+import { isTyped } from './layout/layout.ts';
 import { sideBySideRows, sidesOf, timesDiffer } from './layout/side-by-side.ts';
 import { type FoundTable, TableFinder } from './layout/table-finder.ts';
 import { chosenTables, tablesIn } from './layout/tables.ts';
@@ -27,6 +27,8 @@ const IDLE_LINES_MAX = 50;
 
 type Files = readonly [NamedSource, ...NamedSource[]];
 
+const withSides = (reading: Reading): Reading => ({ ...reading, recipe: { ...reading.recipe, hasSides: true } });
+
 /** Reads the files as one table. Passes on the errors of `readTable`, `chosenTables` and `joinedRows`. */
 export async function readFiles(files: Files, options: ImportOptions, withScratch: WithScratch): Promise<Reading> {
   try {
@@ -34,13 +36,12 @@ export async function readFiles(files: Files, options: ImportOptions, withScratc
   } catch (error) {
     // Added columns are searched only after a row was too wide, which saves all other files a pass.
     if (!isAppError(error, 'DATASET_CSV_MALFORMED')) throw error;
-    const widened: NamedSource[] = [];
-    for (const { name, source } of files) {
+    const widened = await Array.fromAsync(files, async ({ name, source }) => {
       const widen = () => withAddedColumns(source, options);
-      widened.push({ name, source: await (files.length === 1 ? widen() : withFileNameInErrors(name, widen)) });
-    }
+      return { name, source: await (files.length === 1 ? widen() : withFileNameInErrors(name, widen)) };
+    });
     if (widened.every(({ source }) => source.width === undefined)) throw error;
-    return readAsOne(widened as [NamedSource, ...NamedSource[]], options, withScratch);
+    return readAsOne(widened as [NamedSource], options, withScratch);
   }
 }
 
@@ -49,36 +50,33 @@ async function readAsOne(given: Files, chosen: ImportOptions, withScratch: WithS
   for (const { name, source } of given) scaled.push({ name, source: await withFileNameInErrors(name, () => corrected(source, chosen)) });
   // With a sampling interval, the table has been chosen already, and its last column holds the time.
   const { table: _table, ...sampled } = chosen;
-  const importOptions = chosen.interval === undefined ? chosen : { ...sampled, time: scaled[0]?.source.header?.names.slice(-1) ?? [] };
-  const files = withNameDates(scaled, importOptions) as typeof given;
-  if (files.length === 1 && !importOptions.isEachFileSensor) {
-    const reading = await withJoinedCounts(await readFile(files[0].source, importOptions, withScratch), withScratch);
-    return withSideBySideTables(reading, importOptions, withScratch);
+  const options = chosen.interval === undefined ? chosen : { ...sampled, time: scaled[0]?.source.header?.names.slice(-1) ?? [] };
+  const files = withNameDates(scaled, options) as typeof given;
+  if (files.length === 1 && !options.isEachFileSensor) {
+    const reading = await withJoinedCounts(await readFile(files[0].source, options, withScratch), withScratch);
+    return withSideBySideTables(reading, options, withScratch);
   }
   const parts: NamedSource[] = [];
   // Plan each file inside this loop, so that the work can be cancelled between two files.
   const plans: Plan[] = [];
   for (const { name, source } of files) {
-    const part = {
-      name,
-      source: await withFileNameInErrors(name, async () => chosenTables(source, await tablesIn(source, importOptions), importOptions)),
-    };
+    const part = { name, source: await withFileNameInErrors(name, () => chosenTables(source, options)) };
     parts.push(part);
-    plans.push(ownPlan(part, importOptions));
+    plans.push(ownPlan(part, options));
   }
   // Drop the start time, because joined rows already have absolute times.
-  const { start: _, ...others } = importOptions;
-  const arranged = await arrangeSideBySideFiles(parts, importOptions);
-  const joined = joinedRows(arranged, importOptions, arranged === parts ? plans : undefined);
+  const { start: _, ...others } = options;
+  const arranged = await arrangeSideBySideFiles(parts, options);
+  const joined = joinedRows(arranged, options, arranged === parts ? plans : undefined);
   // Leave out the options `kinds` and `units` at first. They may name sensors that exist only after overlapping files have been separated.
   const { kinds, units, ...general } = others;
   const reading = await readTable(joined, general, withScratch);
   // If the dates change their order, the recipe's source has them all in the order of its plan.
   const { source, plan } = reading.recipe;
   if (source !== joined && plan.time !== null) others.dateOrder = plan.time.order;
-  const merged = await withOverlaps(source as JoinedSource, reading.recipe, importOptions);
+  const merged = await withOverlaps(source as JoinedSource, reading.recipe, options);
   if (merged === null && joined.mismatch !== null) throw joined.mismatch;
-  const header = joined.mismatch === null && !joined.sharesTime ? reading.header : headerOf(given, importOptions);
+  const header = joined.mismatch === null && !joined.sharesTime ? reading.header : headerOf(given, options);
   const isComplete = merged === null && kinds === undefined && units === undefined;
   const read = isComplete ? reading : await readTable(merged ?? source, others, withScratch);
   const complete = { ...(await withJoinedCounts(read, withScratch)), header };
@@ -95,43 +93,36 @@ async function withJoinedCounts(reading: Reading, withScratch: WithScratch): Pro
   return { ...reading, rows, time: { ...time, duplicates } };
 }
 
-function withSides(reading: Reading): Reading {
-  return { ...reading, recipe: { ...reading.recipe, hasSides: true } };
-}
-
 /** Returns the column names of all files. */
-export function headerOf(files: readonly NamedSource[], importOptions: ImportOptions): readonly string[] {
-  return joinedNames(withNameDates(files, importOptions).map(({ source }) => planOf(source, importOptions).layout.names));
+export function headerOf(files: readonly NamedSource[], options: ImportOptions): readonly string[] {
+  return joinedNames(withNameDates(files, options).map(({ source }) => planOf(source, options).layout.names));
 }
 
 /** Drops the files that have a header but no data, such as the file of an idle day. */
 export function withoutIdle(files: readonly NamedSource[]): readonly NamedSource[] {
   if (files.length < 2) return files;
-  const isTyped = (cells: readonly string[]) => cells.some((cell) => /^(number|time)$/.test(classOf(cell)));
   const hasValues = ({ source }: NamedSource) => {
     const rows = source.first.map(({ cells }) => cells).filter((cells) => cells.some((cell) => cell !== ''));
     const width = Math.max(...rows.map(({ length }) => length));
-    const header = rows.findIndex((cells) => cells.length === width && cells.filter(Boolean).length * 2 > width && !isTyped(cells));
-    return (
-      rows.length > IDLE_LINES_MAX || rows.slice(header + 1).some(isTyped) || rows.some(([cell = '', next]) => next && isTyped([cell]))
-    );
+    const header = rows.findIndex((cells) => cells.length === width && cells.filter(Boolean).length * 2 > width && !cells.some(isTyped));
+    const isData = ([cell = '', next]: readonly string[]) => Boolean(next) && isTyped(cell);
+    return rows.length > IDLE_LINES_MAX || rows.slice(header + 1).some((cells) => cells.some(isTyped)) || rows.some(isData);
   };
   const filled = files.filter(hasValues);
+  if (filled.length > 0) return filled;
   // If no file has numbers or times, the tables consist of text, so keep every file that has a row below its header.
-  return filled.length > 0
-    ? filled
-    : files.filter(({ source }) => source.first.some(({ cells }, row) => (row > 0 || source.header) && cells.some(Boolean)));
+  return files.filter(({ source }) => source.first.some(({ cells }, row) => (row > 0 || source.header) && cells.some(Boolean)));
 }
 
 /**
  * Reads the file again if it has tables side by side.
  * If these are joined, the result's `rows` and `columns` still describe the original file.
  */
-async function withSideBySideTables(reading: Reading, importOptions: ImportOptions, withScratch: WithScratch): Promise<Reading> {
+async function withSideBySideTables(reading: Reading, options: ImportOptions, withScratch: WithScratch): Promise<Reading> {
   const { source, plan, columns: recipes } = reading.recipe;
   const sides = sidesOf(plan);
-  if (sides === null || (importOptions.sideBySide === undefined && !(await timesDiffer(source, sides)))) return reading;
-  const again = withSides(await readTable(sideBySideRows(source, sides, importOptions), importOptions, withScratch));
+  if (sides === null || (options.sideBySide === undefined && !(await timesDiffer(source, sides)))) return reading;
+  const again = withSides(await readTable(sideBySideRows(source, sides, options), options, withScratch));
   if (!again.recipe.source.isUnfolded) return { ...again, header: reading.header };
   const axes = new Set(sides.pieces.flatMap(({ time }) => time.parts.map(({ column }) => column)));
   const columns = reading.columns.map((column, index) =>
@@ -144,14 +135,14 @@ async function withSideBySideTables(reading: Reading, importOptions: ImportOptio
  * Handles side-by-side tables in several files.
  * If the tables' times differ in one file, all files are rearranged, because they would otherwise have different columns.
  */
-async function arrangeSideBySideFiles(parts: readonly NamedSource[], importOptions: ImportOptions): Promise<readonly NamedSource[]> {
+async function arrangeSideBySideFiles(parts: readonly NamedSource[], options: ImportOptions): Promise<readonly NamedSource[]> {
   const arranged: NamedSource[] = [];
-  let isNeeded = importOptions.sideBySide !== undefined;
+  let isNeeded = options.sideBySide !== undefined;
   for (const { name, source } of parts) {
-    const sides = await withFileNameInErrors(name, async () => sidesOf(planOf(source, importOptions)));
+    const sides = await withFileNameInErrors(name, async () => sidesOf(planOf(source, options)));
     if (sides === null) return parts;
     isNeeded ||= await timesDiffer(source, sides);
-    arranged.push({ name, source: sideBySideRows(source, sides, importOptions) });
+    arranged.push({ name, source: sideBySideRows(source, sides, options) });
   }
   return isNeeded ? arranged : parts;
 }
@@ -160,9 +151,9 @@ async function arrangeSideBySideFiles(parts: readonly NamedSource[], importOptio
  * Reads one file. The function first assumes that the file has a single table, which saves one pass over the file.
  * If the file turns out to have several tables, the function selects or joins tables and reads the file again.
  */
-async function readFile(source: RowSource, importOptions: ImportOptions, withScratch: WithScratch): Promise<Reading> {
-  if (importOptions.table !== undefined || source.header !== undefined)
-    return readTable(await chosenTables(source, await tablesIn(source, importOptions), importOptions), importOptions, withScratch);
+async function readFile(source: RowSource, options: ImportOptions, withScratch: WithScratch): Promise<Reading> {
+  if (options.table !== undefined || source.header !== undefined)
+    return readTable(await chosenTables(source, options), options, withScratch);
   let tables: readonly FoundTable[] | undefined;
   const rows: RowSource['rows'] = async (sink, blocks) => {
     if (tables !== undefined) return source.rows(sink, blocks);
@@ -175,12 +166,12 @@ async function readFile(source: RowSource, importOptions: ImportOptions, withScr
     tables = finder.tables;
   };
   try {
-    const reading = await readTable({ ...source, rows }, importOptions, withScratch);
+    const reading = await readTable({ ...source, rows }, options, withScratch);
     if (tables === undefined || tables.length < 2) return reading;
   } catch (error) {
     if (!isAppError(error) || error.code === 'DATASET_TOO_LARGE') throw error;
-    tables ??= await tablesIn(source, importOptions);
+    tables ??= await tablesIn(source, options);
     if (tables.length < 2) throw error;
   }
-  return readTable(await chosenTables(source, tables, importOptions), importOptions, withScratch);
+  return readTable(await chosenTables(source, options, tables), options, withScratch);
 }

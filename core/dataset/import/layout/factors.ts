@@ -23,10 +23,8 @@ export function withFactors(source: RowSource, { kinds: _, ...options }: ImportO
   const plan = planOf(source, { ...options, ...asWritten });
   const { factorRow, dataLine } = plan.layout;
   if (factorRow === undefined) throw noFactors();
-  const decision =
-    options.factors === 'divide'
-      ? say`The numbers are divided by the factors in line ${factorRow.line}.`
-      : say`The numbers are multiplied by the factors in line ${factorRow.line}.`;
+  const divided = say`The numbers are divided by the factors in line ${factorRow.line}.`;
+  const decision = options.factors === 'divide' ? divided : say`The numbers are multiplied by the factors in line ${factorRow.line}.`;
   // Reading the rows adds the questions about marks for missing values.
   const questions = [...(source.questions ?? []), ...numberQuestions(plan)];
   const isGap = gapTestOf(plan, options, questions);
@@ -40,10 +38,9 @@ function gapTestOf(plan: Plan, { missing = [], readings = [] }: ImportOptions, q
   const declared = new Set([...missing, ...missingInTitles(plan.layout)]);
   // Positive marks are left to the usual checks, because a counter may rise through them.
   const isMark = (value: number) => SENTINELS.has(value) && value <= -999 && !readings.includes(String(value));
-  const levels = plan.layout.names.map((_, column) => {
-    const values = plan.layout.sample
-      .map((cells) => valueIn(plan, cells, column))
-      .filter((value) => !Number.isNaN(value) && !isMark(value));
+  const { names, sample } = plan.layout;
+  const levels = names.map((_, column) => {
+    const values = sample.map((cells) => valueIn(plan, cells, column)).filter((value) => !Number.isNaN(value) && !isMark(value));
     return values.length === 0 ? undefined : { least: Math.min(...values), greatest: Math.max(...values) };
   });
   const asked = new Set<number>();

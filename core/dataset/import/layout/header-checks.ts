@@ -33,7 +33,7 @@ export function labelOf(cells: readonly string[]): string {
   return cells.find((cell) => classOf(cell.trim()) === 'text' && factorIn(cell) === null)?.trim() ?? '';
 }
 
-function numberColumns(classes: readonly CellClass[]): number[] {
+export function numberColumns(classes: readonly CellClass[]): number[] {
   return [...classes.keys()].filter((column) => classes[column] === 'number');
 }
 
@@ -61,9 +61,8 @@ export function factorQuestions(row: Row | undefined, { factors }: ImportOptions
   const shown = row.cells.filter(Boolean).slice(0, CELLS_SHOWN).join(' ');
   const about = say`Line ${row.line} ("${shown}") seems to give a factor for each column. How do the factors apply to the numbers?`;
   const choices = [say`divide by the factors`, say`multiply by the factors`, say`leave the numbers as they are`];
-  return [
-    ask(['factors', labelOf(row.cells)], about, choices, [{ factors: 'divide' }, { factors: 'multiply' }, { factors: 'ignore' }], -1),
-  ];
+  const answers = [{ factors: 'divide' }, { factors: 'multiply' }, { factors: 'ignore' }] as const;
+  return [ask(['factors', labelOf(row.cells)], about, choices, answers, -1)];
 }
 
 /** Moves the unit of a title such as `Unit: kW` above the only column of numbers. Returns any other row unchanged. */
@@ -78,12 +77,11 @@ export function alignUnit(row: Row, classes: readonly CellClass[]): Row {
 export function unusedHeaderQuestions({ unusedRows, width }: Layout): Question[] {
   const isNames = ({ cells }: Row) => cells.filter((cell) => classOf(cell) === 'text').length > Math.max(1, width / 2);
   const rows = unusedRows.filter(isNames).slice(-CELLS_SHOWN);
+  if (rows.length === 0) return [];
   const choices = rows.map(({ line, cells }) => say`line ${line} ("${cells.slice(0, CELLS_SHOWN).join(' ')}")`);
   const answers = rows.map(({ line }) => ({ headerLine: line }));
   const about = say`The columns have no names. Does a line above them give the names?`;
-  return rows.length === 0
-    ? []
-    : [assume(['unused-header'], about, [say`number the columns`, ...choices], [{ headerLine: 0 }, ...answers])];
+  return [assume(['unused-header'], about, [say`number the columns`, ...choices], [{ headerLine: 0 }, ...answers])];
 }
 
 /**
@@ -114,7 +112,6 @@ export function widthQuestions({ sample, hasNames }: Layout, written: readonly s
   const about = say`The header has ${own - Number(hasLabel)} names, but the rows have ${filled} values. Which name belongs to which value?`;
   const choices = [describe(assumed, 0), ...shifts.map((shift) => describe(written, shift)), say`number the columns`];
   const isShift = assumed.slice(guess).join() === written.join();
-  return [
-    ask(topic, about, choices, [isShift ? { shiftNames: guess } : {}, ...shifts.map((shiftNames) => ({ shiftNames })), { headerLine: 0 }]),
-  ];
+  const answers = [isShift ? { shiftNames: guess } : {}, ...shifts.map((shiftNames) => ({ shiftNames })), { headerLine: 0 }];
+  return [ask(topic, about, choices, answers)];
 }

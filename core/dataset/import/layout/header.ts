@@ -17,6 +17,9 @@ const HEADER_ROWS_MAX = 10;
 /** Words that say how a value was made, and do not name a sensor. */
 const qualifier = /^(raw|roh|clean(ed)?|filtered|measured|actual|ist|pv|mean|avg|average|median|sum|first|last|inst|smp)$/i;
 const endsWithMark = (above: readonly Row[]) => /^[^\w,]*(?:begin|start)?[ _]?dat(?:a|en)[^\w,]*$/i.test(above.at(-1)?.cells.join() ?? '');
+const holds = ({ cells }: Row, kind: CellClass) => cells.some((cell) => classOf(cell) === kind);
+const distinctCount = ({ cells }: Row) => new Set(cells.filter(Boolean)).size;
+const isPair = ({ cells }: Row) => cells[0] !== '' && cells.findLastIndex(Boolean) === 1;
 
 export interface Header {
   readonly names: Row | null;
@@ -31,25 +34,20 @@ export interface Header {
 function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Row | null {
   const width = classes.length;
   const time = classes.indexOf('time');
+  const mayBeNames = (row: Row) => row.cells.length >= width && (isTitled(row, classes) || row.cells[0] === '') && distinctCount(row) > 1;
   // A row such as `Time,V` counts as names, and not as units, unless there is a row of names above it.
   const isUnits = (row: Row) =>
-    isUnitRow(row, classes) &&
-    (!isTitled(row, classes) ||
-      candidates.some(
-        (upper) =>
-          upper.line < row.line &&
-          upper.cells.length >= width &&
-          (isTitled(upper, classes) || upper.cells[0] === '') &&
-          distinctCount(upper) > 1,
-      ));
+    isUnitRow(row, classes) && (!isTitled(row, classes) || candidates.some((upper) => upper.line < row.line && mayBeNames(upper)));
   const isBelowMerged = (cells: readonly string[], line: number) => {
     const upper = candidates.find((row) => row.line === line - 1)?.cells ?? [];
     return timeName.test(upper[time] ?? '') && upper.some((cell, column) => cell === '' && cells[column]);
   };
+  // A row such as `timestamp,avg` yields to a row with a label such as `Tag`, although it names the time column.
+  const qualifierPenalty = candidates.some(({ cells }) => namesLabel.test(cells[0] ?? '')) ? 0.6 : 0.4;
   const score = ({ cells, line }: Row) =>
     new Set(cells.filter((cell, column) => cell !== '' && classes[column] !== 'empty')).size -
     (cells.some((cell) => /^-?\d/.test(cell)) ? 0.25 : 0) -
-    (cells.length > 1 && cells.slice(1).every((cell) => qualifier.test(cell)) ? 0.4 : 0) +
+    (cells.length > 1 && cells.slice(1).every((cell) => qualifier.test(cell)) ? qualifierPenalty : 0) +
     // Prefer a row that names the time column.
     // If the data has only elapsed times, a line such as `Time, 09:00:00` gets no bonus, because it gives the start time of the recording.
     (timeName.test(cells[Math.max(0, time)] ?? '') && (time >= 0 || cells.every((cell) => classOf(cell) !== 'time')) ? 0.5 : 0) +
@@ -57,27 +55,18 @@ function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Ro
   const lacksNumberColumnName = ({ cells }: Row) => classes.some((kind, column) => kind === 'number' && !cells[column]);
   // Find a complete row of names. Rows below it are not the header: one with a label such as `Gain` describes the columns, and one with
   // empty cells only continues the names.
-  const completeNamesRow = candidates.find(
-    (row) =>
-      isTitled(row, classes) &&
-      !lacksNumberColumnName(row) &&
-      !isUnits(row) &&
-      row.cells.every((cell) => classOf(cell) !== 'time') &&
-      !isProperty(row),
-  );
+  const isComplete = (row: Row) => isTitled(row, classes) && !lacksNumberColumnName(row) && !holds(row, 'time');
+  const completeNamesRow = candidates.find((row) => isComplete(row) && !isUnits(row) && !isProperty(row));
   const isDetail = (row: Row) =>
     row.line > (completeNamesRow?.line ?? row.line) &&
     (isProperty(row) || (!isTitled(row, classes) && (lacksNumberColumnName(row) || isNumeric(row))));
   const [names] = candidates
     .filter((row) => !isUnits(row) && !isDetail(row))
     .toSorted((left, right) => score(right) - score(left) || right.line - left.line);
-  const chosen =
-    names !== undefined && (distinctCount(names) > 1 || width <= 2)
-      ? names
-      : (candidates.find((row) => distinctCount(row) > 1) ?? candidates.at(-1));
-  return chosen === undefined || (distinctCount(chosen) === 1 && width > 2) || (chosen.cells.length * 2 <= width && width > 4)
-    ? null
-    : chosen;
+  const isClear = names !== undefined && (distinctCount(names) > 1 || width <= 2);
+  const chosen = isClear ? names : (candidates.find((row) => distinctCount(row) > 1) ?? candidates.at(-1));
+  if (chosen === undefined) return null;
+  return (distinctCount(chosen) === 1 && width > 2) || (chosen.cells.length * 2 <= width && width > 4) ? null : chosen;
 }
 
 /** Returns whether a row names the time column, or has a label such as `Channel`. */
@@ -98,48 +87,34 @@ function isNumeric({ cells }: Row): boolean {
   return cells[0] !== '' && cells.filter((cell) => classOf(cell) === 'number').length * 2 >= cells.length;
 }
 
-function distinctCount({ cells }: Row): number {
-  return new Set(cells.filter((cell) => cell !== '')).size;
-}
-
 /**
  * Chooses the rows with the names, the units and the group titles.
  * `userChoice` overrides the row of names, and null means that the file has none.
  */
 export function headerOf(above: readonly Row[], classes: readonly CellClass[], userChoice?: Row | null): Header {
   const width = classes.length;
+  const hasTableWidth = ({ cells }: Row) => Math.abs(cells.length - width) < 2;
   // Collect the rows that may belong to the header. A row that is wider than the table is assumed to be a title, unless it is directly
   // above the data: a header is wider if some of its columns have no data. Normally only the last `HEADER_ROWS_MAX` rows count. But many
   // rows of properties can separate the names from the data, so we also take the whole block of similarly wide rows, from its row of names
   // down.
   const blockWidth = above.at(-1)?.cells.length ?? 0;
-  const block =
-    blockWidth < width
-      ? []
-      : above.slice(above.findLastIndex(({ cells }) => cells.length * 2 <= blockWidth || cells.length > blockWidth + 1) + 1);
+  const blockStart = above.findLastIndex(({ cells }) => cells.length * 2 <= blockWidth || cells.length > blockWidth + 1) + 1;
+  const block = blockWidth < width ? [] : above.slice(blockStart);
   const labelled = block.slice(block.slice(0, -1).findLastIndex(({ cells }) => cells[0] === '') + 1);
   const named = labelled.findIndex((row) => isTitled(row, classes) && !isProperty(row));
   const propertyBlock = named < 0 ? [] : labelled.slice(named);
-  const candidates = above.filter(
-    (row, index) =>
-      propertyBlock.includes(row) ||
-      (index >= above.length - HEADER_ROWS_MAX &&
-        (row === above.at(-1) || row.cells.findLastIndex((cell) => cell !== '') < width) &&
-        (Math.abs(row.cells.length - width) < 2 || row.cells.every((cell) => classOf(cell) !== 'number'))),
-  );
+  const isTitle = (row: Row) => row !== above.at(-1) && row.cells.findLastIndex(Boolean) >= width;
+  const last = above.slice(-HEADER_ROWS_MAX).filter((row) => !isTitle(row) && (hasTableWidth(row) || !holds(row, 'number')));
+  const candidates = above.filter((row) => propertyBlock.includes(row) || last.includes(row));
   // A line with a logger's settings may have as many cells as a table row by chance. Such a line looks like a header.
   // So also check the rows between a possible header and the data. Each of those rows must have about as many cells as a table row.
   const mayBeHeader = (row: Row) => {
     const between = above.slice(above.indexOf(row) + 1);
-    const isSetting =
-      row.cells.includes('=') ||
-      (row.cells[0]?.startsWith('#') && (row.cells.length < width - 1 || row.cells.some((cell) => classOf(cell) === 'number')));
+    const isSetting = row.cells.includes('=') || (row.cells[0]?.startsWith('#') && (row.cells.length < width - 1 || holds(row, 'number')));
     const hasTime = timeName.test(row.cells[classes.indexOf('time')] ?? '') && !row.cells.some((cell) => cell.startsWith('='));
-    return (
-      !isSetting &&
-      !isAmongSettings(row, above, classes) &&
-      (hasTime || row === propertyBlock[0] || between.length < 2 || between.every(({ cells }) => Math.abs(cells.length - width) < 2))
-    );
+    if (isSetting || isAmongSettings(row, above, classes)) return false;
+    return hasTime || row === propertyBlock[0] || between.length < 2 || between.every(hasTableWidth);
   };
   const chosen = userChoice === undefined ? namesRow(candidates.filter(mayBeHeader), classes) : userChoice;
   const isDetected = userChoice === undefined && !endsWithMark(above);
@@ -149,15 +124,11 @@ export function headerOf(above: readonly Row[], classes: readonly CellClass[], u
   const isSetting = (row: Row) => row.line < chosen.line && isUnitSetting(row, chosen, classes);
   const unitRows = candidates.filter((row) => row !== chosen && row.line > chosen.line - 2 && isUnitRow(row, classes) && !isSetting(row));
   const units = unitRows.find(({ cells }) => unitsLabel.test(cells[0] ?? '')) ?? unitRows[0] ?? null;
+  const spansTable = ({ cells }: Row) => cells.length <= width && cells.length * 2 > width;
   const isGroups = (row: Row) =>
-    row !== units &&
-    row.cells.length <= width &&
-    row.cells.length * 2 > width &&
-    (distinctCount(row) > 1 || row.cells[0] === '') &&
-    row.cells.every((cell) => classOf(cell) !== 'number');
-  const groups =
-    candidates.findLast((row) => row.line < chosen.line && isGroups(row) && row.cells.some((cell) => unitInName(cell) !== null)) ?? null;
-  return { names: chosen, units, groups };
+    row !== units && spansTable(row) && (distinctCount(row) > 1 || row.cells[0] === '') && !holds(row, 'number');
+  const hasUnit = ({ cells }: Row) => cells.some((cell) => unitInName(cell) !== null);
+  return { names: chosen, units, groups: candidates.findLast((row) => row.line < chosen.line && isGroups(row) && hasUnit(row)) ?? null };
 }
 
 /**
@@ -187,10 +158,6 @@ function isUnitSetting(row: Row, names: Row, classes: readonly CellClass[]): boo
   return classes.filter((kind) => kind === 'number').length > 1 || suitsName(names.cells[1] ?? '', values[0] ?? '') === false;
 }
 
-function isPair({ cells }: Row): boolean {
-  return cells[0] !== '' && cells.findLastIndex(Boolean) === 1;
-}
-
 /** Whether a row is one of several settings such as `Method,slow ramp`. Two columns need a line such as `BeginData` as a sign. */
 export function isAmongSettings(row: Row, above: readonly Row[], classes: readonly CellClass[]): boolean {
   if (row === above.at(-1) && endsWithMark(above)) return above.length > 2 && classes.length > 1;
@@ -198,9 +165,8 @@ export function isAmongSettings(row: Row, above: readonly Row[], classes: readon
   const fitsTable = classes.findLastIndex((kind) => kind !== 'empty') < 2 && !endsWithMark(above);
   if (fitsTable || !isPair(row) || namesTime) return false;
   const index = above.indexOf(row);
-  const neighbours = above
-    .slice(Math.max(0, index - 2), index + 3)
-    .filter((other) => other !== row && isPair(other) && !isUnitRow(other, classes));
+  const near = above.slice(Math.max(0, index - 2), index + 3);
+  const neighbours = near.filter((other) => other !== row && isPair(other) && !isUnitRow(other, classes));
   // Directly above the data, the row may be a header that lacks a name, so one title above it is not enough.
   return neighbours.length >= (row === above.at(-1) ? 2 : 1);
 }
@@ -244,25 +210,16 @@ export function unitOf({ units }: Header, name: string, column: number): string 
 }
 
 /** Returns the column names from the header. The name at index i belongs to data column i. */
-export function namesOf(
-  { names: row, units, cells }: Header,
-  above: readonly Row[],
-  classes: readonly CellClass[],
-  delimiter: string,
-): readonly string[] {
+export function namesOf(header: Header, above: readonly Row[], classes: readonly CellClass[], delimiter: string): readonly string[] {
+  const { names: row, units, cells } = header;
   if (row === null || cells !== undefined) return cells ?? [];
-  const upper = above.find(
-    (other) => other.line === row.line - 1 && other !== units && other.cells.filter((cell) => cell !== '').length > 1,
-  );
+  const upper = above.find((other) => other.line === row.line - 1 && other !== units && other.cells.filter(Boolean).length > 1);
   // If a header cell is merged over two rows, the column's name is in the upper row.
   const isMerged = upper?.cells.every((cell) => !cell.startsWith('#') && ['text', 'empty'].includes(classOf(cell)));
   let names = row.cells.map((name, column) => name || (isMerged && classes[column] !== 'empty' && upper?.cells[column]) || '');
   // In some files, spaces separate the columns. But a space before a unit in brackets, or after a leading `#` or `%`, is no separator.
-  if (delimiter === ALIGNED && names.length !== classes.length)
-    names = names
-      .join(' ')
-      .replace(/^[#%] /, '')
-      .split(/ (?![[(])/);
+  const line = names.join(' ').replace(/^[#%] /, '');
+  if (delimiter === ALIGNED && names.length !== classes.length) names = line.split(/ (?![[(])/);
   // The code below handles a header that has exactly one name fewer than the data has columns.
   // If the last column is empty, no name is missing, because that column only comes from a delimiter at the end of each line.
   if (names.length !== classes.length - 1 || classes.at(-1) === 'empty') return names;

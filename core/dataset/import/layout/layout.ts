@@ -5,7 +5,7 @@
  */
 
 import { unitInName } from '../../units/titles.ts';
-import { type CellClass, classOf, looksLikeTime, timeName } from '../columns/cell-class.ts';
+import { type CellClass, classOf, isMissingMark, looksLikeTime, timeName } from '../columns/cell-class.ts';
 import { ALIGNED, RecordSplitter, type RowSink } from '../formats/records.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Layout, Row, RowSource } from '../plan.ts';
@@ -24,6 +24,8 @@ const PIECE_LENGTH = 1 << 16;
 const PROPERTIES_MAX = 20;
 /** The score that `regularity` gives to a regular table with only texts. Cells with numbers and times raise the score by at most 1. */
 const UNTYPED_SCORE = 0.2;
+/** Commas and spaces also occur inside cells, so they get a lower weight than the other delimiters. */
+const delimiterWeights = { '\t': 1, ';': 1, '|': 1, '^': 1, '~': 1, ',': 0.98, [ALIGNED]: 0.7 };
 
 /** Returns the number of rows in the sample of a table. A very wide table gets fewer, because the sample is held in memory. */
 export function sampleRows(width: number): number {
@@ -36,6 +38,9 @@ export function columnNamed({ names }: Layout, name: string): number {
   if (names[column] === undefined) throw noColumn(name);
   return column;
 }
+
+/** Whether a cell is a number or a time. */
+export const isTyped = (cell: string): boolean => /^(number|time)$/.test(classOf(cell));
 
 /** Splits a sample of the file into rows. */
 export function rowsOf(
@@ -61,16 +66,7 @@ export function delimiterOf(text: string): string {
   const [, declared] = /^sep=(.)\r?\n/i.exec(text) ?? [];
   if (declared !== undefined) return declared;
   let best = { delimiter: ',', score: 0 };
-  // Commas and spaces also occur inside cells, so they get a lower weight than the other delimiters.
-  for (const [delimiter, weight] of [
-    ['\t', 1],
-    [';', 1],
-    ['|', 1],
-    ['^', 1],
-    ['~', 1],
-    [',', 0.98],
-    [ALIGNED, 0.7],
-  ] as const) {
+  for (const [delimiter, weight] of Object.entries(delimiterWeights)) {
     if (!text.includes(delimiter) || best.score >= weight * (UNTYPED_SCORE + 1)) continue;
     const rows = rowsOf(text, delimiter).filter((row) => row.cells.some((cell) => cell !== ''));
     const score = delimiter === ALIGNED && isOneColumn(rows) ? 0 : weight * regularity(rows);
@@ -81,7 +77,7 @@ export function delimiterOf(text: string): string {
 
 /** Returns whether only the titles have several words, and each row from the first value on has one cell. */
 function isOneColumn(rows: readonly Row[]): boolean {
-  const first = rows.findIndex(({ cells }) => /^(number|time)$/.test(classOf(cells[0] ?? '')));
+  const first = rows.findIndex(({ cells }) => isTyped(cells[0] ?? ''));
   return first > 0 && rows.slice(first).every(({ cells }) => cells.length === 1) && rows.length - first >= first;
 }
 
@@ -108,12 +104,8 @@ function regularity(all: readonly Row[]): number {
  */
 function withoutProse(rows: readonly Row[]): readonly Row[] {
   const dated = rows.filter(({ cells }) => /^\d{1,4}([-/])\d\d?\1\d{2,4}\b|^\d\d\.\d\d\.\d{4}\b/.test(cells[0] ?? ''));
-  return dated.length >= 3 &&
-    dated.length * 2 < rows.length &&
-    rows.slice(-10).includes(dated.at(-1) as Row) &&
-    rows.every((row) => dated.includes(row) || !/^\d|^$/.test(row.cells[0] ?? ''))
-    ? dated
-    : rows;
+  const isShortTable = dated.length >= 3 && dated.length * 2 < rows.length && rows.slice(-10).includes(dated.at(-1) as Row);
+  return isShortTable && rows.every((row) => dated.includes(row) || !/^\d|^$/.test(row.cells[0] ?? '')) ? dated : rows;
 }
 
 /**
@@ -121,12 +113,9 @@ function withoutProse(rows: readonly Row[]): readonly Row[] {
  * A row with one cell is usually a title. So such rows are returned only if no row has more cells.
  */
 function regularRows(rows: readonly Row[]): readonly Row[] {
-  const counts = new Map<number, number>();
-  for (const { cells } of rows) counts.set(cells.length, (counts.get(cells.length) ?? 0) + 1);
-  const [mostCommon] = [...counts].toSorted(
-    ([left, leftCount], [right, rightCount]) => Number(right > 1) - Number(left > 1) || rightCount - leftCount || right - left,
-  );
-  return rows.filter(({ cells }) => cells.length === mostCommon?.[0]);
+  const groups = [...Map.groupBy(rows, ({ cells }) => cells.length)];
+  groups.sort(([left, some], [right, others]) => Number(right > 1) - Number(left > 1) || others.length - some.length || right - left);
+  return groups[0]?.[1] ?? [];
 }
 
 /** In a single column of numbers, one row with a further cell is not the table. Returns the rows below it then. */
@@ -153,53 +142,53 @@ function withoutHeader(body: readonly Row[]): readonly Row[] {
 }
 
 /**
- * Finds the table among the first rows of a file.
+ * Finds the table among the first rows of a file, unless its format stores the names of the columns separately.
  * @throws AppError `DATASET_EMPTY`, `DATASET_ANSWER_UNFIT`
  */
-export function layoutOf(source: RowSource, importOptions: ImportOptions): Layout {
+export function layoutOf(source: RowSource, options: ImportOptions): Layout {
   const { first, last, delimiter, alignedLines } = source;
+  if (source.header !== undefined) return namedLayout(source.header, [...first, ...last]);
   if (first.length === SAMPLE_ROWS && first.every(isBlankOrComment)) throw noTableAtTop(SAMPLE_ROWS);
   const rows = first.filter((row) => row.cells.some((cell) => cell !== '') && !/^sep=.?$/i.test(row.cells.join('')));
-  const [chosenNames, chosenUnits] = [importOptions.headerLine, importOptions.unitsLine].map((line) => rowIn(rows, line));
+  const [chosenNames, chosenUnits] = [options.headerLine, options.unitsLine].map((line) => rowIn(rows, line));
   const below = rows.filter(({ line }) => line > Math.max(chosenNames?.line ?? 0, chosenUnits?.line ?? 0));
   const regular = regularRows(withoutProse(below));
   const body = withoutHeader(bodyOf(withoutStrayRow(regular, below)));
   const dataWidth = body[0]?.cells.length ?? 0;
-  const classes = columnClasses(body, dataWidth);
-  const chosenData = rowIn(below, importOptions.dataLine);
+  const classes = Array.from({ length: dataWidth }, (_, column) => columnClass(body, column));
+  const chosenData = rowIn(below, options.dataLine);
   const start = chosenData ? rows.indexOf(chosenData) : rows.length - below.length + dataStart(below, classes, chosenNames);
   if (start >= rows.length) throw noRows();
   // Columns that are added early get the same check as those that are added late (added-columns.ts), so the first rows give the layout.
-  const added = importOptions.skipDamaged || chosenNames || delimiter === ALIGNED ? [] : widerRows(rows, start, classes);
+  const added = options.skipDamaged || chosenNames || delimiter === ALIGNED ? [] : widerRows(rows, start, classes);
   if (added[0] !== undefined)
-    return layoutOf({ ...source, first: first.slice(0, first.indexOf(added[0])), last: [...added, ...last] }, importOptions);
+    return layoutOf({ ...source, first: first.slice(0, first.indexOf(added[0])), last: [...added, ...last] }, options);
   const above = rows.slice(0, start);
-  const found = headerOf(
-    above.filter((row) => row !== chosenUnits),
-    classes,
-    chosenNames,
-  );
+  const candidates = above.filter((row) => row !== chosenUnits);
+  const found = headerOf(candidates, classes, chosenNames);
   if (chosenNames === undefined && found.names === null && isNumericHeader(rows.slice(start).map(({ cells }) => cells)))
-    return { ...layoutOf(source, { ...importOptions, headerLine: (rows[start] as Row).line }), isHeaderGuessed: true };
+    return { ...layoutOf(source, { ...options, headerLine: (rows[start] as Row).line }), isHeaderGuessed: true };
   const header = chosenUnits === undefined ? found : { ...found, units: chosenUnits };
-  const unitHeader = shifted(chosenUnits ? { ...header, units: alignUnit(chosenUnits, classes) } : header, importOptions.shiftNames);
+  const unitHeader = shifted(chosenUnits ? { ...header, units: alignUnit(chosenUnits, classes) } : header, options.shiftNames);
   // If spaces separate the columns, a name may still contain a single space. So also try splitting the header at two or more spaces.
   const phrases = alignedLines?.[(header.names?.line ?? 0) - 1]?.trim().split(/ {2,}/);
   const headerNames = namesOf(unitHeader, above, classes, delimiter);
   const names = headerNames.length > dataWidth && phrases?.length === dataWidth ? phrases : headerNames;
   const width = Math.max(dataWidth, names.findLastIndex((name) => name !== '') + 1, source.width ?? 0);
-  const clean = Array.from({ length: width }, (_, column) => cleanName(names[column] ?? '', column));
+  // The first name loses a leading `#`, as in `#YY` or `# STN`, unless that is the whole name.
+  const clean = Array.from({ length: width }, (_, column) => (column === 0 ? names[0]?.replace(/^#\s*(?=\S)/, '') : names[column]) ?? '');
   const headerLine = header.names?.line ?? null;
   const between = above.filter((row) => row.line > (headerLine ?? 0));
   const properties = between.filter(({ cells }) => classOf(cells[0] ?? '') === 'text' && cells.some((cell) => classOf(cell) === 'number'));
-  const others = above.filter((row) => row !== header.units && row !== header.names && !properties.includes(row));
+  const rest = above.filter((row) => row !== header.units && row !== header.names);
+  const others = rest.filter((row) => !properties.includes(row));
   const stacked = stackedNames(clean, headerLine ?? 0, others);
   const timeUnit = timeUnitBelow(between.map(({ cells }) => cells[0] ?? ''));
   // If tables stand side by side, each repeats the first column's name above its own time column, so those columns get the same unit.
   const timeUnits = clean.map((name) => (name === clean[0] ? timeUnit : null));
-  const unused = above.filter((row) => row !== header.units && row !== header.names && !stacked.rows.includes(row));
+  const unused = rest.filter((row) => !stacked.rows.includes(row));
   const factorRow = findFactorRow(unused, classes);
-  const unapplied = properties.filter((row) => row !== factorRow || (importOptions.factors ?? 'ignore') === 'ignore');
+  const unapplied = properties.filter((row) => row !== factorRow || (options.factors ?? 'ignore') === 'ignore');
   const inTitles = titleUnitsOf(header, above, clean, classes);
   const ownUnit = (name: string, column: number) =>
     unitOf(unitHeader, name, column) ?? (inTitles[column]?.isSure ? inTitles[column].unit : null);
@@ -215,9 +204,7 @@ export function layoutOf(source: RowSource, importOptions: ImportOptions): Layou
     headerLine,
     unitsLine: header.units?.line ?? null,
     dataLine: (rows[start] as Row).line,
-    titles: above.filter(
-      (row) => row !== header.groups && !stacked.rows.includes(row) && row.line < (headerLine ?? Number.POSITIVE_INFINITY),
-    ),
+    titles: above.filter((row) => row !== header.groups && !stacked.rows.includes(row) && (headerLine === null || row.line < headerLine)),
     skipped: between.filter((row) => row !== header.units && !stacked.rows.includes(row)).length,
     properties: headerLine === null ? [] : unapplied.slice(0, PROPERTIES_MAX).map(({ cells }) => cells[0] as string),
     ...(headerLine === null || chosenData ? {} : firstTimed(rows.slice(start), classes)),
@@ -225,15 +212,13 @@ export function layoutOf(source: RowSource, importOptions: ImportOptions): Layou
     sample: onlyDataRows([...rows.slice(start), ...last], classes).map((row) => row.cells),
   };
   // The cells of a workbook have fixed places, so its names cannot slip.
-  const maySlip = source.sheets === undefined && importOptions.shiftNames === undefined;
+  const maySlip = source.sheets === undefined && options.shiftNames === undefined;
   const aboutWidth = maySlip ? widthQuestions(layout, header.cells ?? header.names?.cells ?? [], names) : [];
-  return { ...layout, questions: [...factorQuestions(factorRow, importOptions), ...aboutWidth] };
+  return { ...layout, questions: [...factorQuestions(factorRow, options), ...aboutWidth] };
 }
 
 function isBlankOrComment({ cells }: Row): boolean {
-  return (
-    cells.every((cell) => cell === '') || (/^#(\s|$)/.test(cells[0] ?? '') && !cells.some((cell) => /^(number|time)$/.test(classOf(cell))))
-  );
+  return !cells.some(Boolean) || (/^#(\s|$)/.test(cells[0] ?? '') && !cells.some(isTyped));
 }
 
 /** Returns the rows from the first one that has more cells than the header and the first row of data, if most rows have more. */
@@ -262,43 +247,20 @@ function rowIn(rows: readonly Row[], line: number | undefined): Row | null | und
   return row;
 }
 
-/** Builds the layout for a format that stores column names separately from the rows. */
-export function namedLayout(
-  { names, units, titles = [], unusedRows = [] }: NonNullable<RowSource['header']>,
-  first: readonly Row[],
-): Layout {
-  if (first.length === 0) throw noRows();
-  const sample = first.map(({ cells }) => cells);
-  return {
-    width: names.length,
-    names,
-    units: names.map((name, column) => units[column] ?? unitInName(name)),
-    hasNames: names.some((name) => name !== ''),
-    headerLine: null,
-    unitsLine: null,
-    dataLine: 0,
-    unusedRows,
-    titles,
-    skipped: 0,
-    sample,
-  };
+function namedLayout(header: NonNullable<RowSource['header']>, rows: readonly Row[]): Layout {
+  if (rows.length === 0) throw noRows();
+  const { names, titles = [], unusedRows = [] } = header;
+  const units = names.map((name, column) => header.units[column] ?? unitInName(name));
+  const sample = rows.map(({ cells }) => cells);
+  const noHeaderRows = { headerLine: null, unitsLine: null, dataLine: 0, skipped: 0 };
+  return { ...noHeaderRows, width: names.length, names, units, hasNames: names.some(Boolean), unusedRows, titles, sample };
 }
 
-/** Removes the leading `#` from the first column's name, as in `#YY` or `# STN`. If the whole name is `#`, it is kept. */
-function cleanName(name: string, column: number): string {
-  return column === 0 ? name.replace(/^#\s*(?=\S)/, '') : name;
-}
-
-/** Returns the most common cell class of each column, such as number, time or text. */
-function columnClasses(rows: readonly Row[], width: number): readonly CellClass[] {
-  return Array.from({ length: width }, (_, column) => {
-    const counts = { empty: 0, number: 0, time: 0, text: 0 };
-    for (const { cells } of rows) counts[classOf(cells[column] ?? '')]++;
-    const filled = counts.number + counts.time + counts.text;
-    if (filled === 0) return 'empty';
-    if (counts.time * 2 >= filled) return 'time';
-    return counts.number * 2 >= filled ? 'number' : 'text';
-  });
+/** Returns the most common class of a column's cells, such as number, time or text. */
+function columnClass(rows: readonly Row[], column: number): CellClass {
+  const filled = rows.map(({ cells }) => classOf(cells[column] ?? '')).filter((kind) => kind !== 'empty');
+  const isUsual = (kind: CellClass) => filled.filter((each) => each === kind).length * 2 >= filled.length;
+  return (filled.length === 0 ? 'empty' : (['time', 'number'] as const).find(isUsual)) ?? 'text';
 }
 
 /**
@@ -359,10 +321,7 @@ function onlyDataRows(rows: readonly Row[], classes: readonly CellClass[]): read
 /** Returns whether a row holds consecutive years, such as 2021, 2022, 2023. Such a row may be a header. */
 function areYears({ cells }: Row, classes: readonly CellClass[]): boolean {
   const years = cells.filter((_, column) => classes[column] === 'number').map(Number);
-  return (
-    years.length > 1 &&
-    years.every((year, index) => year > 1900 && year < 2100 && (index === 0 || year === (years[index - 1] as number) + 1))
-  );
+  return years.length > 1 && years.every((year, index) => year > 1900 && year < 2100 && year - index === years[0]);
 }
 
 /** Returns whether a row is data. A data row has no invalid time, and most of its cells in numeric columns are numbers. */
@@ -390,11 +349,11 @@ function countClassMatches({ cells }: Row, classes: readonly CellClass[]): { rea
 
 /** Returns a column's description from a title line such as `T = Temperature (in 0.1 °C)`. */
 export function legendOf({ names, titles }: Layout, column: number): string | null {
-  const name = names[column];
-  if (name === undefined || name === '') return null;
-  for (const { cells } of titles) {
-    const [, term, meaning] = /^#?\s*(\S+)\s*[=:]\s+(.*)$/s.exec(cells.join(', ')) ?? [];
-    if (term === name) return meaning as string;
-  }
-  return null;
+  const entries = titles.values().map(({ cells }) => /^#?\s*(\S+)\s*[=:]\s+(.*)$/s.exec(cells.join(', ')));
+  return (names[column] && entries.find((entry) => entry?.[1] === names[column])?.[2]) || null;
+}
+
+/** Returns the cells of a column in the sample, without the empty ones and the marks for missing values. */
+export function filledIn({ sample }: Layout, column: number): string[] {
+  return sample.map((cells) => cells[column] ?? '').filter((cell) => cell !== '' && !isMissingMark(cell));
 }

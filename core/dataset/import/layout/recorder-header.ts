@@ -8,52 +8,39 @@ import { type CellClass, classOf, timeName } from '../columns/cell-class.ts';
 import type { Row } from '../plan.ts';
 import { namesLabel, propertyLabel, unitsLabel } from './property-rows.ts';
 
-interface RecorderHeader {
-  readonly names: Row;
-  readonly units: Row | null;
-  /** The names of the time columns, followed by those of the channels. */
-  readonly cells: readonly string[];
-}
-
 /**
  * Returns the names and units of a recorder's header, or null for any other header. It also returns null if `found` already names all
  * columns properly, because saved import settings and existing series depend on those names. @param found the row that looks most like
  * names
  */
-export function recorderHeader(above: readonly Row[], classes: readonly CellClass[], found: Row | null): RecorderHeader | null {
+export function recorderHeader(above: readonly Row[], classes: readonly CellClass[], found: Row | null) {
   const foot = above.at(-1);
   if (foot === undefined || !timeName.test(foot.cells[0] ?? '') || foot.cells.some((cell) => classOf(cell) === 'time')) return null;
   const leadingColumns = countLeadingColumns(above, foot, classes);
-  const channels = classes.length - leadingColumns;
-  const filled = (cells: readonly string[]) => cells.filter((cell) => cell !== '');
-  const ofChannels = ({ cells }: Row) => filled(cells.slice(leadingColumns));
-  const labelOf = ({ cells }: Row) => filled(cells.slice(0, leadingColumns)).join(' ');
+  const ofChannels = ({ cells }: Row) => cells.slice(leadingColumns).filter(Boolean);
+  const labelOf = ({ cells }: Row) => cells.slice(0, leadingColumns).filter(Boolean).join(' ');
   const isUnits = (row: Row) =>
     unitsLabel.test(labelOf(row)) || ofChannels(row).filter((cell) => isUnit(unitInCell(cell) ?? '')).length * 2 > ofChannels(row).length;
   const describes = (row: Row) =>
     Math.abs(row.cells.length - classes.length) < 2 &&
-    filled(row.cells.slice(0, leadingColumns)).length <= 1 &&
+    row.cells.slice(0, leadingColumns).filter(Boolean).length <= 1 &&
     row.cells.every((cell) => classOf(cell) !== 'time');
-  if (channels < 1 || (!isUnits(foot) && ofChannels(foot).length > 0 && new Set(ofChannels(foot)).size === ofChannels(foot).length))
-    return null;
+  const distinct = (row: Row) => new Set(ofChannels(row)).size;
+  const namesAll = !isUnits(foot) && distinct(foot) > 0 && distinct(foot) === ofChannels(foot).length;
+  if (leadingColumns >= classes.length || namesAll) return null;
   const block = above.slice(above.slice(0, -1).findLastIndex((row) => !describes(row)) + 1, -1).filter((row) => labelOf(row) !== '');
-  const worded = block.filter(
-    (row) => !isUnits(row) && !propertyLabel.test(labelOf(row)) && ofChannels(row).some((cell) => classOf(cell) === 'text'),
-  );
+  const hasText = (row: Row) => ofChannels(row).some((cell) => classOf(cell) === 'text');
+  const worded = block.filter((row) => !isUnits(row) && !propertyLabel.test(labelOf(row)) && hasText(row));
   const isChannelRow = found !== null && worded.includes(found);
   if (isChannelRow && classes.slice(0, leadingColumns).every((kind) => kind === 'time')) return null;
   if (found === foot && ofChannels(foot).length > 0) return null;
-  const distinct = (row: Row) => new Set(ofChannels(row)).size;
   const isTags = (row: Row) => namesLabel.test(labelOf(row)) && !/^(channels?|kanal)\W*$/i.test(labelOf(row));
   const fullest = worded.toSorted((left, right) => distinct(right) - distinct(left) || right.line - left.line)[0];
   const names = isChannelRow ? found : (worded.findLast(isTags) ?? fullest);
   if (names === undefined) return null;
-  return {
-    names,
-    units: [...block, foot].find(isUnits) ?? null,
-    // A channel without a tag keeps its number.
-    cells: classes.map((_, column) => (column < leadingColumns ? foot.cells[column] : names.cells[column] || fullest?.cells[column]) ?? ''),
-  };
+  // A channel without a tag keeps its number.
+  const nameOf = (column: number) => (column < leadingColumns ? foot.cells[column] : names.cells[column] || fullest?.cells[column]);
+  return { names, units: [...block, foot].find(isUnits) ?? null, cells: classes.map((_, column) => nameOf(column) ?? '') };
 }
 
 /** Returns the number of columns before the first channel. */

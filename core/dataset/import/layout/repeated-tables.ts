@@ -13,12 +13,8 @@ import { startOf } from './titles.ts';
 import { type Piece, valueNames } from './unfolded-rows.ts';
 
 /** Returns a piece for each table. Returns null if the tables cannot be joined, because one has no times or has a column of sensors. */
-export async function piecesOf(
-  source: RowSource,
-  tables: readonly FoundTable[],
-  importOptions: ImportOptions,
-): Promise<readonly Piece[] | null> {
-  const plans = await plansOf(source, tables, importOptions);
+export async function piecesOf(source: RowSource, tables: readonly FoundTable[], options: ImportOptions): Promise<readonly Piece[] | null> {
+  const plans = await plansOf(source, tables, options);
   const pieces: Piece[] = [];
   for (const [index, table] of tables.entries()) {
     const plan = plans.get(table.header) as Plan;
@@ -26,13 +22,7 @@ export async function piecesOf(
     const { parts } = plan.time;
     const columns = [...plan.layout.names.keys()].filter((column) => parts.every((part) => part.column !== column));
     const bottom = (tables[index + 1]?.top ?? Number.POSITIVE_INFINITY) - 1;
-    pieces.push({
-      top: table.dataLine,
-      bottom,
-      plan,
-      time: timeOf(table, plan.time, plan, importOptions),
-      names: valueNames(plan, columns),
-    });
+    pieces.push({ top: table.dataLine, bottom, plan, time: timeOf(table, plan.time, plan, options), names: valueNames(plan, columns) });
   }
   const labels = labelsOf(tables, pieces);
   const units = new Map<string, Set<string | null>>();
@@ -48,30 +38,26 @@ export async function piecesOf(
 }
 
 /** Plans the reading once for each header, with the first rows of the first table that has this header. */
-async function plansOf(source: RowSource, tables: readonly FoundTable[], importOptions: ImportOptions): Promise<ReadonlyMap<string, Plan>> {
-  const firstOfEachHeader = [...new Map(tables.toReversed().map((table) => [table.header, table])).values()].toSorted(
-    (a, b) => a.top - b.top,
-  );
-  const samples = firstOfEachHeader.map(({ above }): Row[] => [...above]);
+async function plansOf(source: RowSource, tables: readonly FoundTable[], options: ImportOptions): Promise<ReadonlyMap<string, Plan>> {
+  const models = [...Map.groupBy(tables, ({ header }) => header).values()].map(([first]) => first as FoundTable);
+  const samples = models.map(({ above }): Row[] => [...above]);
   let next = 0;
   await source.rows((cells, line) => {
-    while (line > (firstOfEachHeader[next]?.bottom ?? line)) next++;
-    const sample = line >= (firstOfEachHeader[next]?.dataLine ?? line) ? samples[next] : undefined;
+    while (line > (models[next]?.bottom ?? line)) next++;
+    const sample = line >= (models[next]?.dataLine ?? line) ? samples[next] : undefined;
     if (sample !== undefined && sample.length < SAMPLE_ROWS / 5) sample.push({ line, cells: cells.map((cell) => cell.trim()) });
   });
   // Drop the options that give line numbers, because these differ from table to table.
-  const { headerLine: _, unitsLine: __, dataLine: ___, ...shared } = importOptions;
-  return new Map(
-    firstOfEachHeader.map(({ header }, index) => [header, planOf({ ...source, first: samples[index] ?? [], last: [] }, shared)]),
-  );
+  const { headerLine: _, unitsLine: __, dataLine: ___, ...shared } = options;
+  return new Map(models.map(({ header }, index) => [header, planOf({ ...source, first: samples[index] ?? [], last: [] }, shared)]));
 }
 
 /**
  * Returns the time settings for one table.
  * If the table has elapsed times, they are measured from the start time in that table's own title lines.
  */
-function timeOf({ above }: FoundTable, time: TimePlan, { zone }: Plan, importOptions: ImportOptions): TimePlan {
-  const start = isElapsed(time) ? startOf({ titles: above }, { ...importOptions, dateOrder: time.order }, false) : null;
+function timeOf({ above }: FoundTable, time: TimePlan, { zone }: Plan, options: ImportOptions): TimePlan {
+  const start = isElapsed(time) ? startOf({ titles: above }, { ...options, dateOrder: time.order }, false) : null;
   return start === null ? time : inZone({ ...time, start, offset: start.offset ?? (time.isFromZone ? null : time.offset) }, zone);
 }
 
@@ -82,22 +68,19 @@ function timeOf({ above }: FoundTable, time: TimePlan, { zone }: Plan, importOpt
  */
 function labelsOf(tables: readonly FoundTable[], pieces: readonly Piece[]): ReadonlyMap<string, readonly string[]> {
   const ends = timesOf(tables.flatMap(({ firstRow, lastRow }) => [firstRow, lastRow]));
-  const spans = pieces.map(({ time }, index) => {
-    const [first = 0, last = 0] = ends.slice(2 * index, 2 * index + 2).map((end) => {
-      return isElapsed(time) ? time.start.seconds + (end * time.step) / 10 ** time.decimals : end;
-    });
-    return { pieceIndex: index, from: Math.min(first, last), to: Math.max(first, last) };
+  const spans = pieces.map(({ time, names }, index) => {
+    const inSeconds = (end: number) => (isElapsed(time) ? time.start.seconds + (end * time.step) / 10 ** time.decimals : end);
+    const [first = 0, last = 0] = ends.slice(2 * index, 2 * index + 2).map(inSeconds);
+    return { index, names: new Set(names.values()), from: Math.min(first, last), to: Math.max(first, last) };
   });
   const depth = Math.max(...tables.slice(1).map(({ titles }) => titles.length));
   const titled = Array.from({ length: depth }, (_, up) => tables.map(({ titles }) => titles.at(-1 - up) ?? ''));
   const numbered = tables.map((_, index) => `table ${index + 1}`);
   const labelFor = (name: string): readonly string[] => {
-    const own = spans
-      .filter(({ pieceIndex }) => [...(pieces[pieceIndex]?.names.values() ?? [])].includes(name))
-      .toSorted((a, b) => a.from - b.from);
-    const count = (labels: readonly string[]) => new Set(own.map(({ pieceIndex }) => labels[pieceIndex])).size;
+    const own = spans.filter(({ names }) => names.has(name)).toSorted((left, right) => left.from - right.from);
+    const count = (labels: readonly string[]) => new Set(own.map(({ index }) => labels[index])).size;
     const keepsApart = (labels: readonly string[]) =>
-      [...Map.groupBy(own, ({ pieceIndex }) => labels[pieceIndex]).values()].every((same) =>
+      [...Map.groupBy(own, ({ index }) => labels[index]).values()].every((same) =>
         same.slice(1).every(({ from }, before) => from >= (same[before]?.to ?? 0) && from !== same[before]?.from),
       );
     const differing = titled.filter((labels) => count(labels) > 1).toSorted((left, right) => count(left) - count(right));

@@ -3,14 +3,16 @@
  * speed`. The cells of one line then belong to different times. Each table is described by a `Piece`.
  * The user can join the tables by time, read only one, or keep the lines as they are.
  */
+
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { timeName } from '../columns/cell-class.ts';
 import { layoutDecisions } from '../decisions.ts';
-import type { RowSink } from '../formats/records.ts';
 import type { ImportOptions } from '../options.ts';
 import { ask, assume, type Plan, type RowSource, type TimePlan } from '../plan.ts';
 import { noTable } from '../refusals.ts';
+import { reported, rewritten, withHeader } from '../rows/rewritten.ts';
 import { timeNamePenalty, timeTitle } from '../time/candidates.ts';
+import { isTimeColumn } from '../time/reader.ts';
 import { zonesIn } from '../time/zone-hints.ts';
 import { type Piece, unfoldedRows, valueNames } from './unfolded-rows.ts';
 
@@ -39,32 +41,26 @@ export function sidesOf(plan: Plan): Sides | null {
   const taken = new Set(all.flatMap(({ parts }) => parts.map(({ column }) => column)));
   const isFilled = (column: number) => layout.names[column] !== '' || layout.sample.some((cells) => cells[column]);
   // Each time column starts a table, unless it directly follows another time column, as the end of an interval does.
-  const axes = all
-    .filter((axis) => !taken.has(firstTimeColumn(axis) - 1))
-    .toSorted((left, right) => firstTimeColumn(left) - firstTimeColumn(right));
+  const axes = all.filter((axis) => !taken.has(firstTimeColumn(axis) - 1));
+  axes.sort((left, right) => firstTimeColumn(left) - firstTimeColumn(right));
   if (axes.length < 2) return null;
   const isAlike = new Set(axes.map(letters)).size === 1;
   const isTimeLast = isAlike && firstTimeColumn(axes[0] as TimePlan) > 0 && taken.has(layout.width - 1);
   const edges = axes.map((axis) => (isTimeLast ? firstTimeColumn(axis) + axis.parts.length : firstTimeColumn(axis)));
   const [lefts, rights] = isTimeLast ? [[0, ...edges], edges] : [edges.with(0, 0), [...edges.slice(1), layout.width]];
   const pieces = axes.map((axis, index) => {
-    const isOwn = (column: number) => column >= (lefts[index] as number) && column < (rights[index] as number);
-    const columns = [...layout.names.keys()].filter(
-      (column) => isOwn(column) && isFilled(column) && !axis.parts.some((part) => part.column === column),
-    );
+    const own = [...layout.names.keys()].slice(lefts[index], rights[index]);
+    const columns = own.filter((column) => isFilled(column) && !isTimeColumn(axis, column));
     return { top: layout.dataLine, bottom: Number.POSITIVE_INFINITY, plan, time: axis, names: valueNames(plan, columns) };
   });
   if (pieces.some(({ names }) => names.size === 0)) return null;
   // The split is certain if each time column shares a word with its values, as `Pump time` and `Pump flow` do, or follows an empty column.
-  const isPaired = ({ time: axis, names }: Piece) =>
-    splitIntoWords(timeTitle(plan, axis)).some(
-      (word) => !timeName.test(word) && [...names.values()].some((name) => splitIntoWords(name).includes(word)),
-    );
-  return {
-    plan,
-    pieces,
-    isSure: isAlike || pieces.slice(1).every((piece) => isPaired(piece) || !isFilled(firstTimeColumn(piece.time) - 1)),
+  const isPaired = ({ time: axis, names }: Piece) => {
+    const words = [...names.values()].flatMap(splitIntoWords);
+    return splitIntoWords(timeTitle(plan, axis)).some((word) => !timeName.test(word) && words.includes(word));
   };
+  const isSure = isAlike || pieces.slice(1).every((piece) => isPaired(piece) || !isFilled(firstTimeColumn(piece.time) - 1));
+  return { plan, pieces, isSure };
 }
 
 /** Returns whether the tables have different times in any line. If they never do, they can be read as one table. */
@@ -84,8 +80,8 @@ export async function timesDiffer(source: RowSource, { plan, pieces }: Sides): P
 }
 
 /** Joins the tables by their times, selects one of them, or leaves the lines as they are. @throws AppError `DATASET_ANSWER_UNFIT` */
-export function sideBySideRows(source: RowSource, { plan, pieces, isSure }: Sides, importOptions: ImportOptions): RowSource {
-  const choice = importOptions.sideBySide ?? (isSure && importOptions.time === importOptions.decided?.time ? 'all' : 'none');
+export function sideBySideRows(source: RowSource, { plan, pieces, isSure }: Sides, options: ImportOptions): RowSource {
+  const choice = options.sideBySide ?? (isSure && options.time === options.decided?.time ? 'all' : 'none');
   const choices = [
     say`keep each value at the time of its own table`,
     say`use one time for the whole line`,
@@ -94,21 +90,11 @@ export function sideBySideRows(source: RowSource, { plan, pieces, isSure }: Side
   const about = say`The file seems to hold tables side by side, each with its own times. How should they be read?`;
   const answers = (['all', 'none', ...pieces.map((_, index) => index + 1)] as const).map((sideBySide) => ({ sideBySide }));
   const question = choice === 'all' ? assume(['side-by-side'], about, choices, answers) : ask(['side-by-side'], about, choices, answers, 1);
-  const sourceWithQuestion = {
-    ...source,
-    questions: [...(source.questions ?? []), ...(importOptions.sideBySide === undefined ? [question] : [])],
-  };
-  if (choice === 'none') return sourceWithQuestion;
-  const withDecision = (decision: LocalizedText) => ({
-    ...sourceWithQuestion,
-    decisions: [...source.decisions, ...layoutDecisions(plan.layout), decision],
-  });
-  if (choice === 'all')
-    return unfoldedRows(
-      withDecision(say`${pieces.length} tables stand side by side. Each value keeps the time of its own table.`),
-      pieces,
-      importOptions,
-    );
+  const questions = options.sideBySide === undefined ? [question] : [];
+  if (choice === 'none') return reported(source, [], questions);
+  const withDecision = (decision: LocalizedText) => reported(source, [...layoutDecisions(plan.layout), decision], questions);
+  const joined = say`${pieces.length} tables stand side by side. Each value keeps the time of its own table.`;
+  if (choice === 'all') return unfoldedRows(withDecision(joined), pieces, options);
   const piece = pieces[choice - 1];
   if (piece === undefined) throw noTable(choice, pieces.length);
   return singleTableRows(withDecision(say`${pieces.length} tables stand side by side. Only table ${choice} is read.`), piece);
@@ -119,17 +105,9 @@ export function sideBySideRows(source: RowSource, { plan, pieces, isSure }: Side
  * The import later drops empty columns without a name.
  */
 function singleTableRows(source: RowSource, { plan: { layout }, time, names, top }: Piece): RowSource {
-  const isOwn = layout.names.map((_, column) => names.has(column) || time.parts.some((part) => part.column === column));
+  const isOwn = layout.names.map((_, column) => names.has(column) || isTimeColumn(time, column));
   const own = (cells: readonly (string | null)[]) => isOwn.map((is, column) => (is && cells[column]) || '');
-  const only =
-    (sink: RowSink): RowSink =>
-    (cells, line) =>
-      line >= top ? sink(own(cells), line) : undefined;
-  return {
-    ...source,
-    header: { names: own(layout.names), units: own(layout.units).map((unit) => unit || null), titles: layout.titles },
-    first: source.first.filter(({ line }) => line >= top).map(({ cells, line }) => ({ cells: own(cells), line })),
-    last: [],
-    rows: (sink) => source.rows(only(sink)),
-  };
+  const header = { names: own(layout.names), units: own(layout.units).map((unit) => unit || null), titles: layout.titles };
+  const emptied = rewritten(source, top, [], () => own);
+  return withHeader(emptied, header, (_cells, line) => line >= top);
 }

@@ -6,24 +6,19 @@ import { classOf } from '../columns/cell-class.ts';
 import { columnsNamed } from '../columns/header-index.ts';
 import type { Row } from '../plan.ts';
 
-export interface StackedNames {
-  readonly names: readonly string[];
-  /** The further rows that are part of the names. */
-  readonly rows: readonly Row[];
-  /** The columns that describe the readings of another column, as a quality flag does. They do not share its unit. */
-  readonly flags: ReadonlySet<number>;
-}
-
-/** If at least half of the names repeat, adds the words of the rows below and above, as far as these tell the columns apart. */
-export function stackedNames(own: readonly string[], headerLine: number, others: readonly Row[]): StackedNames {
+/**
+ * If at least half of the names repeat, adds the words of the `rows` below and above, as far as these tell the columns apart.
+ * `flags` are the columns that describe the readings of another column, as a quality flag does. They do not share its unit.
+ */
+export function stackedNames(own: readonly string[], headerLine: number, others: readonly Row[]) {
+  const rows: Row[] = [];
   const named = own.filter((name) => name !== '');
   const repeated = named.filter((name) => columnsNamed(own, name).length > 1);
-  if (repeated.length === 0 || repeated.length * 2 < named.length) return { names: own, rows: [], flags: new Set() };
+  if (repeated.length === 0 || repeated.length * 2 < named.length) return { names: own, rows, flags: new Set<number>() };
   const mayHoldNames = ({ cells }: Row) => cells.length * 2 > own.length && cells.every((cell) => classOf(cell) !== 'time');
   const below = others.filter((row) => row.line > headerLine && mayHoldNames(row));
   const above = others.filter((row) => row.line < headerLine && row.line >= headerLine - 3 && mayHoldNames(row)).toReversed();
   let names = own;
-  const rows: Row[] = [];
   for (const row of [...below, ...above]) {
     const isAbove = row.line < headerLine;
     // A title above the names is merged over the columns to its right.
@@ -31,9 +26,8 @@ export function stackedNames(own: readonly string[], headerLine: number, others:
     for (const column of own.keys()) nameParts.push(row.cells[column] || (isAbove ? (nameParts.at(-1) ?? '') : ''));
     const longer = names.map((name, column) => {
       const isClear = name !== '' && columnsNamed(own, own[column] as string).length === 1;
-      return isClear || (isAbove && name === '')
-        ? name
-        : (isAbove ? `${nameParts[column]} ${name}` : `${name} ${nameParts[column]}`).trim();
+      if (isClear || (isAbove && name === '')) return name;
+      return (isAbove ? `${nameParts[column]} ${name}` : `${name} ${nameParts[column]}`).trim();
     });
     if (new Set(longer).size <= new Set(names).size) continue;
     names = longer;

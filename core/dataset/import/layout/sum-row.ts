@@ -21,9 +21,6 @@ export function sumTest({ layout, time, mark }: Plan): (cells: readonly string[]
     // Ignore a column if its sum is so small that a single reading could be mistaken for the sum. The factor 0.99 allows for rounding.
     return values.every((value) => Math.abs(value) * 2 < sum) ? sum * 0.99 : Number.POSITIVE_INFINITY;
   };
-  let limits: readonly number[] | undefined;
-  return (cells) => {
-    limits ??= layout.names.map((_, column) => limitOf(column));
-    return limits.some((limit, column) => numberIn(cells[column]) >= limit);
-  };
+  const limits = new Map<number, number>();
+  return (cells) => layout.names.some((_, column) => numberIn(cells[column]) >= limits.getOrInsertComputed(column, limitOf));
 }

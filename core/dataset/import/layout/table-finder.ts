@@ -8,8 +8,8 @@ import type { CleanBlock } from '../formats/clean-block.ts';
 import { ownText } from '../formats/records.ts';
 import type { BlockSink, Row, TableLines } from '../plan.ts';
 import { tooManyTables } from '../refusals.ts';
-import { TimeScanner } from '../time/times.ts';
-import { isTotal } from './layout.ts';
+import { type DateOrder, TimeScanner } from '../time/times.ts';
+import { isTotal, isTyped } from './layout.ts';
 import { unitsLabel } from './property-rows.ts';
 
 export interface FoundTable extends TableLines {
@@ -67,13 +67,8 @@ export class TableFinder {
     const first = cells[0] as string;
     if (this.#line === 0 || line > this.#line + 1 || (first !== '' && first === this.#firstName))
       this.#gap ??= { top: line, isSoft: false, rows: [] };
-    else if (
-      this.#beginsWithDigit &&
-      isWord(first) &&
-      this.#gap === null &&
-      !cells.some((cell) => /^(number|time)$/.test(classOf(cell.trim())))
-    )
-      this.#gap = { top: line, isSoft: true, rows: [] };
+    else if (this.#beginsWithDigit && isWord(first) && !cells.some((cell) => isTyped(cell.trim())))
+      this.#gap ??= { top: line, isSoft: true, rows: [] };
     this.#line = line;
     if (this.#gap !== null) this.#inspect(this.#gap, { line, cells: cells.map((cell) => ownText(cell.trim())) });
     const table = this.#found.at(-1);
@@ -135,16 +130,9 @@ export class TableFinder {
       this.#firstName = header.findLast(({ cells }) => timeName.test(cells[0] ?? ''))?.cells[0] ?? header.at(-1)?.cells[0];
     }
     this.#beginsWithDigit = /^\d/.test(row.cells[0] ?? '');
-    const position = {
-      top: gap.top,
-      dataLine: row.line,
-      bottom: row.line,
-      rows: 0,
-      firstRow: row.cells,
-      lastRow: row.cells,
-      lastLine: row.line,
-    };
-    this.#found.push({ ...position, above: gap.rows, header: this.#headers.join('\n'), titles, overlaps });
+    const lineNumbers = { top: gap.top, dataLine: row.line, bottom: row.line, lastLine: row.line };
+    const content = { above: gap.rows, header: this.#headers.join('\n'), titles, firstRow: row.cells, lastRow: row.cells };
+    this.#found.push({ ...lineNumbers, ...content, rows: 0, overlaps });
   }
 }
 
@@ -168,10 +156,8 @@ function headerIn(rows: readonly Row[], width: number): readonly Row[] {
   // In a narrow table, a title such as `Sensor,North` looks like a header. It stands above the row that names the time.
   const names = (width <= 3 ? wide.findLast(({ cells }) => timeName.test(cells[0] ?? '')) : undefined) ?? wide[0];
   const isUnits = (row: Row) => unitsLabel.test(row.cells[0]?.split(/[:=]/)[0] ?? '') || (row.cells[0] === '' && isText(row, 1));
-  const isBelow = (row: Row) => row.line >= (names?.line ?? row.line + 1);
-  return names === undefined
-    ? []
-    : rows.filter((row) => (isBelow(row) && wide.includes(row)) || (isUnits(row) && (isBelow(row) || row.cells[0] !== '')));
+  if (names === undefined) return [];
+  return rows.filter((row) => (row.line >= names.line ? wide.includes(row) || isUnits(row) : isUnits(row) && row.cells[0] !== ''));
 }
 
 function titleOf(row: Row): string[] {
@@ -195,16 +181,14 @@ function isWithin(row: readonly string[], { firstRow, lastRow }: FoundTable): bo
  */
 export function timesOf(rows: readonly (readonly string[])[]): readonly number[] {
   const texts = rows.map((cells) => cells.map((cell) => cell.trim()).filter((cell, column) => column === 0 || classOf(cell) === 'time'));
-  const [best] = (['day-first', 'month-first'] as const)
-    .map((order) => {
-      const times = texts.map((cells) => {
-        const date = cells.some((cell) => scanner.date(cell, order)) ? scanner.days * 86_400 + scanner.clock : null;
-        const clock = cells.some((cell) => classOf(cell) === 'time' && scanner.time(cell)) ? scanner.clock : null;
-        const isDated = cells.some((cell) => classOf(cell) === 'time' && !scanner.time(cell));
-        return isDated ? (date ?? Number.NaN) + (clock ?? 0) : (clock ?? Number(cells[0]?.replace(',', '.')));
-      });
-      return { times, span: Math.max(...times) - Math.min(...times) || (times.some(Number.isNaN) ? Number.MAX_VALUE : 0) };
-    })
-    .toSorted((left, right) => left.span - right.span);
-  return best?.times ?? [];
+  const timesIn = (order: DateOrder) =>
+    texts.map((cells) => {
+      const date = cells.some((cell) => scanner.date(cell, order)) ? scanner.days * 86_400 + scanner.clock : Number.NaN;
+      const clock = cells.some((cell) => classOf(cell) === 'time' && scanner.time(cell)) ? scanner.clock : null;
+      const isDated = cells.some((cell) => classOf(cell) === 'time' && !scanner.time(cell));
+      return isDated ? date + (clock ?? 0) : (clock ?? Number(cells[0]?.replace(',', '.')));
+    });
+  const span = (times: number[]) => Math.max(...times) - Math.min(...times) || (times.some(Number.isNaN) ? Number.MAX_VALUE : 0);
+  const [dayFirst, monthFirst] = [timesIn('day-first'), timesIn('month-first')];
+  return span(monthFirst) < span(dayFirst) ? monthFirst : dayFirst;
 }

@@ -4,18 +4,22 @@
  * Without a choice, we suggest one, and ask if it could mix sensors or lose readings.
  * This file also limits an import to a range of cells.
  */
+
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { classOf } from '../columns/cell-class.ts';
 import type { RowSink } from '../formats/records.ts';
 import type { ImportOptions } from '../options.ts';
 import { ask, assume, type Row, type RowSource } from '../plan.ts';
 import { noTable, notJoinable } from '../refusals.ts';
+import { reported } from '../rows/rewritten.ts';
 import { withTitleDates } from '../time/title-dates.ts';
 import { SAMPLE_ROWS } from './layout.ts';
 import { type Range, rangeOf } from './range.ts';
 import { piecesOf } from './repeated-tables.ts';
 import { type FoundTable, TableFinder } from './table-finder.ts';
 import { unfoldedRows } from './unfolded-rows.ts';
+
+type Choice = NonNullable<ImportOptions['table']>;
 
 /** The number of tables that a question or the app offers to choose from. */
 const LISTED_MAX = 100;
@@ -29,13 +33,14 @@ export async function tablesIn(source: RowSource, { table }: ImportOptions): Pro
 }
 
 /** Selects one of the tables, or joins them. Asks unless the user has chosen. @throws AppError `DATASET_ANSWER_UNFIT` */
-export async function chosenTables(source: RowSource, tables: readonly FoundTable[], importOptions: ImportOptions): Promise<RowSource> {
-  const { table } = importOptions;
+export async function chosenTables(source: RowSource, options: ImportOptions, found?: readonly FoundTable[]): Promise<RowSource> {
+  const tables = found ?? (await tablesIn(source, options));
+  const { table } = options;
   if (tables.length < 2 && (typeof table !== 'number' || table === 1)) return source;
   const dated = withTitleDates(source, tables);
-  const pieces = table === undefined || table === 'all' ? await piecesOf(dated.source, dated.tables, importOptions) : null;
+  const pieces = table === undefined || table === 'all' ? await piecesOf(dated.source, dated.tables, options) : null;
   const isAlike = tables.every(({ header }) => header === tables[0]?.header);
-  const choice = table ?? suggestion(tables, pieces !== null, isAlike, importOptions);
+  const choice = table ?? suggestion(tables, pieces !== null, isAlike, options);
   const listed = tables.slice(0, LISTED_MAX).map(({ top, bottom, rows }) => ({ top, bottom, rows }));
   const describeChoice = (each: typeof choice): LocalizedText => {
     if (typeof each === 'number') return say`table ${each} (lines ${tables[each - 1]?.top ?? 0} to ${tables[each - 1]?.bottom ?? 0})`;
@@ -46,27 +51,19 @@ export async function chosenTables(source: RowSource, tables: readonly FoundTabl
   const answers = choices.map((each) => ({ table: each }));
   const about = say`Which table holds the data?`;
   const question = (isSafe(choice, tables) ? assume : ask)(['table'], about, choices.map(describeChoice), answers, choices.indexOf(choice));
-  const withDecision = (decision: LocalizedText): RowSource => ({
-    ...source,
-    tables: listed,
-    decisions: [...source.decisions, decision],
-    questions: [...(source.questions ?? []), ...(table === undefined ? [question] : [])],
-  });
+  const withDecision = (decision: LocalizedText) =>
+    reported({ ...source, tables: listed }, [decision], table === undefined ? [question] : []);
   if (choice === 'none')
     return withDecision(say`The file holds ${tables.length} tables. Their rows are read as one table, whatever their titles say.`);
   if (choice === 'all') {
     if (pieces === null) throw notJoinable();
     const decision = say`The file holds ${tables.length} tables, which are joined by their times. Tables with other titles or names get their own columns.`;
-    return unfoldedRows({ ...withDecision(decision), first: dated.source.first, rows: dated.source.rows }, pieces, importOptions);
+    return unfoldedRows({ ...withDecision(decision), first: dated.source.first, rows: dated.source.rows }, pieces, options);
   }
   const chosen = tables[choice - 1];
   if (chosen === undefined) throw noTable(choice, Math.max(1, tables.length));
-  const range = {
-    top: chosen.top,
-    bottom: (tables[choice]?.top ?? Number.POSITIVE_INFINITY) - 1,
-    left: 0,
-    right: Number.POSITIVE_INFINITY,
-  };
+  const bottom = (tables[choice]?.top ?? Number.POSITIVE_INFINITY) - 1;
+  const range = { top: chosen.top, bottom, left: 0, right: Number.POSITIVE_INFINITY };
   return cut(withDecision(say`The file holds ${tables.length} tables. Only ${describeChoice(choice)} is read.`), range);
 }
 
@@ -74,16 +71,9 @@ export async function chosenTables(source: RowSource, tables: readonly FoundTabl
  * Suggests what to read. Tables that continue each other are read as one. Otherwise a header line that the user has chosen selects its
  * table, and tables with times are joined, which drops no reading. Of tables that cannot be joined, the largest is read.
  */
-function suggestion(
-  tables: readonly FoundTable[],
-  canJoin: boolean,
-  isAlike: boolean,
-  { headerLine = 0 }: ImportOptions,
-): NonNullable<ImportOptions['table']> {
-  const hasTitles = new Set(tables.slice(1).flatMap(({ titles }) => titles)).size > 0;
-  const restarts = tables.some(
-    ({ overlaps, firstRow }, index) => overlaps && (hasTitles || firstRow[0] === tables[index - 1]?.firstRow[0]),
-  );
+function suggestion(tables: readonly FoundTable[], canJoin: boolean, isAlike: boolean, { headerLine = 0 }: ImportOptions): Choice {
+  const hasTitles = tables.slice(1).some(({ titles }) => titles.length > 0);
+  const restarts = tables.some(({ overlaps, firstRow }, at) => overlaps && (hasTitles || firstRow[0] === tables[at - 1]?.firstRow[0]));
   // If a text column names the sensor of each row, repeated times do no harm.
   // Such tables cannot be joined by time, but their rows can be read as one table.
   const isLong = !canJoin && tables.every(({ firstRow }) => firstRow.some((cell) => classOf(cell) === 'text'));
@@ -95,7 +85,7 @@ function suggestion(
 }
 
 /** Whether a choice keeps every reading in a series of its own. Other titles may name other machines, and a table without times is a summary. */
-function isSafe(choice: NonNullable<ImportOptions['table']>, tables: readonly FoundTable[]): boolean {
+function isSafe(choice: Choice, tables: readonly FoundTable[]): boolean {
   if (choice === 'all') return true;
   if (choice === 'none') return tables.slice(1).every(({ titles }) => titles.every((title) => tables[0]?.titles.includes(title)));
   return tables.every(({ firstRow }, index) => firstRow.some((cell) => classOf(cell) === 'time') === (index + 1 === choice));

@@ -3,19 +3,16 @@
  * does. A row of group titles, such as `,Temperature (°C),,Pressure (bar),`, describes the columns below each title.
  * Any other title with a unit is about something unknown, so its unit is only offered in a question (check/missed-units.ts).
  */
+
 import { shareQuantity, suitsName } from '../../units/quantities.ts';
 import { unitInLegend, unitInName } from '../../units/titles.ts';
 import { type CellClass, timeName } from '../columns/cell-class.ts';
 import type { Row } from '../plan.ts';
 import type { Header } from './header.ts';
-
-interface TitleUnit {
-  readonly unit: string | null;
-  readonly isSure: boolean;
-}
+import { numberColumns } from './header-checks.ts';
 
 /** Returns what the rows `above` the data say about the unit of each column. */
-export function titleUnitsOf(found: Header, above: readonly Row[], names: readonly string[], classes: readonly CellClass[]): TitleUnit[] {
+export function titleUnitsOf(found: Header, above: readonly Row[], names: readonly string[], classes: readonly CellClass[]) {
   const { names: header, groups } = found;
   if (header === null) return [];
   const known = new Set(names.filter((name) => !timeName.test(name)).map((name) => name.toLowerCase()));
@@ -28,17 +25,13 @@ export function titleUnitsOf(found: Header, above: readonly Row[], names: readon
     const described = (byName.get(name.toLowerCase()) ?? []).flatMap(({ parts }) => unitInDescription(parts.at(-1) as string) ?? []);
     if (described[0] !== undefined)
       return { unit: described[0], isSure: new Set(described).size === 1 && suitsName(name, described[0]) !== false };
-    const title = titleAbove(titles, column);
+    // A group title spans several columns, so take the nearest title to the left.
+    const title = titles.slice(0, column + 1).findLast(Boolean) ?? '';
     const unit = unitInName(title);
     if (unit === null || suitsName(name, unit) !== false || shareQuantity(name, title)) return { unit, isSure: isAligned };
     // The name has another quantity than the unit. A setting is then about something else, but a group may be `Flow` and `Return`.
     return { unit: isAligned ? unit : null, isSure: isAligned && Boolean(titles[column]) && suitsName(title, unit) === null };
   });
-}
-
-/** A group title spans several columns, so this is the nearest title to the left. */
-function titleAbove(titles: readonly string[], column: number): string {
-  return titles.slice(0, column + 1).findLast((cell) => cell !== '') ?? '';
 }
 
 function partsOf({ cells }: Row): readonly string[] {
@@ -53,7 +46,7 @@ function unitInDescription(text: string): string | null {
 
 /** Whether the cells of a row belong to the columns below them, and are not just a setting and its value. */
 function standsAboveColumns({ cells, line }: Row, above: readonly Row[], header: Row, classes: readonly CellClass[]): boolean {
-  const numbers = [...classes.keys()].filter((column) => classes[column] === 'number');
+  const numbers = numberColumns(classes);
   const [first = ''] = cells;
   const withUnits = numbers.filter((column) => unitInName(cells[column] ?? '') !== null);
   if (withUnits.length > 1 && (first === '' || numbers.every((column) => cells[column]))) return true;

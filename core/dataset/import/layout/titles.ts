@@ -47,10 +47,8 @@ function momentsIn({ titles }: Titled): readonly { readonly label: string; reado
     for (let first = 0; first < words.length; first++)
       for (let end = Math.min(words.length, first + MOMENT_WORDS_MAX); end > first; end--) {
         // Some recorders write the fraction of a second in a separate cell, as in `08:00:00`, `0.250`. Join it to the time.
-        const text = words
-          .slice(first, end)
-          .join(' ')
-          .replace(/(?<=:\d\d:\d\d) 0(?=\.\d+$)|[.,;)\]]$/, '');
+        const phrase = words.slice(first, end).join(' ');
+        const text = phrase.replace(/(?<=:\d\d:\d\d) 0(?=\.\d+$)|[.,;)\]]$/, '');
         if (isMoment(text)) return [{ label: words.slice(0, first).join(' '), text }];
       }
     return [];
@@ -62,9 +60,8 @@ function momentsIn({ titles }: Titled): readonly { readonly label: string; reado
  * The guess is used only if the owner chooses the time column.
  */
 export function likelyStartOf(layout: Titled, { dateOrder }: ImportOptions, isEuropean: boolean): Start | null {
-  const starts = momentsIn(layout).flatMap(({ label, text }) =>
-    otherEvent.test(label) ? [] : (startIn([text], dateOrder, isEuropean) ?? []),
-  );
+  const moments = momentsIn(layout).filter(({ label }) => !otherEvent.test(label));
+  const starts = moments.flatMap(({ text }) => startIn([text], dateOrder, isEuropean) ?? []);
   return starts.toSorted((left, right) => left.seconds - right.seconds)[0] ?? null;
 }
 
@@ -98,13 +95,9 @@ function startIn(texts: readonly string[], dateOrder: ImportOptions['dateOrder']
     if (order === undefined || (!hasClock && needsClock)) continue;
     const otherOrder = order === 'day-first' ? 'month-first' : 'day-first';
     const isAmbiguous = !hasPoints && scanner.date(example, otherOrder) && scanner.days !== days;
-    return {
-      seconds: days * 86_400 + clock,
-      // Truncate to microseconds. LabVIEW writes the rows' times with six decimal places, but the start time with many more.
-      nanos: Math.floor(nanos / 1000) * 1000,
-      offset,
-      ambiguity: isAmbiguous ? { order, otherOrder, example } : null,
-    };
+    const ambiguity = isAmbiguous ? ({ order, otherOrder, example } as const) : null;
+    // Truncate to microseconds. LabVIEW writes the rows' times with six decimal places, but the start time with many more.
+    return { seconds: days * 86_400 + clock, nanos: nanos - (nanos % 1000), offset, ambiguity };
   }
   return null;
 }

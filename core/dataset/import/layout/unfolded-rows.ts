@@ -5,7 +5,8 @@
  */
 
 import { type LocalizedText, say } from '../../../base/sentence.ts';
-import { describeTime, nameOf } from '../decisions.ts';
+import { columnsNamed } from '../columns/header-index.ts';
+import { columnId, describeTime, nameOf } from '../decisions.ts';
 import type { RowSink } from '../formats/records.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Plan, Question, Row, RowSource, TimePlan } from '../plan.ts';
@@ -14,7 +15,7 @@ import { Gaps } from '../rows/gaps.ts';
 import { isHeader } from '../rows/rows.ts';
 import { ShortRows } from '../rows/short-rows.ts';
 import { isElapsed } from '../time/columns.ts';
-import { TimeReader } from '../time/reader.ts';
+import { TimeReader, timeNamesOf } from '../time/reader.ts';
 import { isoTime } from '../time/times.ts';
 import { zonesIn } from '../time/zone-hints.ts';
 import { Zone } from '../time/zones.ts';
@@ -33,8 +34,10 @@ export interface Piece {
 
 const SAMPLE_MAX = 5000;
 
+const timeNames = ({ plan, time }: Piece) => timeNamesOf(plan.layout, time);
+
 /** Returns the unfolded rows of all tables. @param pieces the tables, in the order of their lines */
-export function unfoldedRows(source: RowSource, pieces: readonly Piece[], importOptions: ImportOptions): RowSource {
+export function unfoldedRows(source: RowSource, pieces: readonly Piece[], options: ImportOptions): RowSource {
   const [model] = pieces as [Piece];
   const shapeOf = (piece: Piece) => {
     const { parts, offset, decimals, start } = piece.time;
@@ -42,22 +45,17 @@ export function unfoldedRows(source: RowSource, pieces: readonly Piece[], import
   };
   // If all tables write their times in the same format, pass those cells on unchanged.
   // The order of day and month, and the zone, can then be detected from the whole file.
-  const isAsWritten = importOptions.time === undefined && !isElapsed(model.time) && new Set(pieces.map(shapeOf)).size === 1;
+  const isAsWritten = options.time === undefined && !isElapsed(model.time) && new Set(pieces.map(shapeOf)).size === 1;
   const names = isAsWritten
     ? timeNames(model).map((_, index) => sharedWords(pieces.map((piece) => timeNames(piece)[index] ?? '')))
     : ['time'];
   const units = isAsWritten ? model.time.parts.map(({ column }) => model.plan.layout.units[column] ?? null) : [null];
   const decisions: LocalizedText[] = [...source.decisions];
-  const questions: Question[] = [...(source.questions ?? []), ...factorQuestions(model.plan.layout.factorRow, importOptions)];
+  const questions: Question[] = [...(source.questions ?? []), ...factorQuestions(model.plan.layout.factorRow, options)];
   if (!isAsWritten) describeTime(model.plan, model.time, 0, [], questions);
-  if (isElapsed(model.time)) {
-    const isShared = pieces.every(({ time }) => time.start.seconds === model.time.start.seconds);
-    decisions.push(
-      isShared
-        ? say`The times are measured from ${isoTime(model.time.start, null)}.`
-        : say`The times of each table are measured from the start in its titles.`,
-    );
-  }
+  const isShared = pieces.every(({ time }) => time.start.seconds === model.time.start.seconds);
+  if (isElapsed(model.time) && isShared) decisions.push(say`The times are measured from ${isoTime(model.time.start, null)}.`);
+  else if (isElapsed(model.time)) decisions.push(say`The times of each table are measured from the start in its titles.`);
   let skipped = 0;
   let shortRows: readonly ShortRows[] = [];
   let gaps: readonly Gaps[] = [];
@@ -127,10 +125,6 @@ async function levelsOf(source: RowSource, pieces: readonly Piece[]): Promise<re
   return surveys.map(({ levels }) => levels);
 }
 
-function timeNames({ plan, time }: Piece): readonly string[] {
-  return time.parts.map(({ column }) => plan.layout.names[column] ?? '');
-}
-
 /** Returns the words that all names have in common, such as `Time` for `Pump Time` and `Fan Time`. */
 function sharedWords([first = '', ...others]: readonly string[]): string {
   const sets = [...new Set(others)].map((name) => name.split(/[\s_.]+/));
@@ -145,10 +139,7 @@ function writerOf(piece: Piece, isAsWritten: boolean, sink: RowSink): (cells: re
   const reader = new TimeReader(time, plan.mark);
   const [named] = zonesIn(timeNames(piece).join(' '));
   const zone = named === undefined ? null : Zone.named(named);
-  const values = [...names].map(([column, name]) => {
-    const isUsed = layout.sample.some((cells) => cells[column]);
-    return { column, name, isUsed, unit: layout.units[column] ?? '' };
-  });
+  const values = [...names].map(([column, name]) => ({ column, name, isUsed: layout.sample.some((cells) => cells[column]) }));
   const [date, clock] = time.parts[1]?.part === 'clock' ? time.parts.map(({ column }) => column) : [];
   let lastDate = '';
   return (row, line) => {
@@ -161,17 +152,14 @@ function writerOf(piece: Piece, isAsWritten: boolean, sink: RowSink): (cells: re
     if (!hasTime && (isTotal(cells) || isHeader(cells, layout) || isHeader(cells, { names: layout.units }) || cells[0]?.startsWith('#')))
       return false;
     const when = isAsWritten ? written : [hasTime ? isoTime(reader, reader.offset) : written.join(' ')];
-    for (const { column, name, unit, isUsed } of values)
-      if (isUsed || cells[column]?.trim()) sink([...when, name, cells[column] ?? '', unit], line);
+    for (const { column, name, isUsed } of values)
+      if (isUsed || cells[column]?.trim()) sink([...when, name, cells[column] ?? '', layout.units[column] ?? ''], line);
     return true;
   };
 }
 
 /** Names the columns of values. A name that occurs more than once gets the number of its column. */
 export function valueNames({ layout }: Plan, columns: readonly number[]): ReadonlyMap<number, string> {
-  const all = layout.names;
-  const isUnique = (name: string) => all.indexOf(name) === all.lastIndexOf(name);
-  return new Map(
-    columns.map((column) => [column, `${nameOf(layout, column)}${!all[column] || isUnique(all[column]) ? '' : ` (column ${column + 1})`}`]),
-  );
+  const isClear = (name = '') => name === '' || columnsNamed(layout.names, name).length === 1;
+  return new Map(columns.map((at) => [at, isClear(layout.names[at]) ? nameOf(layout, at) : `${layout.names[at]} ${columnId(at)}`]));
 }

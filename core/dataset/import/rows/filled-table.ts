@@ -4,8 +4,7 @@
  */
 
 import { BLOCK_ROWS, COLUMNS_MAX, ROWS_MAX } from '../../table/constants.ts';
-import type { Cells } from '../../table/exported.ts';
-import { UNKNOWN_ZONE } from '../../table/exported.ts';
+import { type Cells, UNKNOWN_ZONE } from '../../table/exported.ts';
 import type { ColumnOutliers } from '../../table/outliers.ts';
 import { type Column, EMPTY, type Table } from '../../table/table.ts';
 import { ColumnCells, TimeCells } from '../columns/cells.ts';
@@ -14,18 +13,17 @@ import { nameOf } from '../decisions.ts';
 import { NOT_PLAIN } from '../formats/clean-block.ts';
 import type { Reading, Recipe } from '../recipe.ts';
 import { tooManyColumns, tooManyRows } from '../refusals.ts';
+import { isTimeColumn } from '../time/reader.ts';
 import type { Moment } from '../time/times.ts';
 import { RowSorter } from './row-sorter.ts';
 import { type BlockVisitor, eachRow, type RowVisitor } from './rows.ts';
 import { memoryScratch, type Scratch, type WithScratch } from './scratch.ts';
 
-export interface TableChoices {
-  /**
-   * The indexes of the columns to include in the table. By default, all columns are included.
-   * If the file has one row per sensor and time, these are indexes of sensors instead.
-   */
-  readonly columns?: ReadonlySet<number>;
-}
+/** The indexes of the columns to include, by default all. If the file has one row per sensor and time, these are indexes of sensors. */
+type TableChoices = { readonly columns?: ReadonlySet<number> };
+
+/** A column, and its index in the table. */
+type Placed = { readonly column: ColumnCells; readonly index: number };
 
 /** The destination of a table. */
 export interface TableDestination {
@@ -52,32 +50,30 @@ export async function fillTable(
   if (rows > ROWS_MAX) throw tooManyRows(rows, ROWS_MAX);
   const isLongFormat = recipe.series.size > 0 && plan.series !== null;
   const time = timeOf(recipe);
-  const isTimePart = (position: number) => plan.time?.parts.some(({ column }) => column === position) === true;
-  const chosen = (isLongFormat ? [...recipe.series.values()] : recipe.columns).filter(
-    (_, columnIndex) => choices.columns?.has(columnIndex) ?? true,
-  );
-  const recipes = isLongFormat ? chosen : chosen.filter(({ position }) => !isTimePart(position));
+  const chosen = (isLongFormat ? [...recipe.series.values()] : recipe.columns).filter((_, index) => choices.columns?.has(index) ?? true);
+  const recipes = isLongFormat ? chosen : chosen.filter(({ position }) => !isTimeColumn(plan.time, position));
   const columnCount = recipes.length + (time === null ? 0 : 1);
   if (columnCount > COLUMNS_MAX) throw tooManyColumns(columnCount, COLUMNS_MAX);
   const columns = recipes.map((column) => new ColumnCells(column, plan));
-  const mainTime = plan.time?.parts[0]?.column ?? 0;
-  const timeIndex = isLongFormat ? 0 : recipes.filter(({ position }) => position < mainTime).length;
-  const all: (ColumnCells | TimeCells)[] = [...columns];
-  if (time !== null) all.splice(timeIndex, 0, time);
-  const blocks = new OpenBlocks(
-    all.map(({ kind }) => kind),
-    destination.put,
-  );
-  const columnIndexes = columns.map((_, columnIndex) => (time !== null && columnIndex >= timeIndex ? columnIndex + 1 : columnIndex));
+  const timeIndex = isLongFormat ? 0 : recipes.filter(({ position }) => position < (plan.time?.parts[0]?.column ?? 0)).length;
+  const all = time === null ? columns : [...columns.slice(0, timeIndex), time, ...columns.slice(timeIndex)];
+  const kinds = all.map(({ kind }) => kind);
+  const blocks = new OpenBlocks(kinds, destination.put);
+  const placed = columns.map((column, index) => ({ column, index: time !== null && index >= timeIndex ? index + 1 : index }));
   const outliers = new Map<number, ColumnOutliers>();
-  const write = (column: ColumnCells, columnIndex: number, cells: readonly string[], row: number): void => {
+  const addOutlier = (position: number, row: number, isExact: boolean): void => {
+    const { cells = 0, firstRow = row } = outliers.get(position) ?? {};
+    outliers.set(position, { position, cells: cells + 1, isExact, firstRow, lastRow: row });
+  };
+  /** `digits` and `decimals` replace the cell if it has been parsed already. */
+  const write = ({ column, index }: Placed, cells: readonly string[], row: number, digits = 0, decimals: number = NOT_PLAIN) => {
     const before = column.outliers;
-    if (column.kind === 'number') blocks.setInteger(columnIndex, column.integer(cells));
-    else blocks.setText(columnIndex, column.text(cells));
-    if (column.outliers > before) addOutlier(outliers, columnIndex, row, true);
+    if (column.kind === 'text') blocks.setText(index, column.text(cells));
+    else blocks.setInteger(index, decimals === NOT_PLAIN ? column.integer(cells) : column.plain(digits, decimals));
+    if (column.outliers > before) addOutlier(index, row, true);
   };
   const sensors = new Map([...recipe.series].map(([sensor, column]) => [column, sensor]));
-  const bySensor = new Map(columns.map((column, index) => [sensors.get(column.recipe), [column, columnIndexes[index] as number] as const]));
+  const bySensor = new Map(placed.map((each) => [sensors.get(each.column.recipe), [each]]));
   const shared = new SharedRows();
   const writeRow: RowSorter['add'] = (cells, moment) => {
     const sensor = plan.series !== null ? sensorOf(cells, plan.series) : '';
@@ -85,38 +81,26 @@ export async function fillTable(
     blocks.reach(row, isLongFormat ? shared.first : row);
     if (time?.kind === 'number' && moment !== null) blocks.setInteger(timeIndex, time.integer(moment));
     // Count the times that were dropped as outliers. The row may also have had no time in the file, so the count is an upper bound.
-    if (moment === null && plan.realTimes !== undefined) addOutlier(outliers, timeIndex, row, false);
-    if (isLongFormat) {
-      const found = bySensor.get(sensor);
-      if (found !== undefined) write(...found, cells, row);
-    } else
-      for (let index = 0; index < columns.length; index++) write(columns[index] as ColumnCells, columnIndexes[index] as number, cells, row);
+    if (moment === null && plan.realTimes !== undefined) addOutlier(timeIndex, row, false);
+    for (const each of isLongFormat ? (bySensor.get(sensor) ?? []) : placed) write(each, cells, row);
   };
   const writeBlock: BlockVisitor = (block, _line, timeOf) => {
     const { digits, decimals } = block.memory;
     const cells = new Array<string>(block.width).fill('');
-    let remaining: number[] = [];
+    const copy = ({ column, index }: Placed, from: number) => column.copyPlain(block, from, blocks.halvesAhead(index, block.rows - from));
+    let remaining = placed;
     for (let blockRow = 0; blockRow < block.rows; blockRow++) {
       const row = blocks.rows;
       blocks.reach(row, row);
       // Columns of plain numbers are copied ahead, until the clean block or the table's block ends.
-      if (blockRow === 0 || row % BLOCK_ROWS === 0)
-        remaining = columns.flatMap((column, index) =>
-          column.copyPlain(block, blockRow, blocks.halvesAhead(columnIndexes[index] as number, block.rows - blockRow)) ? [] : [index],
-        );
+      if (blockRow === 0 || row % BLOCK_ROWS === 0) remaining = placed.filter((each) => !copy(each, blockRow));
       const moment = timeOf(blockRow);
       if (time?.kind === 'number') blocks.setInteger(timeIndex, time.integer(moment));
-      for (const index of remaining) {
-        const column = columns[index] as ColumnCells;
-        const columnIndex = columnIndexes[index] as number;
-        const { position } = column.recipe;
+      for (const each of remaining) {
+        const { position } = each.column.recipe;
         const at = blockRow * block.width + position;
-        const before = column.outliers;
-        const isPlain = column.kind === 'number' && decimals[at] !== NOT_PLAIN;
-        if (!isPlain) cells[position] = block.cell(blockRow, position);
-        if (column.kind === 'text') blocks.setText(columnIndex, column.text(cells));
-        else blocks.setInteger(columnIndex, isPlain ? column.plain(digits[at] as number, decimals[at] as number) : column.integer(cells));
-        if (column.outliers > before) addOutlier(outliers, columnIndex, row, true);
+        if (each.column.kind === 'text' || decimals[at] === NOT_PLAIN) cells[position] = block.cell(blockRow, position);
+        write(each, cells, row, digits[at], decimals[at]);
       }
     }
   };
@@ -135,18 +119,11 @@ export async function countTableRows({ recipe, rows }: Reading, withScratch: Wit
   const sensors = series.size > 0 ? plan.series : null;
   const shared = new SharedRows();
   let count = 0;
-  await withScratch((scratch) =>
-    eachRowInOrder(recipe, scratch, (cells, moment) => {
-      const row = sensors === null ? count : shared.rowFor(moment, sensorOf(cells, sensors), count);
-      count = Math.max(count, row + 1);
-    }),
-  );
+  const countRow: RowSorter['add'] = (cells, moment) => {
+    count = Math.max(count, 1 + (sensors === null ? count : shared.rowFor(moment, sensorOf(cells, sensors), count)));
+  };
+  await withScratch((scratch) => eachRowInOrder(recipe, scratch, countRow));
   return count;
-}
-
-function addOutlier(outliers: Map<number, ColumnOutliers>, position: number, row: number, isExact: boolean): void {
-  const { cells = 0, firstRow = row } = outliers.get(position) ?? {};
-  outliers.set(position, { position, cells: cells + 1, isExact, firstRow, lastRow: row });
 }
 
 async function eachRowInOrder(recipe: Recipe, scratch: Scratch, visit: RowSorter['add'], visitBlock?: BlockVisitor): Promise<void> {
@@ -249,36 +226,25 @@ class OpenBlocks {
 
   #pass(rows: number): void {
     this.#spare = this.#open.shift() as Block;
-    const block = this.#spare.cells;
-    this.#put(
-      rows === BLOCK_ROWS ? block : block.map((cells) => (cells instanceof BigInt64Array ? cells.subarray(0, rows) : cells.slice(0, rows))),
-    );
+    const { cells } = this.#spare;
+    this.#put(rows === BLOCK_ROWS ? cells : cells.map((column) => column.slice(0, rows)));
     this.#rowsWritten += BLOCK_ROWS;
   }
 
   #emptyBlock(): Block {
-    const block =
-      this.#spare?.cells ?? this.#kinds.map((kind) => (kind === 'number' ? new BigInt64Array(BLOCK_ROWS) : new Array<string>(BLOCK_ROWS)));
+    const allocate = (kind: string) => (kind === 'number' ? new BigInt64Array(BLOCK_ROWS) : new Array<string>(BLOCK_ROWS));
+    const columns = this.#spare?.cells ?? this.#kinds.map(allocate);
     this.#spare = undefined;
-    for (const cells of block) {
-      if (cells instanceof BigInt64Array) cells.fill(EMPTY);
-      else cells.fill('');
-    }
-    return {
-      cells: block,
-      halves: block.map((cells) => (cells instanceof BigInt64Array ? new Int32Array(cells.buffer) : new Int32Array())),
-    };
+    const cells = columns.map((column) => (column instanceof BigInt64Array ? column.fill(EMPTY) : column.fill('')));
+    return { cells, halves: cells.map((column) => (column instanceof BigInt64Array ? new Int32Array(column.buffer) : new Int32Array())) };
   }
 }
 
 /** Loads the whole table into memory, at 8 bytes per number. Errors: see {@link fillTable}. */
 export async function tableOf(reading: Reading, choices: TableChoices = {}): Promise<Table> {
   const blocks: (readonly Cells[])[] = [];
-  const scratch = memoryScratch();
-  const { columns, rows } = await fillTable(reading, choices, {
-    put: (block) => blocks.push(block.map((cells) => cells.slice())),
-    scratch,
-  });
+  const put = (block: readonly Cells[]) => blocks.push(block.map((cells) => cells.slice()));
+  const { columns, rows } = await fillTable(reading, choices, { put, scratch: memoryScratch() });
   const column = async function* <Block extends Cells>(position: number): AsyncGenerator<Block> {
     for (const block of blocks) yield block[position] as Block;
   };

@@ -15,6 +15,8 @@ import type { ColumnRecipe } from '../recipe.ts';
 
 const QUESTIONS_MAX = 12;
 
+const columnsOf = (tallies: readonly CodeTally[]) => new Set(tallies.map(({ column }) => column));
+
 export function codesByColumn(tallies: readonly CodeTally[]): ReadonlyMap<number, CodeCounts> {
   const groups = Map.groupBy(tallies, ({ column }) => column);
   return new Map([...groups].map(([column, some]) => [column, new Map(some.map(({ code, rows }) => [code, rows]))]));
@@ -22,10 +24,6 @@ export function codesByColumn(tallies: readonly CodeTally[]): ReadonlyMap<number
 
 export function gapCount(tallies: readonly CodeTally[]): number {
   return tallies.reduce((sum, { gaps }) => sum + gaps, 0);
-}
-
-function columnsOf(tallies: readonly CodeTally[]): ReadonlySet<number> {
-  return new Set(tallies.map(({ column }) => column));
 }
 
 function namesOf({ layout }: Plan, tallies: readonly CodeTally[]) {

@@ -15,6 +15,9 @@ import type { CodeTally, DoubtedValue, Plan, QualityColumn } from '../plan.ts';
 const CODES_MAX = 1000;
 const ZERO = /^\s*0([.,]0*)?\s*$/;
 
+/** Returns the machine or sensor that a row belongs to, or an empty text if the table has only one. */
+export const labelOf = ({ series }: Plan, cells: readonly string[]): string => (series === null ? '' : labelIn(cells, series));
+
 export class Gaps {
   readonly tallies: CodeTally[] = [];
   /** The distinct values that may be placeholders, depending on the level of their series. */
@@ -73,7 +76,7 @@ export class Gaps {
   survey(rawCells: readonly string[]): void {
     const inDoubt = new Map<number, string>();
     const cells = this.apply(rawCells, inDoubt);
-    const label = this.#labelIn(cells);
+    const label = labelOf(this.#plan, cells);
     for (const target of this.#targets) {
       const value = valueIn(this.#plan, cells, target);
       const code = inDoubt.get(target);
@@ -91,7 +94,7 @@ export class Gaps {
     const { layout, series: columns, levels } = this.#plan;
     const value = valueIn(this.#plan, cells, target);
     if (!Number.isNaN(value) && !looksLikePlaceholder(value)) return false;
-    const label = this.#labelIn(cells);
+    const label = labelOf(this.#plan, cells);
     const key = `${value} ${target} ${label}\n${code}`;
     const known = this.doubted.get(key);
     if (known !== undefined) return known.isGap;
@@ -101,11 +104,6 @@ export class Gaps {
     const isGap = isGapAt(doubted, levels);
     if (this.doubted.size < 10 * SERIES_MAX) this.doubted.set(ownText(key), { ...doubted, isGap });
     return isGap;
-  }
-
-  #labelIn(cells: readonly string[]): string {
-    const { series } = this.#plan;
-    return series === null ? '' : labelIn(cells, series);
   }
 
   #begin(quality: QualityColumn, codes: Map<string, CodeTally>, code: string): CodeTally {

@@ -16,12 +16,13 @@ import { layoutDecisions, layoutQuestions, nameOf, rowDecisions } from '../decis
 import { legendOf } from '../layout/layout.ts';
 import { zoneInTitles } from '../layout/titles.ts';
 import { asWritten, type ImportOptions } from '../options.ts';
-import type { NamedSource, Plan, Question, RowSource } from '../plan.ts';
+import type { NamedSource, Plan, RowNotes, RowSource, TimePlan } from '../plan.ts';
 import { inFile, otherColumn, otherUnit, otherZone, tooManyGaps } from '../refusals.ts';
 import { isElapsed } from '../time/columns.ts';
-import { TimeReader } from '../time/reader.ts';
+import { isTimeColumn, TimeReader, timeNamesOf } from '../time/reader.ts';
+import { isoTime } from '../time/times.ts';
+import { rowsOfAll } from './rewritten.ts';
 import { eachRow, planOf } from './rows.ts';
-import { sharedTimeName, timeWriterOf } from './shared-time.ts';
 
 /** One of the files, with its cells rearranged into the columns of the joined table. */
 export interface JoinedFile extends Pick<RowSource, 'rows'> {
@@ -68,23 +69,25 @@ interface Part extends NamedSource {
  */
 export function joinedRows(
   files: readonly NamedSource[],
-  importOptions: ImportOptions,
-  plans: readonly Plan[] = files.map((file) => ownPlan(file, importOptions)),
+  options: ImportOptions,
+  plans: readonly Plan[] = files.map((file) => ownPlan(file, options)),
 ): JoinedSource {
-  const timeName = sharedTimeName(plans, importOptions);
+  const timeName = sharedTimeName(plans, options);
   const sharesTime = timeName !== null;
   const { parts, names, units, unitError } = partsOf(files, plans, timeName);
   const [firstFile] = parts as [Part, ...Part[]];
   const { layout } = firstFile.plan;
-  for (const part of parts) requireAlike(part, firstFile, sharesTime);
+  for (const part of parts) {
+    requireColumnsOf(firstFile, part, sharesTime);
+    requireColumnsOf(part, firstFile, sharesTime);
+  }
   const zoneOf = ({ plan }: Part) => zoneInTitles(plan.layout)?.name ?? plan.zoneHint?.text;
   const zoned = parts.filter((part) => zoneOf(part) !== undefined);
   const fileInOtherZone = zoned.find((part) => zoneOf(part) !== zoneOf(zoned[0] as Part));
-  if (fileInOtherZone !== undefined && importOptions.zone === undefined) throw otherZone(fileInOtherZone.name, (zoned[0] as Part).name);
+  if (fileInOtherZone !== undefined && options.zone === undefined) throw otherZone(fileInOtherZone.name, (zoned[0] as Part).name);
   const mark = parts.map(sureMarkOf).find((each) => each !== null) ?? '.';
-  const ordered = parts
-    .map((part, index) => ({ part, fileIndex: index, begin: earliestTime(part) }))
-    .toSorted((left, right) => left.begin - right.begin);
+  const ordered = parts.map((part, fileIndex) => ({ part, fileIndex, begin: earliestTime(part) }));
+  ordered.sort((left, right) => left.begin - right.begin);
   const decisions = [
     ...(files.length > 1 ? [say`The ${files.length} files are combined in the order of their times.`] : []),
     ...(sharesTime ? [say`The time columns of the files have different names. They are joined as "${timeName}".`] : []),
@@ -92,61 +95,47 @@ export function joinedRows(
     // Files without a header need no report here. Later, `readTable` reports the missing header once for all files.
     ...(layout.hasNames ? layoutDecisions(layout) : []),
   ];
-  /** The reports on each file's skipped rows. A file's entry is added after the file has been read. */
-  const leftOut = new Map<Part, readonly Sentence[]>();
-  const aboutRows = new Map<Part, readonly Question[]>();
+  // The notes on each file's rows. A file's entry is added after the file has been read.
+  const notes = new Map<Part, RowNotes>();
   const joined = ordered.map(({ part, fileIndex }, index): JoinedFile => {
     const { name, source, plan, places } = part;
     const arrange = withMark(part, mark, arrangerOf(part, sharesTime));
     const rows: RowSource['rows'] = async (sink) => {
-      const notes = await withFileNameInErrors(name, () => eachRow(source, plan, (cells, line) => sink(arrange(cells), line)));
-      const skipped = rowDecisions({ ...notes, shortRows: 0, firstMisdated: null, hasSpans: false });
-      aboutRows.set(
-        part,
-        notes.questions.map((question) => ({ ...question, about: say`${name}: ${question.about}` })),
-      );
-      leftOut.set(
-        part,
-        skipped.map((decision) => say`${name}: ${decision}`),
-      );
+      notes.set(part, await withFileNameInErrors(name, () => eachRow(source, plan, (cells, line) => sink(arrange(cells), line))));
     };
     const columns = [...places.keys()].filter((column) => places[column] !== -1);
-    return {
-      name,
-      fileIndex,
-      columns,
-      sample: (index === 0 ? plan.layout.sample : thinned(plan.layout.sample, files.length)).map(arrange),
-      rows,
-    };
+    // The later samples are shortened, because the full samples of a year of daily files would make each detection slow.
+    const sample = plan.layout.sample.slice(0, index === 0 ? undefined : Math.max(SAMPLE_ROWS_MIN, SAMPLE_ROWS_MAX / files.length));
+    return { name, fileIndex, columns, sample: sample.map(arrange), rows };
   });
   return {
     ...firstFile.source,
     get questions() {
-      const allQuestions = parts
-        .flatMap(({ source, plan }) => [...(source.questions ?? []), ...(plan.layout.questions ?? []), ...layoutQuestions(plan.layout)])
-        .concat(...aboutRows.values())
-        .toReversed();
-      return [...new Map(allQuestions.map((question) => [question.topic.join(), question])).values()];
+      const own = parts.flatMap(({ source, plan: { layout } }) => [
+        source.questions ?? [],
+        layout.questions ?? [],
+        layoutQuestions(layout),
+      ]);
+      const aboutRows = [...notes].map(([{ name }, { questions }]) =>
+        questions.map((each) => ({ ...each, about: say`${name}: ${each.about}` })),
+      );
+      const all = [...own, ...aboutRows].flat().toReversed();
+      return [...new Map(all.map((question) => [question.topic.join(), question])).values()];
     },
     get decisions() {
       const own = new Map(parts.flatMap(({ source }) => source.decisions).map((decision) => [english(decision), decision]));
-      return [...decisions, ...own.values(), ...[...leftOut.values()].flat()];
+      const skipped = (each: RowNotes) => rowDecisions({ ...each, shortRows: 0, firstMisdated: null, hasSpans: false });
+      const leftOut = [...notes].flatMap(([{ name }, each]) => skipped(each).map((decision) => say`${name}: ${decision}`));
+      return [...decisions, ...own.values(), ...leftOut];
     },
     header: { names, units, titles: (zoned[0] ?? firstFile).plan.layout.titles, unusedRows: firstFile.plan.layout.unusedRows },
     first: joined.flatMap(({ sample }) => sample.map((cells, row) => ({ line: row + 1, cells }))),
     last: [],
-    rows: async (sink) => {
-      for (const { rows } of joined) await rows(sink);
-    },
+    rows: rowsOfAll(joined),
     files: joined,
     mismatch: unitError ?? mismatchOf(parts, names),
     sharesTime,
   };
-}
-
-/** Shortens a file's sample, because the full samples of a year of daily files would make each detection slow. */
-function thinned<Row>(sample: readonly Row[], files: number): readonly Row[] {
-  return sample.slice(0, Math.max(SAMPLE_ROWS_MIN, SAMPLE_ROWS_MAX / files));
 }
 
 export async function withFileNameInErrors<Result>(name: string, work: () => Promise<Result>): Promise<Result> {
@@ -161,9 +150,9 @@ export async function withFileNameInErrors<Result>(name: string, work: () => Pro
  * Plans how to read one file, without detecting sensors or quality columns.
  * Those are detected in the joined rows, because a single file may lack their columns.
  */
-export function ownPlan({ name, source }: NamedSource, { kinds: _, ...importOptions }: ImportOptions): Plan {
+export function ownPlan({ name, source }: NamedSource, { kinds: _, ...options }: ImportOptions): Plan {
   try {
-    return { ...planOf(source, { ...importOptions, ...asWritten }), zone: null };
+    return { ...planOf(source, { ...options, ...asWritten }), zone: null };
   } catch (error) {
     throw isAppError(error) ? inFile(name, error) : error;
   }
@@ -182,21 +171,16 @@ export function joinedNames([first = [], ...others]: readonly (readonly string[]
 function partsOf(files: readonly NamedSource[], plans: readonly Plan[], timeName: string | null) {
   const partIn = ({ time }: Plan, column: number) =>
     timeName === null ? -1 : (time?.parts.findIndex((part) => part.column === column) ?? -1);
-  const described = files.map((file, fileIndex) => {
-    const plan = plans[fileIndex] as Plan;
-    const units = plan.layout.units.map((unit, column) =>
+  const unitsOf = (plan: Plan) =>
+    plan.layout.units.map((unit, column) =>
       partIn(plan, column) >= 0 ? null : (unit ?? unitInLegend(legendOf(plan.layout, column) ?? '')),
     );
-    return { ...file, plan, units };
-  });
-  const columns = described.flatMap(({ name, plan, units }) =>
-    plan.layout.names.map((title, column, all) => ({
-      name,
-      title,
-      unit: units[column],
-      isMatched: (plan.layout.writtenNames?.[column] ?? title) !== title,
-      id: columnsNamed(all, title)[0] === column ? title : column,
-    })),
+  const described = plans.map((plan, fileIndex) => ({ ...(files[fileIndex] as NamedSource), plan, units: unitsOf(plan) }));
+  const columns = described.flatMap(({ name, plan: { layout }, units }) =>
+    layout.names.map((title, column) => {
+      const id = columnsNamed(layout.names, title)[0] === column ? title : column;
+      return { name, title, id, unit: units[column], isMatched: (layout.writtenNames?.[column] ?? title) !== title };
+    }),
   );
   const errors = new Map<string, AppError>();
   for (const alike of Map.groupBy(columns, ({ id }) => id).values()) {
@@ -225,24 +209,18 @@ function partsOf(files: readonly NamedSource[], plans: readonly Plan[], timeName
 }
 
 /**
- * Throws if two files cannot be joined. They may differ only in time columns that are being merged, and in other columns with unique names.
- * Files without times must have the same columns.
+ * Throws if `other` lacks a column of `one` that joining needs. Files may differ only in time columns that are being merged, and in other
+ * columns with unique names. Files without times must have the same columns.
  */
-function requireAlike(part: Part, firstFile: Part, sharesTime: boolean): void {
-  if (part.plan.layout.names.join('\n') === firstFile.plan.layout.names.join('\n')) return;
-  for (const [one, other] of [
-    [firstFile, part],
-    [part, firstFile],
-  ] as const) {
-    const { layout, time } = one.plan;
-    const lacking = layout.names.findIndex((name, column) => {
-      if (sharesTime && time?.parts.some((each) => each.column === column)) return false;
-      if (name === '' || columnsNamed(layout.names, name)[0] !== column) return layout.sample.some((cells) => cells[column]);
-      const isNeeded = time === null || time.parts.some((each) => each.column === column);
-      return isNeeded && columnsNamed(other.plan.layout.names, name).length === 0;
-    });
-    if (lacking >= 0) throw otherColumn(other.name, nameOf(layout, lacking), one.name);
-  }
+function requireColumnsOf(one: Part, other: Part, sharesTime: boolean): void {
+  const { layout, time } = one.plan;
+  if (layout.names.join('\n') === other.plan.layout.names.join('\n')) return;
+  const lacking = layout.names.findIndex((name, column) => {
+    if (sharesTime && isTimeColumn(time, column)) return false;
+    if (name === '' || columnsNamed(layout.names, name)[0] !== column) return layout.sample.some((cells) => cells[column]);
+    return (time === null || isTimeColumn(time, column)) && columnsNamed(other.plan.layout.names, name).length === 0;
+  });
+  if (lacking >= 0) throw otherColumn(other.name, nameOf(layout, lacking), one.name);
 }
 
 /** Returns an error if a file shares no value column with the files before it, and null otherwise. */
@@ -275,7 +253,7 @@ function sureMarkOf({ source, plan: { mark, openNumber, layout } }: Part): Decim
 function withMark(part: Part, mark: DecimalMark, arrange: Arranger): Arranger {
   const own = sureMarkOf(part) ?? mark;
   if (own === mark) return arrange;
-  const isTime = part.places.map((ownColumn) => part.plan.time?.parts.some(({ column }) => column === ownColumn));
+  const isTime = part.places.map((ownColumn) => isTimeColumn(part.plan.time, ownColumn));
   const swapped = (cell: string) => cell.replaceAll(/[.,]/g, (sign) => (sign === '.' ? ',' : '.'));
   return (cells) => arrange(cells).map((cell, column) => (isTime[column] || parseNumber(cell.trim(), own) === null ? cell : swapped(cell)));
 }
@@ -287,25 +265,53 @@ function earliestTime({ plan: { time, mark, layout } }: Part): number {
   return Math.min(...layout.sample.map((cells) => (reader.read(cells) === 'time' ? reader.seconds : Number.POSITIVE_INFINITY)));
 }
 
-/** Returns whether the file gives the time elapsed since a start, instead of dates. */
-function hasElapsedTimes({ time }: Plan): boolean {
-  return time !== null && isElapsed(time);
-}
-
 /**
  * Returns a function that puts a row's cells into the column order of all files.
  * The returned function also converts elapsed times to absolute times, because each file has its own start time.
  */
-function arrangerOf({ places, plan }: Part, sharesTime: boolean): Arranger {
+function arrangerOf({ places, plan: { time, mark } }: Part, sharesTime: boolean): Arranger {
   const isOrdered = places.every((ownColumn, column) => ownColumn === column);
-  if (!sharesTime && !hasElapsedTimes(plan))
+  if (time === null || !(sharesTime || isElapsed(time)))
     return isOrdered ? (cells) => cells : (cells) => places.map((ownColumn) => cellAt(cells, ownColumn));
-  const timeOf = timeWriterOf(plan);
-  const column = plan.time?.parts[0]?.column;
-  return (cells) => places.map((ownColumn) => (ownColumn === column ? timeOf(cells) : cellAt(cells, ownColumn)));
+  const timeOf = timeWriterOf(time, mark);
+  return (cells) => places.map((ownColumn) => (ownColumn === time.parts[0]?.column ? timeOf(cells) : cellAt(cells, ownColumn)));
 }
 
 /** Returns a cell, or an empty string for the index -1. Reading an array at -1 is many times slower than this test. */
 function cellAt(cells: readonly string[], index: number): string {
   return index < 0 ? '' : (cells[index] ?? '');
+}
+
+/**
+ * Returns the name under which the time columns are merged, for example if one file has `Date` and `Time` where another has `Timestamp`.
+ * Returns null if the files need none, or if merging could mix up unrelated columns.
+ */
+function sharedTimeName(plans: readonly Plan[], { time: chosen }: ImportOptions): string | null {
+  const [model] = plans as [Plan];
+  const namesOf = ({ layout, time }: Plan) => timeNamesOf(layout, time);
+  if ((chosen?.length ?? 1) > 1 || plans.some(({ time, layout }) => time === null || !layout.hasNames)) return null;
+  const hasTimeOf = (plan: Plan, other: Plan) => namesOf(other).every((name) => plan.layout.names.includes(name));
+  if (plans.every((plan) => hasTimeOf(plan, model) && hasTimeOf(model, plan))) return null;
+  // Prefer the name from a file with a hint about its time zone, because the name may state that zone.
+  const zoned = plans.filter(({ zoneHint }) => zoneHint !== null);
+  const name = [...zoned, ...plans].map((plan) => namesOf(plan).join(' ').trim()).find((each) => each !== '') ?? '';
+  const isTaken = plans.some((plan) => plan.layout.names.includes(name) && !namesOf(plan).includes(name));
+  return isTaken ? null : name;
+}
+
+/**
+ * Returns a function that writes a row's time in ISO 8601, because each file has its own notation or start.
+ * A time that is invalid or ambiguous stays as it is, so the joined table reports it or asks about it.
+ */
+function timeWriterOf(time: TimePlan, mark: DecimalMark): (cells: readonly string[]) => string {
+  const reader = new TimeReader(time, mark);
+  const isDated = time.parts[0]?.part === 'date';
+  return (cells) => {
+    const found = reader.read(cells);
+    const isOpen = isDated && (time.otherOrder !== null || reader.ambiguousZones.size > 0 || found === 'other');
+    if (!isOpen) return found === 'time' ? isoTime(reader, reader.offset) : '';
+    const [date = '', ...others] = time.parts.map(({ column }) => cells[column]?.trim() ?? '');
+    if (found !== 'time' || others.length === 0 || reader.ambiguousZones.size > 0) return [date, ...others].join(' ').trim();
+    return `${date.replace(/[ T]0?0:00(:00)?$/, '')} ${isoTime(reader, reader.offset).slice(11)}`;
+  };
 }

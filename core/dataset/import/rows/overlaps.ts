@@ -5,8 +5,8 @@
  */
 
 import { firstWhere } from '../../../base/first-where.ts';
-import { type Sentence, say } from '../../../base/sentence.ts';
-import { isValueName, labelIn, SERIES_MAX } from '../columns/series.ts';
+import { say } from '../../../base/sentence.ts';
+import { isValueName, SERIES_MAX } from '../columns/series.ts';
 import { isNamedAsRevision, subjectOf, withoutEnding } from '../formats/file-names.ts';
 import { ownText } from '../formats/records.ts';
 import { type ImportOptions, overlaps } from '../options.ts';
@@ -14,7 +14,9 @@ import { ask, assume, type Plan, type Question, type RowSource } from '../plan.t
 import type { Recipe } from '../recipe.ts';
 import { tooManyCorrections } from '../refusals.ts';
 import { secondsOf } from '../time/times.ts';
+import { labelOf } from './gaps.ts';
 import type { JoinedFile, JoinedSource } from './joined-rows.ts';
+import { reported, rowsOfAll } from './rewritten.ts';
 import { eachFileRow, type RowVisitor } from './rows.ts';
 
 const CORRECTED_ROWS_MAX = 2_000_000;
@@ -36,11 +38,8 @@ interface Survey {
 type Pair = readonly [Span, Span];
 
 /** Returns the rows to read instead, or null if no two files cover the same time. @throws AppError `DATASET_TOO_LARGE` */
-export async function withOverlaps(
-  source: JoinedSource,
-  { plan, times, series }: Recipe,
-  options: ImportOptions,
-): Promise<RowSource | null> {
+export async function withOverlaps(source: JoinedSource, recipe: Recipe, options: ImportOptions): Promise<RowSource | null> {
+  const { plan, times, series } = recipe;
   if (times.stepsBack === 0 && (series.size > 0 || times.repeated === 0) && options.overlap === undefined) return null;
   const survey = { source, plan, spans: await spansOf(source, plan) };
   const qualities = new Set(plan.qualities.filter((each) => each.role === 'quality' && each.scheme !== 'data').map(({ column }) => column));
@@ -54,34 +53,13 @@ export async function withOverlaps(
   // If the options say that each file is one sensor, that also applies to files that happen not to overlap.
   const subjects = new Set(source.files.map(({ name }) => subjectOf(name)));
   const areSensors = options.isEachFileSensor || (options.overlap === 'sensors' && subjects.size > 1);
-  if (areSensors) return changed(source, asSensors(survey, haveCommonQuantity), () => [asSensorsDecision]);
-  if (pair === undefined)
-    return overlapIn(survey.spans.values(), () => true) === undefined ? null : changed(source, { keys: [] }, () => []);
+  if (areSensors) return asSensors(survey, haveCommonQuantity, []);
+  if (pair === undefined) return overlapIn(survey.spans.values(), () => true) ? { ...source, isMerged: true, keys: [] } : null;
   const suggested = suggestionFor(survey, pair, haveCommonQuantity);
   const questions = options.overlap === undefined ? [questionOf(pair, suggested)] : [];
   const choice = options.overlap ?? suggested;
-  if (choice === 'sensors') return changed(source, asSensors(survey, haveCommonQuantity), () => [asSensorsDecision], questions);
-  return choice === 'keep' ? changed(source, {}, () => [], questions) : corrected(survey, questions);
-}
-
-const asSensorsDecision = say`The files hold different sensors, which get their names from the files.`;
-
-/** Returns `source` with some changes. `decisions` is a getter, because the source adds decisions while it is read. */
-function changed(
-  source: RowSource,
-  change: Partial<RowSource>,
-  decisions: () => Sentence[],
-  questions: readonly Question[] = [],
-): RowSource {
-  return {
-    ...source,
-    ...change,
-    isMerged: true,
-    questions: [...(source.questions ?? []), ...questions],
-    get decisions() {
-      return [...source.decisions, ...decisions()];
-    },
-  };
+  if (choice === 'sensors') return asSensors(survey, haveCommonQuantity, questions);
+  return choice === 'keep' ? { ...reported(source, [], questions), isMerged: true } : corrected(survey, questions);
 }
 
 /** Visits one file's rows with the plan of all files, because a single file may not show the order of day and month. */
@@ -89,10 +67,6 @@ function eachRowOf(source: RowSource, plan: Plan, { rows, sample }: JoinedFile, 
   // Use only this file's sample. Each pass scans its sample first, and the combined sample grows with the number of files.
   const own = { ...plan, layout: { ...plan.layout, sample }, qualities: [] };
   return eachFileRow({ delimiter: source.delimiter, decisions: [], first: [], last: [], rows }, own, visit);
-}
-
-function labelOf({ series }: Plan, cells: readonly string[]): string {
-  return series === null ? '' : labelIn(cells, series);
 }
 
 function valuesOf({ time, series }: Plan, { columns }: JoinedFile): readonly number[] {
@@ -167,7 +141,7 @@ function questionOf(pair: Pair, suggested: (typeof overlaps)[number]): Question 
 }
 
 /** Adds a column that names the sensor of each file. */
-function asSensors(survey: Survey, haveCommonQuantity: FileTest): Partial<RowSource> {
+function asSensors(survey: Survey, haveCommonQuantity: FileTest, questions: readonly Question[]): RowSource {
   const { files, header } = survey.source;
   const namings: readonly ((file: JoinedFile) => string)[] = [({ name }) => subjectOf(name), ({ name }) => withoutEnding(name)];
   const spansWithSameName = (name: (file: JoinedFile) => string) =>
@@ -175,20 +149,19 @@ function asSensors(survey: Survey, haveCommonQuantity: FileTest): Partial<RowSou
   const nameOf =
     namings.find((name) => files.every(name) && !overlapIn(spansWithSameName(name), haveCommonQuantity, 0.5)) ??
     (({ name, fileIndex }: JoinedFile) => `${withoutEnding(name)} (${fileIndex + 1})`);
-  const extenderOf = (file: JoinedFile) => {
+  const extended = files.map((file) => {
     const name = nameOf(file);
-    return (cells: readonly string[]) => [...header.names.map((_, column) => cells[column] ?? ''), name];
-  };
+    const extend = (cells: readonly string[]) => [...header.names.map((_, column) => cells[column] ?? ''), name];
+    const rows: RowSource['rows'] = (sink) => file.rows((cells, line) => sink(extend(cells), line));
+    return { rows, first: file.sample.map((cells, row) => ({ cells: extend(cells), line: row + 1 })) };
+  });
   return {
+    ...reported(survey.source, [say`The files hold different sensors, which get their names from the files.`], questions),
+    isMerged: true,
     keys: [header.names.length],
     header: { ...header, names: [...header.names, 'file'], units: [...header.units, null] },
-    first: files.flatMap((file) => file.sample.map(extenderOf(file)).map((cells, row) => ({ cells, line: row + 1 }))),
-    rows: async (sink) => {
-      for (const file of files) {
-        const extend = extenderOf(file);
-        await file.rows((cells, line) => sink(extend(cells), line));
-      }
-    },
+    first: extended.flatMap(({ first }) => first),
+    rows: rowsOfAll(extended),
   };
 }
 
@@ -235,19 +208,19 @@ function corrected({ source, plan, spans }: Survey, questions: readonly Question
         if (filesByRow.size > CORRECTED_ROWS_MAX) throw tooManyCorrections(CORRECTED_ROWS_MAX);
         if (lost.size > 0) replaced++;
         const isGone = plan.series !== null && plan.series.values === undefined ? lost.has(plan.series.value) : lost.size === values.length;
-        if (!isGone)
-          sink(
-            cells.map((cell, column) => (lost.has(column) ? '' : cell)),
-            line,
-          );
+        const kept = cells.map((cell, column) => (lost.has(column) ? '' : cell));
+        if (!isGone) sink(kept, line);
       });
     }
   };
   const isPartial = source.files.some(({ columns }) => columns.length < plan.layout.width);
-  return changed(
-    source,
-    { rows, ...(isPartial && { keys: [] }) },
-    () => [say`Number of rows that a later file corrects: ${replaced}.`],
-    questions,
-  );
+  return {
+    ...reported(source, [], questions),
+    ...(isPartial && { keys: [] }),
+    isMerged: true,
+    rows,
+    get decisions() {
+      return [...source.decisions, say`Number of rows that a later file corrects: ${replaced}.`];
+    },
+  };
 }

@@ -2,7 +2,9 @@
  * Sorts rows by time in bounded memory, with an external merge sort.
  * Rows with equal times keep their order unless `reversesTies` is set, and rows without a time come last.
  */
+
 import { utf8 } from '../../../base/bytes.ts';
+import { firstWhere } from '../../../base/first-where.ts';
 import type { Moment } from '../time/times.ts';
 import type { Scratch } from './scratch.ts';
 
@@ -18,6 +20,8 @@ const RUN_LENGTH = 2_000_000;
  */
 const PIECE_LENGTH = 24_000;
 const MERGED_RUNS_MAX = 256;
+
+const lengthOf = (cells: readonly string[]) => cells.reduce((sum, cell) => sum + cell.length + CELL_LENGTH, CELL_LENGTH);
 
 export class RowSorter {
   readonly #scratch: Scratch;
@@ -63,29 +67,21 @@ export class RowSorter {
   }
 }
 
-function lengthOf(cells: readonly string[]): number {
-  let length = CELL_LENGTH * (cells.length + 1);
-  for (const cell of cells) length += cell.length;
-  return length;
-}
-
 function byTime([left, leftNanos]: TimedRow, [right, rightNanos]: TimedRow): number {
   if (left === right) return leftNanos - rightNanos;
   if (left === null || right === null) return left === null ? 1 : -1;
   return left - right;
 }
 
-/** A sorted batch of rows, stored as consecutive pieces in the scratch storage. Only one run may be written at a time. */
+/** A sorted batch of rows, stored as consecutive pieces in the scratch storage. */
 class Run {
   readonly #scratch: Scratch;
-  readonly #sizes: number[] = [];
-  #position: number;
+  readonly #pieces: [position: number, length: number][] = [];
   #rows: TimedRow[] = [];
   #length = 0;
 
   constructor(scratch: Scratch) {
     this.#scratch = scratch;
-    this.#position = scratch.size;
   }
 
   add(row: TimedRow): void {
@@ -97,68 +93,33 @@ class Run {
   flush(): void {
     if (this.#rows.length === 0) return;
     const bytes = utf8(JSON.stringify(this.#rows.reverse()));
+    this.#pieces.push([this.#scratch.size, bytes.length]);
     this.#scratch.append(bytes);
-    this.#sizes.push(bytes.length);
     this.#rows = [];
     this.#length = 0;
   }
 
   /** Returns the rows of the next piece in reverse order, so `pop` gives the earliest row. Returns an empty list after the last piece. */
   async nextPiece(): Promise<TimedRow[]> {
-    const size = this.#sizes.shift();
-    if (size === undefined) return [];
-    const bytes = await this.#scratch.read(this.#position, size);
-    this.#position += size;
-    return JSON.parse(new TextDecoder().decode(bytes)) as TimedRow[];
+    const piece = this.#pieces.shift();
+    return piece === undefined ? [] : JSON.parse(new TextDecoder().decode(await this.#scratch.read(...piece)));
   }
-}
-
-/** The next row of a run, and the remaining rows of the run's current piece. */
-interface Head {
-  row: TimedRow;
-  rest: TimedRow[];
-  readonly run: Run;
-  readonly index: number;
 }
 
 async function merge(runs: readonly Run[], visit: (row: TimedRow) => void): Promise<void> {
-  const heads: Head[] = [];
-  for (const [index, run] of runs.entries()) {
-    const rest = await run.nextPiece();
-    const row = rest.pop();
-    if (row !== undefined) heads.push({ row, rest, run, index });
-  }
-  // `heads` is a binary min-heap. Sorting initializes it, because a sorted array is a valid heap.
-  heads.sort(byHead);
-  for (let top = heads[0]; top !== undefined; top = heads[0]) {
-    visit(top.row);
-    if (top.rest.length === 0) top.rest = await top.run.nextPiece();
-    const row = top.rest.pop();
-    if (row !== undefined) top.row = row;
-    else {
-      const last = heads.pop() as Head;
-      if (heads.length > 0) heads[0] = last;
-    }
-    siftDown(heads);
-  }
-}
-
-function byHead(left: Head, right: Head): number {
-  return byTime(left.row, right.row) || left.index - right.index;
-}
-
-function siftDown(heads: Head[]): void {
-  for (let index = 0; ;) {
-    let child = 2 * index + 1;
-    const left = heads[child];
-    const right = heads[child + 1];
-    if (left === undefined) return;
-    if (right !== undefined && byHead(right, left) < 0) child++;
-    const upper = heads[index] as Head;
-    const lower = heads[child] as Head;
-    if (byHead(upper, lower) <= 0) return;
-    heads[index] = lower;
-    heads[child] = upper;
-    index = child;
+  type Head = { readonly run: Run; readonly index: number; rows: TimedRow[] };
+  const compare = (left: Head, right: Head) =>
+    byTime(left.rows.at(-1) as TimedRow, right.rows.at(-1) as TimedRow) || left.index - right.index;
+  // The runs that have rows left. The run with the earliest row comes last.
+  const queue: Head[] = [];
+  const enqueue = (head: Head) => {
+    const isEarlier = (at: number) => compare(queue[at] as Head, head) < 0;
+    if (head.rows.length > 0) queue.splice(firstWhere(0, queue.length, isEarlier), 0, head);
+  };
+  for (const [index, run] of runs.entries()) enqueue({ run, index, rows: await run.nextPiece() });
+  for (let head = queue.pop(); head !== undefined; head = queue.pop()) {
+    visit(head.rows.pop() as TimedRow);
+    if (head.rows.length === 0) head.rows = await head.run.nextPiece();
+    enqueue(head);
   }
 }

@@ -3,16 +3,15 @@
  * and counted in `RowNotes`. This file also derives the `Plan`, the settings for reading the file, from a sample of its rows.
  */
 
-import { createMidnightTest } from '../time/date-order.ts';
 import { looksLikeTime } from '../columns/cell-class.ts';
 import { markOf, marksOf, notationsOf } from '../columns/decimal-marks.ts';
 import { durationsOf } from '../columns/durations.ts';
 import { withMatches } from '../columns/matches.ts';
 import { withRoles } from '../columns/roles.ts';
-import { labelIn, sensorFinder } from '../columns/series.ts';
+import { sensorFinder } from '../columns/series.ts';
 import type { CleanBlock } from '../formats/clean-block.ts';
 import { ALIGNED, type RowSink } from '../formats/records.ts';
-import { isTotal, layoutOf, namedLayout } from '../layout/layout.ts';
+import { isTotal, layoutOf } from '../layout/layout.ts';
 import { sumTest } from '../layout/sum-row.ts';
 import { zoneInTitles } from '../layout/titles.ts';
 import { requireFilled } from '../limits.ts';
@@ -21,13 +20,14 @@ import type { BlockFormat, BlockSink, Layout, Plan, Row, RowNotes, RowSource, Ti
 import { noRows, otherWidth, secondTable } from '../refusals.ts';
 import { createClockRepairer, fractionIn } from '../time/clock-repair.ts';
 import { datesBeside, findOtherTimeColumns, inZone, timePlanOf } from '../time/columns.ts';
+import { createMidnightTest } from '../time/date-order.ts';
 import { withOffsetColumn } from '../time/offset-column.ts';
 import { TimeReader } from '../time/reader.ts';
 import { type DateOrder, secondsOf } from '../time/times.ts';
 import { ZoneClock } from '../time/zone-clock.ts';
 import { meaningsIn, zoneHintOf } from '../time/zone-hints.ts';
 import { Zone } from '../time/zones.ts';
-import { Gaps } from './gaps.ts';
+import { Gaps, labelOf } from './gaps.ts';
 import { ShortRows } from './short-rows.ts';
 
 /** Receives each data row and its time. The time is null if the row has none. */
@@ -39,63 +39,37 @@ export type BlockVisitor = (block: CleanBlock, line: number, timeOf: (row: numbe
 const HELD_ROWS_MAX = 20;
 const MISDATED_LINES_MAX = 10;
 const BLOCK_DELIMITERS = [',', ';', '\t', '|'];
-const noNotes = {
-  footers: [],
-  shortRows: 0,
-  emptyRecords: 0,
-  undated: 0,
-  between: 0,
-  misdated: 0,
-  redated: 0,
-  settledBy: null,
-  dependsOnOrder: false,
-  decisions: [],
-  questions: [],
-  firstMisdated: null,
-  hasSpans: false,
-};
+const noCounts = { shortRows: 0, emptyRecords: 0, undated: 0, between: 0, misdated: 0, redated: 0 };
+
+type Notes = Omit<RowNotes, 'footers' | 'decisions' | 'questions' | 'hasSpans' | 'codes' | 'doubted' | 'clock' | 'ambiguousZones'>;
 
 /** Derives the reading settings from the sample and the user's options. @throws AppError `DATASET_EMPTY` */
 export function planOf(source: RowSource, given: ImportOptions): Plan {
   // If the rows were made by joining several tables (`unfoldedRows`), ignore the time options, because the joining has already applied
   // them.
   const { time: _, start: __, offsetColumn: ___, ...others } = given;
-  const importOptions: ImportOptions = source.isUnfolded ? others : given;
-  const found =
-    source.header === undefined ? layoutOf(source, importOptions) : namedLayout(source.header, [...source.first, ...source.last]);
-  const layout = withMatches(found, importOptions);
-  const marks = marksOf(notationsOf(layout.sample), source, importOptions.decimalMark);
+  const options: ImportOptions = source.isUnfolded ? others : given;
+  const layout = withMatches(layoutOf(source, options), options);
+  const marks = marksOf(notationsOf(layout.sample), source, options.decimalMark);
   const { mark } = marks;
-  const { dateOrder, offsetColumn, shortRows } = importOptions;
-  const main = timePlanOf(layout, mark, source.delimiter, importOptions);
-  const zoneHint = importOptions.zone === undefined && zoneInTitles(layout) !== null ? null : zoneHintOf(layout, main);
-  const named = importOptions.zone === undefined ? zoneInTitles(layout) : Zone.named(importOptions.zone);
-  const assumed = zoneHint?.zones[0] ?? (importOptions.defaultsToUtc ? 'UTC' : null);
+  const { dateOrder, offsetColumn, shortRows } = options;
+  const main = timePlanOf(layout, mark, source.delimiter, options);
+  const zoneHint = options.zone === undefined && zoneInTitles(layout) !== null ? null : zoneHintOf(layout, main);
+  const named = options.zone === undefined ? zoneInTitles(layout) : Zone.named(options.zone);
+  const assumed = zoneHint?.zones[0] ?? (options.defaultsToUtc ? 'UTC' : null);
   const meanings = meaningsIn(named);
   const zone = named ?? (assumed === null ? null : Zone.named(assumed));
   const ordered = (each: TimePlan) => inZone({ ...each, meanings, ...(dateOrder && { order: dateOrder, otherOrder: null }) }, zone);
   const isZoneKnown = named !== null || (zoneHint?.zones.length === 1 && !zoneHint.isPartial);
   const time =
     main && (isZoneKnown && offsetColumn === undefined ? ordered(main) : withOffsetColumn(layout, ordered(main), mark, offsetColumn));
-  const dates = importOptions.time?.length === 0 ? [] : datesBeside(layout, time, mark, source.delimiter).map(ordered);
+  const dates = options.time?.length === 0 ? [] : datesBeside(layout, time, mark, source.delimiter).map(ordered);
+  const hasRivals = time !== null && !source.isUnfolded;
+  const rivals = hasRivals ? findOtherTimeColumns(layout, [time, ...dates], mark, source.delimiter, options).map(ordered) : [];
   const isWorkbook = source.sheets !== undefined;
-  const plan = {
-    layout,
-    ...marks,
-    time,
-    dates,
-    rivals:
-      time === null || source.isUnfolded
-        ? []
-        : findOtherTimeColumns(layout, [time, ...dates], mark, source.delimiter, importOptions).map(ordered),
-    shortRows,
-    isWorkbook,
-    durations: durationsOf(layout, time, mark, isWorkbook, importOptions),
-    zoneHint: time?.offsetColumn === undefined ? zoneHint : null,
-    zone,
-    singleHours: new Map(),
-  };
-  return withRoles(source, plan, importOptions);
+  const durations = durationsOf(layout, time, mark, isWorkbook, options);
+  const times = { time, dates, rivals, zone, zoneHint: time?.offsetColumn === undefined ? zoneHint : null, singleHours: new Map() };
+  return withRoles(source, { layout, ...marks, ...times, shortRows, isWorkbook, durations }, options);
 }
 
 /** Returns the alternative date order. */
@@ -128,19 +102,13 @@ export function eachRow(source: RowSource, plan: Plan, visit: RowVisitor, visitB
 
 /** Like {@link eachRow}, but each row keeps the columns of the file. */
 export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVisitor, visitBlock?: BlockVisitor): Promise<RowNotes> {
-  const { layout, mark, time, zone, series, realTimes } = plan;
+  const { layout, mark, time, zone, realTimes } = plan;
+  const timeColumn = time?.parts[0]?.column ?? 0;
   const gaps = new Gaps(plan);
   const visit = filtered(plan, gaps, visitor);
   const clock = zone && new ZoneClock(zone, plan.singleHours);
   const reader = time === null ? null : new TimeReader(time, mark);
-  const notes: RowNotes = {
-    ...noNotes,
-    misdatedLines: [],
-    codes: gaps.tallies,
-    doubted: gaps.doubted,
-    clock,
-    ambiguousZones: reader?.ambiguousZones ?? new Set(),
-  };
+  const notes: Notes = { ...noCounts, settledBy: null, dependsOnOrder: false, firstMisdated: null, misdatedLines: [] };
   const otherReader = time === null ? null : new TimeReader({ ...time, order: otherOrderOf(time) }, mark);
   const repair = plan.repair && createClockRepairer(plan.repair);
   const shortRows = new ShortRows(source, plan);
@@ -151,23 +119,22 @@ export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVis
   const passesMidnight = createMidnightTest();
   const emit = (cells: readonly string[], line: number, hasTime: boolean): void => {
     rows++;
-    if (isOrderAmbiguous && hasTime && reader !== null) {
+    if (!hasTime || reader === null) return visit(cells, line, null);
+    if (isOrderAmbiguous) {
       isOrderAmbiguous = otherReader?.read(cells) === 'time' && !passesMidnight(reader.seconds, otherReader.seconds);
-      if (!isOrderAmbiguous) notes.settledBy = (cells[time?.parts[0]?.column ?? 0] ?? '').trim();
-      notes.dependsOnOrder ||= otherReader?.seconds !== reader?.seconds;
+      if (!isOrderAmbiguous) notes.settledBy = (cells[timeColumn] ?? '').trim();
+      notes.dependsOnOrder ||= otherReader?.seconds !== reader.seconds;
     }
-    if (repair !== undefined && hasTime && reader !== null) {
+    if (repair !== undefined) {
       const offset = (reader.offset ?? 0) * 60;
       const milliseconds = plan.repair?.kind === 'unpadded-milliseconds' ? Number(fractionIn(cells, time?.parts)) : Number.NaN;
       if (milliseconds < 1000) reader.nanos = milliseconds * 1e6;
-      reader.seconds = repair(reader.seconds + offset, series === null ? '' : labelIn(cells, series)) - offset;
+      reader.seconds = repair(reader.seconds + offset, labelOf(plan, cells)) - offset;
     }
-    if (hasTime && reader !== null && reader.offset === null && clock !== null)
-      reader.settle(clock.offsetOf(secondsOf(reader), series === null ? '' : labelIn(cells, series)));
-    const isReal = realTimes === undefined || (reader !== null && reader.seconds > realTimes[0] && reader.seconds < realTimes[1]);
-    visit(cells, line, hasTime && isReal ? reader : null);
+    if (reader.offset === null && clock !== null) reader.settle(clock.offsetOf(secondsOf(reader), labelOf(plan, cells)));
+    const isReal = realTimes === undefined || (reader.seconds > realTimes[0] && reader.seconds < realTimes[1]);
+    visit(cells, line, isReal ? reader : null);
   };
-  const timeColumn = time?.parts[0]?.column ?? 0;
   const addOddRow = (cells: readonly string[], line: number): void => {
     if (cells.length < layout.width) {
       notes.shortRows++;
@@ -189,17 +156,16 @@ export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVis
     // So if one of the buffered rows is a header, skip all buffered rows that have no time.
     const hasHeader = reader !== null && released.some(({ cells }) => isHeader(cells, layout));
     for (const { cells, line } of released) {
-      if (
-        isHeader(cells, layout) ||
-        isComment(cells) ||
-        (reader !== null && (hasHeader || isTotal(cells)) && reader.read(cells) !== 'time')
-      ) {
+      const isBetween = reader !== null && (hasHeader || isTotal(cells)) && reader.read(cells) !== 'time';
+      if (isHeader(cells, layout) || isComment(cells) || isBetween) {
         notes.between++;
         continue;
       }
       if (time !== null && layout.names[timeColumn] !== '' && (cells[timeColumn] ?? '').trim() === layout.names[timeColumn])
         throw secondTable(line);
-      requireWidth(cells, line, layout.width, source.delimiter);
+      const filled = cells.findLastIndex((cell) => !isBlank(cell)) + 1;
+      if (filled > layout.width || (source.delimiter === ALIGNED && cells.length !== layout.width))
+        throw otherWidth(line, filled, layout.width);
       const arranged = shortRows.arrange(cells, line);
       if (arranged !== null) addOddRow(arranged, line);
     }
@@ -243,7 +209,9 @@ export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVis
   const footers = [...held.splice(Math.max(lastDoubtful + 1, footersStart(held, plan, reader, isRagged))), ...cutOff];
   flushHeldRows();
   if (rows === 0) throw noRows();
-  return { ...notes, footers, decisions: shortRows.decisions, questions: shortRows.questions, hasSpans: reader?.hasSpans ?? false };
+  const { decisions, questions } = shortRows;
+  const { hasSpans = false, ambiguousZones = new Set<string>() } = reader ?? {};
+  return { ...notes, footers, decisions, questions, hasSpans, ambiguousZones, clock, codes: gaps.tallies, doubted: gaps.doubted };
 }
 
 /** Returns undefined if the table must be read row by row, because its plan needs more than each cell by itself and the row's time. */
@@ -265,18 +233,10 @@ function filtered({ qualities, burst, series }: Plan, gaps: Gaps, visit: RowVisi
   };
 }
 
-function isBlank(cell: string): boolean {
-  return cell === '' || cell.trim() === '';
-}
+const isBlank = (cell: string) => cell === '' || cell.trim() === '';
+const isComment = (cells: readonly string[]) => (cells[0] ?? '').startsWith('#');
 
-function isComment(cells: readonly string[]): boolean {
-  return (cells[0] ?? '').startsWith('#');
-}
-
-export function isHeader(
-  cells: readonly string[],
-  layout: Pick<Layout, 'writtenNames'> & { readonly names: readonly (string | null)[] },
-): boolean {
+export function isHeader(cells: readonly string[], layout: Pick<Layout, 'writtenNames'> & { names: readonly (string | null)[] }): boolean {
   const names = layout.writtenNames ?? layout.names;
   return cells.every((cell, column) => isBlank(cell) || cell.trim().replace(/^#\s*/, '') === names[column]);
 }
@@ -297,7 +257,7 @@ function footersStart(held: readonly Row[], { layout: { width }, time }: Plan, r
 }
 
 /** Passes the non-empty rows below the header to `sink`. A row with a time of day but no date gets the last date from the rows above. */
-function eachFilledRow(source: RowSource, { layout, time }: Plan, notes: RowNotes, sink: RowSink, blocks?: BlockSink): Promise<void> {
+function eachFilledRow(source: RowSource, { layout, time }: Plan, notes: Notes, sink: RowSink, blocks?: BlockSink): Promise<void> {
   const [date, clock] = time?.parts[1]?.part === 'clock' ? time.parts : [];
   let lastDate = '';
   const addRow: RowSink = (cells, line) => {
@@ -318,9 +278,4 @@ function eachFilledRow(source: RowSource, { layout, time }: Plan, notes: RowNote
     return true;
   };
   return source.rows(addRow, blocks && { ...blocks, take });
-}
-
-function requireWidth(cells: readonly string[], line: number, width: number, delimiter: string): void {
-  const filled = cells.findLastIndex((cell) => !isBlank(cell)) + 1;
-  if (filled > width || (delimiter === ALIGNED && cells.length !== width)) throw otherWidth(line, filled, width);
 }

@@ -70,9 +70,8 @@ export class ShortRows {
     const gaps = starts.map((start) => Array.from({ length: count }, (_, step) => start + step));
     const choices = gaps.map((gap) => say`those of "${gap.map((column) => nameOf(layout, column)).join(', ')}"`);
     const answers = gaps.map((gap) => ({ shortRows: gap.map((column) => optionName(layout, column)) }));
-    return [
-      ask(topic, about, [say`skip these rows`, say`the last ones`, ...choices], [{ shortRows: 'skip' }, { shortRows: 'last' }, ...answers]),
-    ];
+    const general = [say`skip these rows`, say`the last ones`];
+    return [ask(topic, about, [...general, ...choices], [{ shortRows: 'skip' }, { shortRows: 'last' }, ...answers])];
   }
 
   /** Yields, from the right, each column at which the missing cells could begin so that a number moves, and all later cells still fit. */

@@ -32,17 +32,13 @@ export function timelines({ series, times }: Pass): readonly TimeSummary[] {
   return series.size > 0 ? [...series.values()].map((sensor) => sensor.times) : [times];
 }
 
-function countReversals(pass: Pass): number {
-  return timelines(pass).reduce((sum, { reversals }) => sum + reversals.count, 0);
-}
+const countReversals = (pass: Pass) => timelines(pass).reduce((sum, { reversals }) => sum + reversals.count, 0);
+const longestGap = (pass: Pass) => timelines(pass).reduce((longest, { gap }) => Math.max(longest, gap), 0);
+const hoursOf = ({ from, to }: TimeStep) => Math.abs(from - to) / HOUR;
 
 /** Returns the first steps against the order of the rows. Returns none if the rows have no clear order. */
 function suspectSteps({ reversals, count, repeated }: TimeSummary): readonly TimeStep[] {
   return reversals.count * 3 <= count - repeated ? reversals.first : [];
-}
-
-function hoursOf({ from, to }: TimeStep): number {
-  return Math.abs(from - to) / HOUR;
 }
 
 /** Applies the owner's correction, or looks for one that removes most of the steps back. */
@@ -77,10 +73,6 @@ async function clockSteps({ plan, pass }: Checked, { source, read }: Job): Promi
     own.push(...timelines(file.pass).flatMap(suspectSteps));
   }
   return own;
-}
-
-function longestGap(pass: Pass): number {
-  return timelines(pass).reduce((longest, { gap }) => Math.max(longest, gap), 0);
 }
 
 /** A 12-hour clock is taken to start after noon if that keeps the rows in order and brings them closer together. */
@@ -124,11 +116,8 @@ export function backwardStepQuestions(source: RowSource, plan: Plan, pass: Pass,
   const [from = '', to = ''] = [step.from, step.to].map((seconds) => isoTime({ seconds, nanos: 0 }, pass.offset));
   const where = from === to ? say`within the second ${from}` : say`from ${from} to ${to}`;
   const about = say`The times jump against the order of the rows, for example ${where}. How should they be read?`;
-  const kinds: Kind[] = plan.repair
-    ? [plan.repair.kind]
-    : unpadded && from === to && Math.max(...lengths) === 3
-      ? ['unpadded-milliseconds']
-      : [];
+  const isUnpadded = unpadded !== undefined && from === to && Math.max(...lengths) === 3;
+  const kinds: Kind[] = plan.repair ? [plan.repair.kind] : isUnpadded ? ['unpadded-milliseconds'] : [];
   const choices = [...kinds.map((kind) => repairs[kind].description), say`as they are written`];
   const answers = [...kinds, 'as-written' as const].map((kind) => ({ clock: kind }));
   const topic: Topic = [hoursOf(step) >= 0.5 ? 'backward-steps' : 'small-steps', ...kinds];

@@ -53,9 +53,9 @@ export function timeTitle({ layout }: Plan, { parts }: TimePlan): string {
   return parts.map(({ column }) => nameOf(layout, column)).join(', ');
 }
 
-export function timeQuestions(plan: Plan, importOptions: ImportOptions): Question[] {
+export function timeQuestions(plan: Plan, options: ImportOptions): Question[] {
   const { time, layout, rivals } = plan;
-  if (time === null || importOptions.time !== undefined) return [];
+  if (time === null || options.time !== undefined) return [];
   const alternatives = rivals.filter((rival) => !peakTimeName.test(timeTitle(plan, rival)) && !isSameTime(plan, time, rival));
   if (alternatives.length === 0 && !exportTimeName.test(timeTitle(plan, time))) return [];
   const times = [time, ...alternatives];

@@ -4,6 +4,7 @@
  * The dates are then rewritten in the order of the last rows. The owner is asked unless they then continue without a jump.
  * After a year of four digits, `month-first` is the order of ISO 8601, and the dates are always rewritten in that order.
  */
+
 import { DAY_SECONDS } from '../../../base/durations.ts';
 import { say } from '../../../base/sentence.ts';
 import { ownText } from '../formats/records.ts';
@@ -11,6 +12,7 @@ import type { ImportOptions } from '../options.ts';
 import { ask, assume, type Row, type RowSource } from '../plan.ts';
 import type { Checked } from '../recipe.ts';
 import type { JoinedSource } from '../rows/joined-rows.ts';
+import { reported, rowsOfAll } from '../rows/rewritten.ts';
 import { swapDayAndMonth } from './clock-repair.ts';
 import type { TimeSummary } from './summary.ts';
 import { TimeScanner } from './times.ts';
@@ -98,18 +100,10 @@ export async function inOneOrder(source: RowSource, { plan, pass }: Checked, opt
     };
     return { ...file, rows };
   });
-  const rewritten: RowSource = {
-    ...source,
-    ...(joined && { files: ordered }),
-    first: source.first.map(inSample),
-    last: source.last.map(inSample),
-    rows: async (sink) => {
-      for (const { rows } of ordered) await rows(sink);
-    },
-    decisions: [...source.decisions, say`${change} The dates are read so that they continue.`],
-    questions: [...(source.questions ?? []), ...(options.clock === undefined ? [question] : [])],
-  };
-  return { source: rewritten, dateOrder };
+  const samples = { first: source.first.map(inSample), last: source.last.map(inSample) };
+  const whole = { ...source, ...(joined && { files: ordered }), ...samples, rows: rowsOfAll(ordered) };
+  const decision = say`${change} The dates are read so that they continue.`;
+  return { source: reported(whole, [decision], options.clock === undefined ? [question] : []), dateOrder };
 }
 
 /** Whether swapping day and month could close the longest gap. In an unknown zone, each of its ends may lie on one of two dates. */

@@ -5,10 +5,10 @@
  */
 
 import type { DecimalMark } from '../../decimal.ts';
-import { isMissingMark, timeName } from '../columns/cell-class.ts';
+import { timeName } from '../columns/cell-class.ts';
 import { isDurationName } from '../columns/durations.ts';
 import { parseNumber } from '../columns/numbers.ts';
-import { columnNamed, legendOf } from '../layout/layout.ts';
+import { columnNamed, filledIn, legendOf } from '../layout/layout.ts';
 import { likelyStartOf, startOf, zoneName } from '../layout/titles.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Layout, TimePart, TimePlan } from '../plan.ts';
@@ -17,7 +17,7 @@ import { likeliestTime, timeNamePenalty } from './candidates.ts';
 import { orderOf } from './date-order.ts';
 import { isFractionOf } from './fractions.ts';
 import { offsetInLegend, offsetInText } from './offsets.ts';
-import { elapsedUnitOf, secondsIn } from './reader.ts';
+import { elapsedUnitOf, isTimeColumn, secondsIn } from './reader.ts';
 import { halfOfDay, tightSpan } from './spellings.ts';
 import { daysSince1970, type Moment, TimeScanner } from './times.ts';
 import { findUnixColumn, plainDays } from './unix-times.ts';
@@ -70,21 +70,16 @@ export function inZone(time: TimePlan, zone: Zone | null): TimePlan {
   return { ...time, offset: zone.offsetOf(time.start.seconds) / 60, isFromZone: true };
 }
 
-function filledCells({ sample, width }: Layout): readonly (readonly string[])[] {
-  return Array.from({ length: width }, (_, column) =>
-    sample.map((row) => row[column] ?? '').filter((cell) => cell !== '' && !isMissingMark(cell)),
-  );
-}
+const filledCells = (layout: Layout): Columns => Array.from({ length: layout.width }, (_, column) => filledIn(layout, column));
 
 /** Finds date columns other than the main time column, such as a column that says when each row was written. */
 export function datesBeside(layout: Layout, main: TimePlan | null, mark: DecimalMark, delimiter: string): readonly TimePlan[] {
   const cells = filledCells(layout);
   return cells.flatMap((column, position) => {
-    if (main?.parts.some((part) => part.column === position) || !isDates(column, layout.names[position] ?? '')) return [];
-    const plan = planOf([[position, 'date']]);
-    return [
-      { ...orderOf(plan.parts, cells, mark === ',' || delimiter === ';'), ...plan, offset: offsetInText(layout.names[position] ?? '') },
-    ];
+    const name = layout.names[position] ?? '';
+    if (isTimeColumn(main, position) || !isDates(column, name)) return [];
+    const plan = planOf({ date: position }, { offset: offsetInText(name) });
+    return { ...plan, ...orderOf(plan.parts, cells, mark === ',' || delimiter === ';') };
   });
 }
 
@@ -94,9 +89,9 @@ export function findOtherTimeColumns(
   known: readonly TimePlan[],
   mark: DecimalMark,
   delimiter: string,
-  importOptions: ImportOptions,
+  options: ImportOptions,
 ): TimePlan[] {
-  const { time: _, ...others } = importOptions;
+  const { time: _, ...others } = options;
   const [main] = known as [TimePlan];
   const taken = new Set(main.parts.map(({ column }) => column));
   return layout.names.flatMap((name, left) => {
@@ -104,26 +99,14 @@ export function findOtherTimeColumns(
     if (taken.has(left) || !(isNamed || known.some(({ parts }) => parts[0]?.column === left))) return [];
     const [date, clock] = main.parts;
     // Several columns with the time of day may share one date.
-    if (
-      date !== undefined &&
-      clock?.part === 'clock' &&
-      isClock(
-        layout.sample.flatMap((cells) => cells[left] || []),
-        name,
-      )
-    )
-      return [{ ...main, parts: [date, { column: left, part: 'clock' }] }];
+    const filled = layout.sample.flatMap((cells) => cells[left] || []);
+    if (date !== undefined && clock?.part === 'clock' && isClock(filled, name))
+      return { ...main, parts: [date, { ...clock, column: left }] };
     // Run the detection on this column together with the next, which may hold the time of day.
     // The next column is left out if it is a date column itself.
-    const isPair = !taken.has(left + 1) && known.every(({ parts }) => parts[0]?.column !== left + 1);
-    const some = <Item>(items: readonly Item[]) => items.slice(left, left + (isPair ? 2 : 1));
-    const part = {
-      ...layout,
-      width: isPair ? 2 : 1,
-      names: some(layout.names),
-      units: some(layout.units),
-      sample: layout.sample.map(some),
-    };
+    const width = !taken.has(left + 1) && known.every(({ parts }) => parts[0]?.column !== left + 1) ? 2 : 1;
+    const some = <Item>(items: readonly Item[]) => items.slice(left, left + width);
+    const part = { ...layout, width, names: some(layout.names), units: some(layout.units), sample: layout.sample.map(some) };
     const found = detectPlan(part, mark, delimiter, others);
     if (found === null || found.parts[0]?.column !== 0 || isElapsed(found) !== isElapsed(main)) return [];
     const parts = found.parts.map((each) => ({ ...each, column: each.column + left }));
@@ -136,14 +119,12 @@ export function findOtherTimeColumns(
  * Detects how to read the time of each row. Returns null if the table has no times.
  * @throws AppError `DATASET_NO_COLUMN`, `DATASET_ANSWER_UNFIT`
  */
-export function timePlanOf(layout: Layout, mark: DecimalMark, delimiter: string, importOptions: ImportOptions): TimePlan | null {
-  if (importOptions.time?.length === 0) return null;
-  const plan = detectPlan(layout, mark, delimiter, importOptions);
-  if (plan === null && importOptions.start !== undefined) throw noElapsedTimeColumn();
+export function timePlanOf(layout: Layout, mark: DecimalMark, delimiter: string, options: ImportOptions): TimePlan | null {
+  if (options.time?.length === 0) return null;
+  const plan = detectPlan(layout, mark, delimiter, options);
+  if (plan === null && options.start !== undefined) throw noElapsedTimeColumn();
   const unix = plan === null ? findUnixColumn(layout) : undefined;
-  if (unix === undefined) return plan;
-  const guessed = planOf([[unix.column, 'epoch']], { decimals: unix.decimals });
-  return { ...guessed, order: 'year-first', otherOrder: null, example: '', offset: null, isGuessed: true };
+  return unix === undefined ? plan : planOf({ epoch: unix.column }, { decimals: unix.decimals, order: 'year-first', isGuessed: true });
 }
 
 /** Returns whether a cell is a date, a time of day, or a number as large as a Unix time. */
@@ -152,16 +133,14 @@ export function mayBeTime(cell: string): boolean {
   return Number(cell) >= 6e8 || (!/^\d+\.\d+$/.test(cell) && scanner.time(cell));
 }
 
-function detectPlan(layout: Layout, mark: DecimalMark, delimiter: string, importOptions: ImportOptions): TimePlan | null {
+function detectPlan(layout: Layout, mark: DecimalMark, delimiter: string, options: ImportOptions): TimePlan | null {
   const cells = filledCells(layout);
   const isEuropean = mark === ',' || delimiter === ';';
-  const start =
-    startOf(layout, importOptions, isEuropean) ??
-    (importOptions.time === undefined ? null : likelyStartOf(layout, importOptions, isEuropean));
+  const start = startOf(layout, options, isEuropean) ?? (options.time === undefined ? null : likelyStartOf(layout, options, isEuropean));
   const find: Finder = (named, columns) => {
-    const isChosen = importOptions.start !== undefined || importOptions.time !== undefined;
-    let fallback: PartialPlan | null = null;
-    for (const finder of importOptions.start === undefined ? [findDateColumn, findSplitTime, findSrmlTime, findEpochTime] : []) {
+    const isChosen = options.start !== undefined || options.time !== undefined;
+    let fallback: TimePlan | null = null;
+    for (const finder of options.start === undefined ? [findDateColumn, findSplitTime, findSrmlTime, findEpochTime] : []) {
       const found = finder(named, columns);
       // A time that never changes, or a column such as `Exported at`, is used only if nothing better is found.
       if (found === null) continue;
@@ -171,23 +150,15 @@ function detectPlan(layout: Layout, mark: DecimalMark, delimiter: string, import
     }
     return (start && findElapsedTime(named, columns, mark, start, isChosen)) ?? fallback;
   };
-  const plan = importOptions.time === undefined ? find(layout, cells) : chosenPlan(layout, cells, importOptions.time, find);
+  const plan = options.time === undefined ? find(layout, cells) : chosenPlan(layout, cells, options.time, find);
   if (plan === null) return null;
-  const offset = plan.parts
-    .map(
-      ({ column }) =>
-        offsetInText(`${layout.names[column]} ${layout.units[column] ?? ''}`) ?? offsetInLegend(legendOf(layout, column) ?? ''),
-    )
-    .find((found) => found !== null);
-  const { unlikelyOrder = null, ...order } = orderOf(plan.parts, cells, isEuropean);
-  return {
-    ...order,
-    otherOrder: order.otherOrder ?? unlikelyOrder,
-    ...(plan.start === start ? start.ambiguity : null),
-    ...plan,
-    hasTightSpans: hasTightSpans(cells[plan.parts[0]?.column ?? 0] ?? []),
-    offset: offset ?? (plan.start === start ? start.offset : null),
-  };
+  const offsetOf = (column: number) =>
+    offsetInText(`${layout.names[column]} ${layout.units[column] ?? ''}`) ?? offsetInLegend(legendOf(layout, column) ?? '');
+  const ownStart = plan.start === start ? start : null;
+  const offset = plan.parts.flatMap(({ column }) => offsetOf(column) ?? [])[0] ?? ownStart?.offset ?? null;
+  const { order, otherOrder, unlikelyOrder = null, example } = orderOf(plan.parts, cells, isEuropean);
+  const ordering = ownStart?.ambiguity ?? { order, otherOrder: otherOrder ?? unlikelyOrder, example };
+  return { ...plan, ...ordering, offset, hasTightSpans: hasTightSpans(cells[plan.parts[0]?.column ?? 0] ?? []) };
 }
 
 /**
@@ -200,16 +171,16 @@ function hasTightSpans(dates: readonly string[]): boolean {
   return ends > 2 || (ends === starts && (ends > 1 || spans.some(([, , end = '']) => !/^(0\d|1[01]):00$/.test(end))));
 }
 
-type PartialPlan = Pick<TimePlan, 'parts' | 'decimals' | 'start' | 'step'>;
 type Columns = readonly (readonly string[])[];
-type Parts = readonly (readonly [number, TimePart])[];
-type Finder = (layout: Layout, cells: Columns) => PartialPlan | null;
+/** The column of each part of a time, in the order in which the parts are read. */
+type Parts = { readonly [Part in TimePart]?: number };
+type Finder = (layout: Layout, cells: Columns) => TimePlan | null;
 
 /**
  * Builds the plan for the time columns that the user chose. Tries the column names in the file first, then {@link standardNames}.
  * A chosen column is accepted even if many of its cells are not times.
  */
-function chosenPlan(layout: Layout, cells: Columns, chosenNames: readonly string[], find: Finder): PartialPlan {
+function chosenPlan(layout: Layout, cells: Columns, chosenNames: readonly string[], find: Finder): TimePlan {
   const chosen = chosenNames.map((name) => columnNamed(layout, name));
   const only = cells.map((column, position) => (chosen.includes(position) ? column : []));
   const renamed = standardNames.map((nameList) => layout.names.map((_, position) => nameList.split(' ')[chosen.indexOf(position)] ?? ''));
@@ -221,26 +192,26 @@ function chosenPlan(layout: Layout, cells: Columns, chosenNames: readonly string
   throw noTimes(chosen.map((column) => layout.names[column] || String(column + 1)));
 }
 
-function planOf(parts: Parts, more: Partial<PartialPlan> = {}): PartialPlan {
-  return { decimals: 0, start: noStart, step: 1, ...more, parts: parts.map(([column, part]) => ({ column, part })) };
+function planOf(columns: Parts, more: Partial<TimePlan> = {}): TimePlan {
+  const parts = Object.entries(columns).map(([part, column]) => ({ column, part: part as TimePart }));
+  return { parts, order: 'day-first', otherOrder: null, example: '', offset: null, decimals: 0, start: noStart, step: 1, ...more };
 }
 
 /** Finds a date column. The time of day may be in the same column or in others. */
-function findDateColumn(layout: Layout, cells: Columns): PartialPlan | null {
+function findDateColumn(layout: Layout, cells: Columns): TimePlan | null {
   const clocks = cells.flatMap((column, position) => (isClock(column, layout.names[position] ?? '') ? [position] : []));
   const candidates = cells.flatMap((dates, column) => {
     const name = layout.names[column] ?? '';
     if (!isDates(dates, name) && !changesOrder(dates)) return [];
     const clock = clocks.find((position) => Math.abs(position - column) === 1);
     const isTimed = hasClock(dates);
-    const distinct = new Set(layout.sample.flatMap((row) => (row[column] ? [`${row[column]} ${isTimed ? '' : row[clock ?? -1]}`] : [])))
-      .size;
-    return [{ column, name, isTimed: isTimed || clock !== undefined, rows: dates.length, distinct }];
+    const times = layout.sample.filter((row) => row[column]).map((row) => `${row[column]} ${isTimed ? '' : row[clock ?? -1]}`);
+    return { column, name, isTimed: isTimed || clock !== undefined, rows: dates.length, distinct: new Set(times).size };
   });
   const date = likeliestTime(candidates);
   if (date === undefined) return null;
-  const parts: Parts = [[date, 'date'], ...(hasClock(cells[date] ?? []) ? [] : clockParts(layout, cells, date))];
-  return planOf([...parts, ...trailingTimeParts(layout, cells, parts.at(-1)?.[0] ?? date)]);
+  const parts = { date, ...(hasClock(cells[date] ?? []) ? {} : clockParts(layout, cells, date)) };
+  return planOf({ ...parts, ...trailingTimeParts(layout, cells, Object.values(parts).at(-1) ?? date) });
 }
 
 /**
@@ -254,23 +225,22 @@ function isClock(cells: readonly string[], name: string): boolean {
 }
 
 /** Finds the columns with the time of day. `date` is the index of the last column that holds a part of the date. */
-function clockParts({ names, hasNames }: Layout, cells: Columns, date: number): Parts {
+function clockParts(layout: Layout, cells: Columns, date: number): Parts {
+  const { names, hasNames } = layout;
   const find = (test: (column: readonly string[], name: string) => boolean, among = [date + 1, ...cells.keys()]) =>
     // Skip the date column, because a date such as `04.08.21` also looks like a time of day.
     among.find((position) => position !== date && test(cells[position] ?? [], names[position] ?? ''));
   const clock = find((column, name) => isClock(column, name) && (!isDurationName(name, names) || ordersRows(column, cells[date] ?? [])));
-  if (clock !== undefined) return [[clock, 'clock']];
+  if (clock !== undefined) return { clock };
   const hour = find((column, name) => isPart(column, name, 'hour'));
-  if (hour !== undefined) return consecutiveParts({ names, hasNames }, cells, hour, ['hour', 'minute', 'second']);
-  const long = find(
-    (column, name) => /^(time|hhmmss|zeit)$/i.test(name) && mostly(column, (cell) => /^[0-2]?\d([-_ ]?)[0-5]\d\1[0-5]\d$/.test(cell)),
-  );
-  if (long !== undefined) return [[long, 'hour, minute and second']];
-  const packed = find(
-    (column, name) => isHourMinute(column) && (hasNames ? hourMinuteName.test(name) : column.every(({ length }) => length === 4)),
-    [date + 1, date - 1],
-  );
-  return packed === undefined ? [] : [[packed, 'hour and minute']];
+  if (hour !== undefined) return Object.fromEntries(consecutiveParts(layout, cells, hour, ['hour', 'minute', 'second']));
+  const isLong = (cell: string) => /^[0-2]?\d([-_ ]?)[0-5]\d\1[0-5]\d$/.test(cell);
+  const long = find((column, name) => /^(time|hhmmss|zeit)$/i.test(name) && mostly(column, isLong));
+  if (long !== undefined) return { 'hour, minute and second': long };
+  const fits = (column: readonly string[], name: string) =>
+    hasNames ? hourMinuteName.test(name) : column.every(({ length }) => length === 4);
+  const packed = find((column, name) => isHourMinute(column) && fits(column, name), [date + 1, date - 1]);
+  return packed === undefined ? {} : { 'hour and minute': packed };
 }
 
 /** Whether the times rise within each date. If they do, the column serves as the time of day, even if it has a name such as `Elapsed`. */
@@ -281,14 +251,9 @@ function ordersRows(times: readonly string[], dates: readonly string[]): boolean
 }
 
 /** Checks whether the columns, starting at index `first`, contain `parts` in order. Returns the parts before the first mismatch. */
-function consecutiveParts(
-  { names, hasNames }: Pick<Layout, 'names' | 'hasNames'>,
-  cells: Columns,
-  first: number,
-  parts: readonly TimePart[],
-): Parts {
+function consecutiveParts({ names, hasNames }: Layout, cells: Columns, first: number, parts: readonly TimePart[]): [TimePart, number][] {
   const end = parts.findIndex((part, step) => !isPart(cells[first + step] ?? [], names[first + step] ?? '', part, hasNames));
-  return parts.slice(0, end < 0 ? parts.length : end).map((part, step) => [first + step, part]);
+  return parts.slice(0, end < 0 ? parts.length : end).map((part, step) => [part, first + step]);
 }
 
 /** Whether a column holds a.m. and p.m. for the `times` beside it. Beside a 24-hour clock, such words name a shift. */
@@ -305,18 +270,18 @@ function trailingTimeParts({ names }: Layout, cells: Columns, last: number): Par
   const column = cells[last + 1] ?? [];
   const name = names[last + 1] ?? '';
   const half = [last + 1, last - 1].find((beside) => isHalfOfDay(cells[beside] ?? [], cells[last] ?? [], beside > last));
-  if (half !== undefined) return [[half, 'half of the day']];
-  if (column.length < (cells[last]?.length ?? 0)) return [];
+  if (half !== undefined) return { 'half of the day': half };
+  if (column.length < (cells[last]?.length ?? 0)) return {};
   const isMillisecond = /^(ms|msec|millitm|milli(second)?s?)$/i.test(name) && mostly(column, (cell) => /^\d{1,3}$/.test(cell));
   // A column called `ms` after a full timestamp may contain readings.
   // So treat the column as the timestamp's milliseconds only if several rows have the same timestamp.
   const times = cells[last] ?? [];
   if (isMillisecond && (mostly(times, (cell) => scanner.time(cell)) || new Set(times).size * 2 <= times.length))
-    return [[last + 1, 'millisecond']];
-  if (isFractionOf(times, column, name, 1)) return [[last + 1, 'second']];
-  if (isFractionOf(times, column, name, 1000)) return [[last + 1, 'millisecond']];
+    return { millisecond: last + 1 };
+  if (isFractionOf(times, column, name, 1)) return { second: last + 1 };
+  if (isFractionOf(times, column, name, 1000)) return { millisecond: last + 1 };
   const isZone = zoneName.test(name) && mostly(column, (cell) => scanner.time(`0:00:00 ${cell}`) && scanner.offset !== null);
-  return isZone ? [[last + 1, 'zone']] : [];
+  return isZone ? { zone: last + 1 } : {};
 }
 
 /** Returns whether any date includes a time of day. A time of 00:00 is ignored, because spreadsheets append it to plain dates. */
@@ -329,11 +294,8 @@ function hasClock(cells: readonly string[]): boolean {
  * If the cells contain only digits, the column must also have no name, or a name that suggests a date.
  */
 function isDates(cells: readonly string[], name: string): boolean {
-  if (
-    cells.every((cell) => /^\d+$/.test(cell)) &&
-    !/^$|date|day|ymd|yyyy|datum|time|stamp|zeit|fecha|aaaa|дата|日|時|时|일|날짜/i.test(name)
-  )
-    return false;
+  const isNamed = /^$|date|day|ymd|yyyy|datum|time|stamp|zeit|fecha|aaaa|дата|日|時|时|일|날짜/i.test(name);
+  if (!isNamed && cells.every((cell) => /^\d+$/.test(cell))) return false;
   return (['day-first', 'month-first', 'year-first'] as const).some((order) => mostly(cells, (cell) => scanner.date(cell, order)));
 }
 
@@ -354,47 +316,34 @@ function isPart(cells: readonly string[], name: string, part: TimePart, isNamed 
 }
 
 function isHourMinute(cells: readonly string[]): boolean {
-  return (
-    mostly(cells, (cell) => /^\d{1,4}$/.test(cell) && Number(cell) <= 2400 && Number(cell) % 100 < 60) &&
-    cells.some((cell) => Number(cell) > 59)
-  );
+  const isValid = (cell: string) => /^\d{1,4}$/.test(cell) && Number(cell) <= 2400 && Number(cell) % 100 < 60;
+  return mostly(cells, isValid) && cells.some((cell) => Number(cell) > 59);
 }
 
 /** Finds a time that is split over neighbouring columns, such as year, month and day. */
-function findSplitTime(layout: Layout, cells: Columns): PartialPlan | null {
+function findSplitTime(layout: Layout, cells: Columns): TimePlan | null {
   const isNamed = layout.hasNames;
   const year = cells.findIndex((column, position) => isPart(column, layout.names[position] ?? '', 'year', isNamed));
   if (year < 0) return null;
-  const at = (step: number) => [cells[year + step] ?? [], layout.names[year + step] ?? ''] as const;
-  const [next, nextName] = at(1);
+  const next = cells[year + 1] ?? [];
   const isDayOfYear = mostly(next, (cell) => /^\d{1,3}$/.test(cell) && Number(cell) >= 1 && Number(cell) <= 366);
-  if (isDayOfYear && !isNamed && next.some((cell) => Number(cell) > 12) && isHourMinute(at(2)[0]))
-    return planOf([
-      [year, 'year'],
-      [year + 1, 'day of the year'],
-      [year + 2, 'hour and minute'],
-    ]);
+  if (isDayOfYear && !isNamed && next.some((cell) => Number(cell) > 12) && isHourMinute(cells[year + 2] ?? []))
+    return planOf({ year, 'day of the year': year + 1, 'hour and minute': year + 2 });
   if (!isNamed) return unnamedParts(layout, cells, year);
   const [month = -1, day = -1] = (['month', 'day'] as const).map((part) =>
     cells.findIndex((column, position) => Math.abs(position - year) <= 3 && isPart(column, layout.names[position] ?? '', part)),
   );
-  if (month >= 0 && day >= 0)
-    return planOf([[year, 'year'], [month, 'month'], [day, 'day'], ...clockParts(layout, cells, Math.max(year, month, day))]);
-  if (isDayOfYear && dayOfYearName.test(nextName))
-    return planOf([[year, 'year'], [year + 1, 'day of the year'], ...clockParts(layout, cells, year + 1)]);
-  return month === year + 1
-    ? planOf([
-        [year, 'year'],
-        [month, 'month'],
-      ])
-    : null;
+  if (month >= 0 && day >= 0) return planOf({ year, month, day, ...clockParts(layout, cells, Math.max(year, month, day)) });
+  if (isDayOfYear && dayOfYearName.test(layout.names[year + 1] ?? ''))
+    return planOf({ year, 'day of the year': year + 1, ...clockParts(layout, cells, year + 1) });
+  return month === year + 1 ? planOf({ year, month }) : null;
 }
 
 /**
  * For a file without a header, identifies the parts of a time by the order of their columns.
  * An extra column with the day of the year may stand between the year and the month. That column is skipped.
  */
-function unnamedParts(layout: Layout, cells: Columns, year: number): PartialPlan | null {
+function unnamedParts(layout: Layout, cells: Columns, year: number): TimePlan | null {
   const hasDayOfYear = layout.sample.every((row) => {
     const [full = 0, ofYear = 0, month = 0, day = 0] = row.slice(year).map(Number);
     return daysSince1970(full, month, day) === daysSince1970(full, 1, ofYear);
@@ -402,12 +351,10 @@ function unnamedParts(layout: Layout, cells: Columns, year: number): PartialPlan
   const parts = consecutiveParts(layout, cells, year + (hasDayOfYear ? 2 : 1), ['month', 'day', 'hour', 'minute', 'second']);
   // Later columns may be readings that only look like hours, minutes or seconds.
   // So once the earlier columns give every row a unique time, treat the next column with varying values as a reading.
-  const countDistinct = (some: Parts) => new Set(layout.sample.map((row) => some.map(([column]) => row[column]).join())).size;
-  const end = parts.findIndex(
-    (part, index) =>
-      index > 1 && countDistinct([[year, 'year'], ...parts.slice(0, index)]) === layout.sample.length && countDistinct([part]) > 1,
-  );
-  return parts.length < 2 ? null : planOf([[year, 'year'], ...(end < 0 ? parts : parts.slice(0, end))]);
+  const countDistinct = (columns: number[]) => new Set(layout.sample.map((row) => columns.map((column) => row[column]).join())).size;
+  const isUnique = (count: number) => countDistinct([year, ...parts.slice(0, count).map(([, column]) => column)]) === layout.sample.length;
+  const end = parts.findIndex(([, column], index) => index > 1 && isUnique(index) && countDistinct([column]) > 1);
+  return parts.length < 2 ? null : planOf({ year, ...Object.fromEntries(end < 0 ? parts : parts.slice(0, end)) });
 }
 
 /**
@@ -415,16 +362,9 @@ function unnamedParts(layout: Layout, cells: Columns, year: number): PartialPlan
  * In these files, the first column has the day of the year, and its header cell is the station number.
  * The second column has the time of day, and its header cell is the year.
  */
-function findSrmlTime({ names: [station, year] }: Layout, [days = [], clocks = []]: Columns): PartialPlan | null {
-  if (!/^\d{5} (19|20)\d\d$/.test(`${station} ${year}`) || !isHourMinute(clocks) || !mostly(days, (cell) => /^\d{1,3}$/.test(cell)))
-    return null;
-  return planOf(
-    [
-      [0, 'day of the year'],
-      [1, 'hour and minute'],
-    ],
-    { start: newYear(Number(year)) },
-  );
+function findSrmlTime({ names: [station, year] }: Layout, [days = [], clocks = []]: Columns): TimePlan | null {
+  const isSrml = /^\d{5} (19|20)\d\d$/.test(`${station} ${year}`) && isHourMinute(clocks) && mostly(days, (cell) => /^\d{1,3}$/.test(cell));
+  return isSrml ? planOf({ 'day of the year': 0, 'hour and minute': 1 }, { start: newYear(Number(year)) }) : null;
 }
 
 function newYear(year: number): Moment {
@@ -432,25 +372,24 @@ function newYear(year: number): Moment {
 }
 
 /** Finds epoch times or Excel dates in a column whose name suggests a time. */
-function findEpochTime(layout: Layout, cells: Columns): PartialPlan | null {
+function findEpochTime(layout: Layout, cells: Columns): TimePlan | null {
   const within = (position: number, least: number, end: number) =>
     mostly(cells[position] ?? [], (cell) => Number(cell.replace(',', '.')) >= least && Number(cell.replace(',', '.')) < end);
-  for (const [position, name] of [...layout.names.entries()].toSorted(
-    ([, left], [, right]) => timeNamePenalty(left) - timeNamePenalty(right),
-  )) {
+  const columns = [...layout.names.entries()].toSorted(([, left], [, right]) => timeNamePenalty(left) - timeNamePenalty(right));
+  for (const [position, name] of columns) {
     const isUnnamedFirst = (name === '' && position === 0) || name === '(column 1)';
     if ((!timeName.test(name) && !isUnnamedFirst) || durationName.test(name)) continue;
     for (const [year, decimals] of epochs) {
       const start = newYear(year);
       const countAt = (later: number) => (newYear(later).seconds - start.seconds) * 10 ** decimals;
-      if (within(position, countAt(year === 1970 ? 1990 : 2000), countAt(2060))) return planOf([[position, 'epoch']], { decimals, start });
+      if (within(position, countAt(year === 1970 ? 1990 : 2000), countAt(2060))) return planOf({ epoch: position }, { decimals, start });
     }
     if (isUnnamedFirst || /[[(_/ ](s|sec|ms|us|min|h)\b/.test(`${name} ${layout.units[position]}`) || !within(position, 25_569, 73_051))
       continue;
-    const date = [position, 'days since 1900'] as const;
-    if (!cells[position]?.every((cell) => /^\d+$/.test(cell))) return planOf([date]);
+    const date = { 'days since 1900': position };
+    if (!cells[position]?.every((cell) => /^\d+$/.test(cell))) return planOf(date);
     const hasFraction = /^(time|zeit|uhrzeit)$/i.test(layout.names[position + 1] ?? '') && within(position + 1, 0, 1);
-    return planOf([date, ...(hasFraction ? [[position + 1, 'fraction of the day'] as const] : clockParts(layout, cells, position))]);
+    return planOf({ ...date, ...(hasFraction ? { 'fraction of the day': position + 1 } : clockParts(layout, cells, position)) });
   }
   return null;
 }
@@ -459,12 +398,8 @@ function findEpochTime(layout: Layout, cells: Columns): PartialPlan | null {
 function countsUp(cells: readonly string[], mark: DecimalMark): boolean {
   const values = cells.map((cell) => Number(cell.replace(mark, '.')));
   const [first = 0, second = 0] = values;
-  return (
-    values.length > 2 &&
-    first * 2 <= second &&
-    values.every((value, row) => row === 0 || value >= (values[row - 1] as number)) &&
-    new Set(values).size * 2 > values.length
-  );
+  const rises = values.every((value, row) => row === 0 || value >= (values[row - 1] as number));
+  return values.length > 2 && first * 2 <= second && rises && new Set(values).size * 2 > values.length;
 }
 
 /**
@@ -472,25 +407,19 @@ function countsUp(cells: readonly string[], mark: DecimalMark): boolean {
  * - The column's name implies seconds.
  * - The user chose the time column or entered a start time.
  */
-function findElapsedTime(
-  { names, units }: Layout,
-  cells: Columns,
-  mark: DecimalMark,
-  start: Moment,
-  isChosen: boolean,
-): PartialPlan | null {
+function findElapsedTime({ names, units }: Layout, cells: Columns, mark: DecimalMark, start: Moment, isChosen: boolean): TimePlan | null {
   const isFirst = (position: number) => Number(position <= 1 && elapsedName.test(names[position] ?? ''));
   for (const [position, name] of [...names.entries()].toSorted(([left], [right]) => isFirst(right) - isFirst(left))) {
     const hasElapsedName = elapsedName.test(name) && (position <= 1 || isChosen);
     if (!hasElapsedName && !(timeName.test(name) && elapsedUnitOf(units[position] ?? '') && countsUp(cells[position] ?? [], mark)))
       continue;
     if (/^\W*(elapsed|rel|run)/i.test(name) && mostly(cells[position] ?? [], (cell) => secondsIn(cell, mark) !== ''))
-      return planOf([[position, 'seconds since the start']], { start });
+      return planOf({ 'seconds since the start': position }, { start });
     const unit =
       units[position] ?? /[(_/ ](s|sec|ms|us|min|h)\)?$/.exec(name)?.[1] ?? (isChosen || /^(x_value|sec)/i.test(name) ? 's' : '');
     const count = elapsedUnitOf(unit);
     if (count !== undefined && mostly(cells[position] ?? [], (cell) => parseNumber(cell, mark) !== null))
-      return planOf([[position, 'seconds since the start']], { start, ...count });
+      return planOf({ 'seconds since the start': position }, { start, ...count });
   }
   return null;
 }

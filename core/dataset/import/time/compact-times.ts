@@ -7,7 +7,7 @@ import { classOf, timeName } from '../columns/cell-class.ts';
 import { nameOf } from '../decisions.ts';
 import { columnNamed } from '../layout/layout.ts';
 import type { ImportOptions } from '../options.ts';
-import { ask, assume, type Layout, type Question } from '../plan.ts';
+import { ask, assume, type Layout } from '../plan.ts';
 import { patternReader, UNIX_PATTERN } from './patterns.ts';
 import { isoTime, TimeScanner } from './times.ts';
 import { FUTURE, isCounter } from './unix-times.ts';
@@ -22,10 +22,7 @@ const patterns = ['YYYYMMDD', 'YYMMDD', 'DDMMYYYY', 'DDMMYY', 'MMDDYYYY', 'MMDDY
 export const isCompact = (cell = '') => /^\d{10}(?:\d\d){0,2}$/.test(cell);
 
 /** Returns the column and the suggested pattern with its question, or null if the column needs no pattern. */
-export function compactTimesIn(
-  layout: Layout,
-  { time, decided }: ImportOptions,
-): { column: number; pattern: string; question: Question } | null {
+export function compactTimesIn(layout: Layout, { time, decided }: ImportOptions) {
   const { names, sample } = layout;
   const chosen = time?.map((name) => columnNamed(layout, name));
   const isNamed = (name: string, column: number) => (timeName.test(name) || column === 0) && !isCounter(layout, column);

@@ -31,7 +31,8 @@ export function orderOf(
   const most = Math.max(...orders.map(({ read }) => read));
   const open = orders.filter(({ read }) => read === most).toSorted((left, right) => left.moved - right.moved);
   const [best, second] = open as [(typeof orders)[number], ...typeof orders];
-  if (second === undefined || !best.valid.some(({ isOrdered }) => isOrdered)) return { order: best.order, otherOrder: null, example: best.settling };
+  if (second === undefined || !best.valid.some(({ isOrdered }) => isOrdered))
+    return { order: best.order, otherOrder: null, example: best.settling };
   const example = dates[0] as string;
   // Another column may repeat the time as a Unix time or an Excel date, which Siemens WinCC multiplies by a million.
   const numbers = cells.map(([cell = '']) => Number(cell.replace(',', '.')));

@@ -3,6 +3,7 @@
  * This file handles imports in which no time, or no time of day, was detected.
  * It searches the rest of the file for times, and asks the owner about columns that look like times but were not used.
  */
+
 import { isAppError } from '../../../base/app-error.ts';
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { classOf, timeName } from '../columns/cell-class.ts';
@@ -14,10 +15,9 @@ import { asWritten, type ImportOptions } from '../options.ts';
 import { ask, assume, type Layout, type Plan, type Question, type Row, type RowSource, type TimePlan } from '../plan.ts';
 import type { Recipe } from '../recipe.ts';
 import { planOf } from '../rows/rows.ts';
-import type { Topic } from '../topics.ts';
 import { timeNamePenalty } from './candidates.ts';
 import { isElapsed, mayBeTime, timePlanOf } from './columns.ts';
-import { TimeReader } from './reader.ts';
+import { isTimeColumn, TimeReader } from './reader.ts';
 import { isoTime } from './times.ts';
 import { isCounter, isPlausibleTime, orderedNumbers, plainDays } from './unix-times.ts';
 
@@ -33,14 +33,13 @@ const clockName = /^(time|zeit|uhrzeit|tijd|ora|hora|heure|time.?of.?day)$/i;
  * If the sample shows no time, or no time of day, later rows that have a time are added to the sample first.
  * @throws AppError of `planOf`
  */
-export async function planWithLaterTimes(source: RowSource, importOptions: ImportOptions): Promise<Plan> {
-  const { time: chosen, sensor: _, value: __, ...others } = importOptions;
-  if (chosen?.length === 0 || source.isUnfolded || importOptions.start !== undefined) return planOf(source, importOptions);
-  const needsTime =
-    chosen !== undefined || importOptions.sensor?.length || importOptions.value !== undefined || importOptions.split?.length;
-  const found = planOf(source, needsTime ? { ...others, ...asWritten } : importOptions);
+export async function planWithLaterTimes(source: RowSource, options: ImportOptions): Promise<Plan> {
+  const { time: chosen, sensor: _, value: __, ...others } = options;
+  if (chosen?.length === 0 || source.isUnfolded || options.start !== undefined) return planOf(source, options);
+  const needsTime = chosen !== undefined || options.sensor?.length || options.value !== undefined || options.split?.length;
+  const found = planOf(source, needsTime ? { ...others, ...asWritten } : options);
   const later = await laterRows(source, found);
-  return later.length > 0 || needsTime ? planOf({ ...source, last: [...source.last, ...later] }, importOptions) : found;
+  return later.length > 0 || needsTime ? planOf({ ...source, last: [...source.last, ...later] }, options) : found;
 }
 
 /** Scans the whole file for rows that have a time in a column where the sample has none. */
@@ -74,29 +73,21 @@ async function laterRows(source: RowSource, plan: Plan): Promise<readonly Row[]>
  * Returns a question for the owner if a column looks like times but is not used as the rows' time.
  * The default answer keeps the column as data. If only a typed start or pattern can give times, this adds to `notes` instead.
  */
-export function missedTimeQuestions({ plan, source }: Recipe, importOptions: ImportOptions, notes: LocalizedText[]): Question[] {
+export function missedTimeQuestions({ plan, source }: Recipe, options: ImportOptions, notes: LocalizedText[]): Question[] {
   const { layout, time, mark } = plan;
-  const isChosen = importOptions.time !== undefined && importOptions.time !== importOptions.decided?.time;
+  const isChosen = options.time !== undefined && options.time !== options.decided?.time;
   if (isChosen || (time !== null && !lacksClock(plan, time))) return [];
   const optionFor = (columns: readonly number[]) => ({ time: columns.map((column) => optionName(layout, column)) });
   const own = time?.parts.map(({ column }) => column) ?? [];
   const planWith = (...columns: number[]): TimePlan | null => {
     try {
-      return timePlanOf(layout, mark, source.delimiter, { ...importOptions, ...optionFor([...own, ...columns]) });
+      return timePlanOf(layout, mark, source.delimiter, { ...options, ...optionFor([...own, ...columns]) });
     } catch (error) {
-      if (isAppError(error) && error.code === 'DATASET_ANSWER_UNFIT') return null;
+      if (isAppError(error, 'DATASET_ANSWER_UNFIT')) return null;
       throw error;
     }
   };
-  // An assumed "no" sets no option, because a preset would keep it, and later files would not get their times.
-  const offer = (topic: Topic, about: LocalizedText, columns: readonly number[]) => [
-    (topic[2] === 'timeless' ? assume : ask)(
-      topic,
-      about,
-      [time === null ? say`no, the rows have no time` : say`no, use only the date`, say`yes`],
-      [topic[2] === 'timeless' ? {} : optionFor(own), optionFor(columns)],
-    ),
-  ];
+  const choices = [time === null ? say`no, the rows have no time` : say`no, use only the date`, say`yes`];
   const candidates = likeliestColumns(plan, (column) => looksLikeTimes(plan, column));
   for (const column of candidates) {
     if (planWith(column) === null) continue;
@@ -104,7 +95,7 @@ export function missedTimeQuestions({ plan, source }: Recipe, importOptions: Imp
     const about = say`Only some cells of "${name}" are times. Does this column give the time of a row? Rows without a valid time are kept.`;
     // A date may have its time of day beside it.
     const hasClock = time === null && candidates.includes(column + 1) && cellsOf(layout, column + 1).some((cell) => /^\d\d?:/.test(cell));
-    return offer(['no-time', name], about, hasClock ? [column, column + 1] : [...own, column]);
+    return [ask(['no-time', name], about, choices, [optionFor(own), optionFor(hasClock ? [column, column + 1] : [...own, column])])];
   }
   const counted = time === null ? likeliestColumns(plan, (column) => mayCountTime(layout, column)) : [];
   for (const column of counted) {
@@ -117,8 +108,8 @@ export function missedTimeQuestions({ plan, source }: Recipe, importOptions: Imp
     const about = isElapsed(found)
       ? say`The lines above the table name the time ${isoTime(found.start, null)}. Does "${name}" hold the time that has passed since then?`
       : say`The numbers in "${name}" look like times, beginning at ${isoTime(reader, reader.offset)}. Do they give the time of a row?`;
-    const columns = found.parts.map((part) => part.column);
-    return offer(['no-time', name, 'timeless'], about, columns);
+    // An assumed "no" sets no option, because a preset would keep it, and later files would not get their times.
+    return [assume(['no-time', name, 'timeless'], about, choices, [{}, optionFor(found.parts.map((part) => part.column))])];
   }
   const unread = candidates[0] ?? counted.find((column) => isLikelyTime(layout, column) && orderedNumbers(layout, column).length > 0);
   const name = unread === undefined ? '' : nameOf(layout, unread);
@@ -136,9 +127,8 @@ export function missedTimeQuestions({ plan, source }: Recipe, importOptions: Imp
     return [];
   }
   const about = say`"${example}" in the column "${name}" cannot be read as a time of day. To get it, enter the pattern of the times, such as HH:mm:ss. How should the file be read?`;
-  return [
-    ask(['no-time', name], about, [say`put every row at midnight`, say`import the rows without times`], [optionFor(own), { time: [] }]),
-  ];
+  const fallbacks = [say`put every row at midnight`, say`import the rows without times`];
+  return [ask(['no-time', name], about, fallbacks, [optionFor(own), { time: [] }])];
 }
 
 /** Whether the numbers of a column may count days or seconds. A name such as `DayNumber` rules that out only for whole numbers. */
@@ -187,7 +177,7 @@ function isNamed({ names }: Layout, column: number): boolean {
 
 /** Returns the columns that pass the test and are not part of the time, those named like times first. */
 function likeliestColumns({ layout, time }: Plan, test: (column: number) => boolean): number[] {
-  const columns = [...layout.names.keys()].filter((column) => !time?.parts.some((part) => part.column === column) && test(column));
+  const columns = [...layout.names.keys()].filter((column) => !isTimeColumn(time, column) && test(column));
   return columns.toSorted((left, right) => Number(isNamed(layout, right)) - Number(isNamed(layout, left))).slice(0, SUSPECTS_MAX);
 }
 

@@ -12,9 +12,9 @@ import { labelIn, SERIES_MAX } from '../columns/series.ts';
 import { orderQuestion } from '../decisions.ts';
 import { columnNamed } from '../layout/layout.ts';
 import { asWritten, dateOrders, type ImportOptions } from '../options.ts';
-import type { Layout, NamedSource, RowSource } from '../plan.ts';
+import type { Layout, NamedSource, Row, RowSource } from '../plan.ts';
 import { inFile, noDateInName } from '../refusals.ts';
-import { rewritten } from '../rows/rewritten.ts';
+import { reported, rewritten } from '../rows/rewritten.ts';
 import { planOf } from '../rows/rows.ts';
 import { type DateOrder, TimeScanner } from './times.ts';
 
@@ -55,10 +55,10 @@ function isClock(cell = ''): boolean {
  * Wraps each file so that its times of day are prefixed with the date from the file's name.
  * @throws AppError `DATASET_COLUMNS_DIFFER` if only some of the names have a date
  */
-export function withNameDates(files: readonly NamedSource[], importOptions: ImportOptions): readonly NamedSource[] {
+export function withNameDates(files: readonly NamedSource[], options: ImportOptions): readonly NamedSource[] {
   const dates = files.map(({ name }) => dateIn(name)).filter((date) => date !== '');
-  if (dates.length === 0 || importOptions.start !== undefined || (importOptions.time?.length ?? 1) !== 1) return files;
-  const { dateOrder } = importOptions;
+  if (dates.length === 0 || options.start !== undefined || (options.time?.length ?? 1) !== 1) return files;
+  const { dateOrder } = options;
   // For a date such as `24-01-30`, try the year first, because loggers use that order to keep their files sorted.
   const likeliest = /^\d\d-\d\d-\d\d$/.test(dates[0] ?? '') ? (['year-first', ...dateOrders] as const) : dateOrders;
   const possible = (dateOrder ? [dateOrder] : likeliest).filter((each) => dates.every((date) => dayOf(date, each) !== null));
@@ -66,13 +66,13 @@ export function withNameDates(files: readonly NamedSource[], importOptions: Impo
   const other = possible.find((each) => dates.some((date) => dayOf(date, each) !== dayOf(date, order)));
   const questions = other === undefined ? [] : [orderQuestion(dates[0] as string, order, other)];
   return files.map(({ name, source }) => {
-    const clock = findClockColumn(source, importOptions);
+    const clock = findClockColumn(source, options);
     if (clock === null) return { name, source };
     const day = dayOf(dateIn(name), order);
     if (day === null) throw inFile(name, noDateInName());
     const note = say`The rows have only a time of day. Their date comes from the name of the file.`;
     const dated = rewritten(source, clock.layout.dataLine, [note], () => createDateAdder(clock.layout, clock.column, day));
-    return { name, source: { ...dated, questions: [...(source.questions ?? []), ...questions] } };
+    return { name, source: reported(dated, [], questions) };
   });
 }
 
@@ -83,16 +83,13 @@ function findClockColumn(source: RowSource, options: ImportOptions): { layout: L
   const { time: [chosen] = [], sensor: _, value: __, ...others } = options;
   const { layout, time } = planOf({ ...source, first: source.first.slice(0, first + SAMPLED_ROWS), last: [] }, { ...others, ...asWritten });
   // Skip a file that has one table per day, with the date in each table's title. title-dates.ts handles such files.
-  const titles = source.first.filter(
-    ({ line, cells }) => line > layout.dataLine && !cells.some(isClock) && classOf(cells[0] ?? '') !== 'number',
-  );
-  if (time !== null || titles.some(({ cells }) => dateIn(cells.join(' ')) !== '')) return null;
+  const isTitle = ({ line, cells }: Row) => line > layout.dataLine && !cells.some(isClock) && classOf(cells[0] ?? '') !== 'number';
+  if (time !== null || source.first.some((row) => isTitle(row) && dateIn(row.cells.join(' ')) !== '')) return null;
   const isNamed = (name: string, column: number) => (timeName.test(name) || column === 0) && !isDurationName(name, layout.names);
-  const column = layout.names.findIndex(
-    (name, index) =>
-      (chosen === undefined ? isNamed(name, index) : index === columnNamed(layout, chosen)) &&
-      layout.sample.filter((cells) => isClock(cells[index])).length >= 0.9 * layout.sample.length,
-  );
+  const hasClocks = (column: number) => layout.sample.filter((cells) => isClock(cells[column])).length >= 0.9 * layout.sample.length;
+  const mayBeTime = (name: string, column: number) =>
+    chosen === undefined ? isNamed(name, column) : column === columnNamed(layout, chosen);
+  const column = layout.names.findIndex((name, index) => mayBeTime(name, index) && hasClocks(index));
   return column < 0 ? null : { layout, column };
 }
 
@@ -102,9 +99,7 @@ function findClockColumn(source: RowSource, options: ImportOptions): { layout: L
  */
 function createDateAdder(layout: Layout, column: number, firstDay: number): (cells: readonly string[]) => readonly string[] {
   const labels = labelsOf(layout, [...layout.names.keys()]);
-  const keys = labels
-    .filter(({ strength, isText }) => strength === 'sure' || (strength === 'possible' && isText))
-    .map((each) => each.column);
+  const keys = labels.flatMap(({ column, strength, isText }) => (strength === 'sure' || (strength === 'possible' && isText) ? column : []));
   const clocks = new Map<string, { day: number; date: string; clock: number }>();
   const dayAt = (day: number) => ({ day, date: new Date(day * DAY_MS).toISOString().slice(0, 10), clock: 0 });
   let before = dayAt(firstDay);

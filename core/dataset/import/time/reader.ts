@@ -6,7 +6,7 @@ import type { DecimalMark } from '../../decimal.ts';
 import { readUnit } from '../../units/spelling.ts';
 import { isMissingMark } from '../columns/cell-class.ts';
 import { parseNumber } from '../columns/numbers.ts';
-import type { TimePart, TimePlan } from '../plan.ts';
+import type { Layout, TimePart, TimePlan } from '../plan.ts';
 import { offsetInCell } from './offsets.ts';
 import { halfOfDay, tightSpan } from './spellings.ts';
 import { daysInMonth, daysSince1970, TimeScanner } from './times.ts';
@@ -43,6 +43,10 @@ const elapsedUnits = new Map([
 export function elapsedUnitOf(unit: string): Pick<TimePlan, 'decimals' | 'step'> | undefined {
   return elapsedUnits.get(readUnit(unit, 'time').recorded);
 }
+
+export const isTimeColumn = (time: TimePlan | null, column: number): boolean => time?.parts.some((part) => part.column === column) === true;
+export const timeNamesOf = ({ names }: Layout, time: TimePlan | null): string[] =>
+  time?.parts.map(({ column }) => names[column] ?? '') ?? [];
 
 export class TimeReader {
   /** Seconds since 1970. The value is in UTC if `offset` is known, and in local time if `offset` is null. */
@@ -107,12 +111,9 @@ export class TimeReader {
   #add(cell: string, part: TimePart): boolean {
     const scan = this.#scanner;
     if (part === 'date' || part === 'clock') {
-      if (
-        !(part === 'date'
-          ? scan.date(this.#plan.hasTightSpans ? cell.replace(tightSpan, '$1 - $2') : cell, this.#plan.order)
-          : scan.time(cell))
-      )
-        return false;
+      const { hasTightSpans, order } = this.#plan;
+      const isValid = part === 'date' ? scan.date(hasTightSpans ? cell.replace(tightSpan, '$1 - $2') : cell, order) : scan.time(cell);
+      if (!isValid) return false;
       if (part === 'date') this.#days = scan.days;
       this.seconds += scan.clock;
       this.nanos += scan.nanos;
@@ -158,7 +159,7 @@ export class TimeReader {
     if (!Number.isInteger(value) || value < 0 || value > greatest[part]) return false;
     if ((part === 'month' || part === 'day' || part === 'day of the year') && value === 0) return false;
     if (part === 'day of the year' && value === 366 && daysInMonth(this.#year, 2) === 28) return false;
-    if (part === 'hour and minute' && value % 100 > 59) return false;
+    if (part === 'hour and minute') return this.#addWhole(value * 100, 'hour, minute and second');
     if (part === 'hour, minute and second' && (value % 100 > 60 || value % 10_000 >= 6000)) return false;
     if (part === 'minute' && value > 0 && this.seconds >= 86_400) return false;
     if (part === 'day' && value > daysInMonth(this.#year, this.#month)) return false;
@@ -171,9 +172,7 @@ export class TimeReader {
     else if (part === 'hour') this.seconds += value * 3600;
     else if (part === 'minute') this.seconds += value * 60;
     else if (part === 'millisecond') this.nanos = value * 1e6;
-    else if (part === 'hour, minute and second')
-      this.seconds += Math.floor(value / 10_000) * 3600 + (Math.floor(value / 100) % 100) * 60 + (value % 100);
-    else this.seconds += Math.floor(value / 100) * 3600 + (value % 100) * 60;
+    else this.seconds += Math.floor(value / 10_000) * 3600 + (Math.floor(value / 100) % 100) * 60 + (value % 100);
     return true;
   }
 

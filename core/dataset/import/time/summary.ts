@@ -103,9 +103,8 @@ export class TimeSummary {
 
   /** The steps against the direction of most rows: their number, and the first few. */
   get reversals(): { readonly count: number; readonly first: readonly TimeStep[] } {
-    return this.stepsBack > this.#rises
-      ? { count: this.#rises, first: this.#firstRises }
-      : { count: this.stepsBack, first: this.#firstStepsBack };
+    if (this.stepsBack > this.#rises) return { count: this.#rises, first: this.#firstRises };
+    return { count: this.stepsBack, first: this.#firstStepsBack };
   }
 
   get order(): TimeOrder {

@@ -50,11 +50,8 @@ const monthNames = [
   'dec december dez dezember déc décembre decembre dic diciembre dicembre',
 ];
 const months = new Map(monthNames.flatMap((names, index) => names.split(' ').map((name) => [name, index + 1] as const)));
-const weekdays = new Set(
-  'mon monday tue tues tuesday wed wednesday thu thur thurs thursday fri friday sat saturday sun sunday mo di mi do fr sa so montag dienstag mittwoch donnerstag freitag samstag sonntag'.split(
-    ' ',
-  ),
-);
+const englishDays = 'mon monday tue tues tuesday wed wednesday thu thur thurs thursday fri friday sat saturday sun sunday';
+const weekdays = new Set(`${englishDays} mo di mi do fr sa so montag dienstag mittwoch donnerstag freitag samstag sonntag`.split(' '));
 
 /** Maps the Chinese, Japanese and Korean suffixes for year, month, day, hour, minute and second to the usual separators. */
 const eastern = new Map(
@@ -101,15 +98,13 @@ export class TimeScanner {
 
   #span(text: string, read: (start: string) => boolean): boolean {
     const span = spanStart(text);
-    const isRead =
-      span !== null && (read(span.end) || this.#time(span.end)) && read(span.start) && (this.hasClock || !span.end.includes(':'));
-    this.isSpan = isRead;
-    return isRead;
+    const hasEnd = span !== null && (read(span.end) || this.#time(span.end));
+    this.isSpan = hasEnd && read(span.start) && (this.hasClock || !span.end.includes(':'));
+    return this.isSpan;
   }
 
   #date(text: string, order: DateOrder): boolean {
-    if (!this.#tokens(text)) return false;
-    const next = this.#readDate(order);
+    const next = this.#tokens(text) ? this.#readDate(order) : 0;
     return next > 0 && this.#readClock(next);
   }
 
@@ -148,12 +143,10 @@ export class TimeScanner {
         this.#lengths[this.#count] = at - begin;
         this.#signs[this.#count++] = sign;
         sign = 0;
-      } else if ((code === PLUS || code === MINUS) && hasColon) {
-        const offset = readOffset(text.slice(at));
-        if (offset === null) return false;
-        this.offset = offset;
+      } else if (((code === PLUS || code === MINUS) && hasColon) || (code === Z && at === length - 1 && this.#count > 0)) {
+        this.offset = code === Z ? 0 : readOffset(text.slice(at));
         this.ambiguousZone = null;
-        return true;
+        return this.offset !== null;
       } else if (isSpace(code)) {
         if (sign === 0) sign = SPACE;
         at++;
@@ -162,10 +155,6 @@ export class TimeScanner {
         hasColon ||= code === COLON;
         sign = code;
         at++;
-      } else if (code === Z && at === length - 1 && this.#count > 0) {
-        this.offset = 0;
-        this.ambiguousZone = null;
-        return true;
       } else if (isLetter(code)) {
         const begin = at;
         while (at < length && isLetter(text.charCodeAt(at))) at++;
@@ -261,20 +250,12 @@ export class TimeScanner {
   /** Parses a date and time without separators, such as `20240131120000`. */
   #readPacked(packed: number): boolean {
     const date = Math.floor(packed / 1e6);
-    // Split the digits after the date into hour, minute and second, as if the text had colons.
     if (this.#count > 2 || !this.#setDate(Math.floor(date / 10_000), Math.floor(date / 100) % 100, date % 100)) return false;
-    const fraction = this.#count === 2 ? [this.#numbers[1] as number, this.#lengths[1] as number] : null;
-    for (const [index, divisor] of [1e4, 100, 1].entries()) {
-      this.#numbers[index + 1] = Math.floor(packed / divisor) % 100;
-      this.#lengths[index + 1] = 2;
-      this.#signs[index + 1] = COLON;
-    }
-    this.#count = 4;
-    if (fraction === null) return true;
-    this.#numbers[4] = fraction[0] as number;
-    this.#lengths[4] = fraction[1] as number;
-    this.#signs[4] = POINT;
-    this.#count = 5;
+    // Split the digits after the date into hour, minute and second, as if the text had colons. A fraction moves behind them.
+    this.#numbers.set([Math.floor(packed / 1e4) % 100, Math.floor(packed / 100) % 100, packed % 100, this.#numbers[1] as number], 1);
+    this.#lengths.set([2, 2, 2, this.#lengths[1] as number], 1);
+    this.#signs.set([COLON, COLON, COLON, POINT], 1);
+    this.#count += 3;
     return true;
   }
 
@@ -292,8 +273,8 @@ export class TimeScanner {
     this.hasClock = count > 0;
     if (count === 0) return this.#half < 0;
     let hour = numbers[first] as number;
-    let minute = 0;
-    let second = 0;
+    let minute = count > 1 ? (numbers[first + 1] as number) : 0;
+    let second = count > 2 ? (numbers[first + 2] as number) : 0;
     const length = this.#lengths[first] as number;
     if (count === 1 && length > 2) {
       // `T1230` or `T123000`
@@ -303,18 +284,12 @@ export class TimeScanner {
       hour = Math.floor(packed / 100);
       minute = packed % 100;
     } else if (length > 2) return false;
+    const separator = this.#signs[first + 1];
+    if (count > 1 && separator !== COLON && separator !== POINT) return false;
     // Allow one-digit minutes and seconds, because simple loggers write times such as `8:5:3`.
-    const shortest = this.#signs[first + 1] === COLON && (count > 2 || first > 0) ? 1 : 2;
-    if (count > 1) {
-      const sign = this.#signs[first + 1];
-      if ((sign !== COLON && sign !== POINT) || (this.#lengths[first + 1] !== 2 && this.#lengths[first + 1] !== shortest)) return false;
-      minute = numbers[first + 1] as number;
-    }
-    if (count > 2) {
-      const sign = this.#signs[first + 2];
-      if (sign !== this.#signs[first + 1] || (this.#lengths[first + 2] !== 2 && this.#lengths[first + 2] !== shortest)) return false;
-      second = numbers[first + 2] as number;
-    }
+    const shortest = separator === COLON && (count > 2 || first > 0) ? 1 : 2;
+    for (let at = first + 1; at < first + Math.min(count, 3); at++)
+      if (this.#signs[at] !== separator || (this.#lengths[at] !== 2 && this.#lengths[at] !== shortest)) return false;
     if (count > 3) {
       const sign = this.#signs[first + 3];
       const digits = this.#lengths[first + 3] as number;

@@ -2,9 +2,11 @@
  * Some files contain a small table for each day, with the date in the table's title and only the time of day in its rows.
  * During an import, this module adds the title's date to each row, so that later steps see complete timestamps.
  */
+
 import { classOf } from '../columns/cell-class.ts';
 import type { FoundTable } from '../layout/table-finder.ts';
 import type { RowSource } from '../plan.ts';
+import { rewritten } from '../rows/rewritten.ts';
 import { TimeScanner } from './times.ts';
 
 const scanner = new TimeScanner();
@@ -33,26 +35,16 @@ export function withTitleDates(source: RowSource, tables: readonly FoundTable[])
     return cells.with(0, `${dates[tableIndex]} ${clock === 0 && line === lastLine && line > dataLine ? '24:00' : cells[0]?.trim()}`);
   };
   const createDateAdder = () => {
-    let tableIndex = 0;
+    let index = 0;
     return (cells: readonly string[], line: number) => {
-      while (line >= (tables[tableIndex + 1]?.top ?? line + 1)) tableIndex++;
-      return dated(cells, line, tableIndex);
+      while (line >= (tables[index + 1]?.top ?? line + 1)) index++;
+      return dated(cells, line, index);
     };
   };
-  const sample = createDateAdder();
-  return {
-    source: {
-      ...source,
-      first: source.first.map(({ cells, line }) => ({ cells: sample(cells, line), line })),
-      rows: (sink) => {
-        const addDate = createDateAdder();
-        return source.rows((cells, line) => sink(addDate(cells, line), line));
-      },
-    },
-    tables: tables.map((table, tableIndex) => ({
-      ...table,
-      firstRow: dated(table.firstRow, table.dataLine, tableIndex),
-      lastRow: dated(table.lastRow, table.lastLine, tableIndex),
-    })),
-  };
+  const datedTable = (table: FoundTable, index: number) => ({
+    ...table,
+    firstRow: dated(table.firstRow, table.dataLine, index),
+    lastRow: dated(table.lastRow, table.lastLine, index),
+  });
+  return { source: rewritten({ ...source, last: [] }, 0, [], createDateAdder), tables: tables.map(datedTable) };
 }

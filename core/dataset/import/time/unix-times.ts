@@ -2,19 +2,14 @@
  * Finds Unix times in a column whose name does not suggest a time. A meter reading or a serial number can be just as large, so the owner is
  * always asked. The column must advance at a usual logging interval. missed-times.ts asks about the others.
  */
+
 import { say } from '../../../base/sentence.ts';
-import { classOf, isMissingMark } from '../columns/cell-class.ts';
+import { classOf } from '../columns/cell-class.ts';
 import { nameOf, optionName } from '../decisions.ts';
+import { filledIn } from '../layout/layout.ts';
 import type { ImportOptions } from '../options.ts';
 import { ask, type Layout, type Plan, type Question, type TimePlan } from '../plan.ts';
 import { isoTime } from './times.ts';
-
-interface UnixColumn {
-  readonly column: number;
-  /** 0 for seconds, 3 for milliseconds, and so on. */
-  readonly decimals: number;
-  readonly firstSeconds: number;
-}
 
 const EARLIEST = Date.UTC(2005, 0) / 1000;
 /** Times from here on count as the future. The import does not use the clock, so a file is read in the same way on every day. */
@@ -25,8 +20,8 @@ const timeUnit = /^(?:[mnuµ]?s(?:ec(?:ond)?s?)?|d|days?|utc|unix.*|posix)?$/i;
 /** Usual logging intervals, in seconds. */
 const intervals = [0.01, 0.02, 0.05, 0.1, 0.2, 0.25, 0.5, 1, 2, 5, 10, 15, 20, 30, 60, 120, 180, 300, 600, 900, 1200, 1800, 3600];
 
-/** Returns the column of Unix times, in a table that has neither dates nor times of day. */
-export function findUnixColumn(layout: Layout): UnixColumn | undefined {
+/** Returns the column of Unix times, in a table without dates or times of day. `decimals` is 0 for seconds, 3 for milliseconds, and so on. */
+export function findUnixColumn(layout: Layout) {
   const [found] = layout.names.flatMap((_, column) => examineColumn(layout, column) ?? []);
   return found === undefined || layout.sample[0]?.some((cell) => classOf(cell) === 'time') ? undefined : found;
 }
@@ -42,9 +37,8 @@ export function plainDays(cell: string): string {
 }
 
 /** Returns the different numbers of a column, or none unless they rise or fall as times do. */
-export function orderedNumbers({ sample }: Layout, column: number): number[] {
-  const cells = sample.map((row) => row[column] ?? '').filter((cell) => cell !== '' && !isMissingMark(cell));
-  const numbers = [...new Set(cells)].map((cell) => Number(plainDays(cell)));
+export function orderedNumbers(layout: Layout, column: number): number[] {
+  const numbers = [...new Set(filledIn(layout, column))].map((cell) => Number(plainDays(cell)));
   const steps = numbers.length - 1;
   const rising = numbers.filter((number, index) => number > (numbers[index - 1] ?? number)).length;
   return steps < 2 || numbers.some(Number.isNaN) || Math.max(rising, steps - rising) < 0.9 * steps ? [] : numbers;
@@ -54,7 +48,7 @@ export function isPlausibleTime(seconds: number): boolean {
   return seconds >= EARLIEST && seconds < FUTURE;
 }
 
-function examineColumn(layout: Layout, column: number): UnixColumn | null {
+function examineColumn(layout: Layout, column: number) {
   const numbers = isCounter(layout, column) ? [] : orderedNumbers(layout, column);
   const decimals = [0, 3, 6, 9].find((places) => numbers.every((number) => isPlausibleTime(number / 10 ** places)));
   if (numbers.length === 0 || decimals === undefined) return null;
@@ -68,7 +62,7 @@ function examineColumn(layout: Layout, column: number): UnixColumn | null {
 }
 
 /** Returns a column that is read as Excel dates, although it may count seconds, such as 28800 for 08:00 under the name `Time`. */
-function doubtfulDays(layout: Layout, { parts: [first, second] }: TimePlan): Omit<UnixColumn, 'decimals'> | undefined {
+function doubtfulDays(layout: Layout, { parts: [first, second] }: TimePlan) {
   if (first?.part !== 'days since 1900' || second !== undefined) return undefined;
   const { column } = first;
   const days = layout.sample.map((cells) => Number(plainDays(cells[column] ?? ''))).filter(Boolean);

@@ -24,19 +24,14 @@ const spelledOut = /(pacific|mountain|central|eastern|standard|european) time|(s
 export function zoneHintOf(layout: Layout, time: TimePlan | null): ZoneHint | null {
   if (time === null || time.offset !== null) return null;
   const headerTexts = time.parts.flatMap(({ column }) => [layout.names[column] ?? '', layout.units[column] ?? '']);
-  const header = headerTexts
-    .filter((word, index) => !headerTexts.slice(0, index).some((earlier) => earlier.includes(word)))
-    .join(' ')
-    .trim();
+  const distinct = headerTexts.filter((word, index) => !headerTexts.slice(0, index).some((earlier) => earlier.includes(word)));
+  const header = distinct.join(' ').trim();
   const column = layout.names.findIndex((name, index) => zoneName.test(name) && time.parts.every((part) => part.column !== index));
   const cells = [...new Set(layout.sample.map((row) => row[column] ?? ''))].filter((cell) => cell !== '').join(', ');
   const { labelled, others } = zoneTexts(layout);
   const hints = [header, cells, ...labelled, ...others].map((text) => hintIn(text.slice(0, 100), text === header));
-  return (
-    hints.find(({ zones }) => zones.length > 0) ??
-    hints.slice(spelledOut.test(header) ? 0 : 1, 2 + labelled.length).find(({ text }) => text !== '') ??
-    null
-  );
+  const explicit = hints.slice(spelledOut.test(header) ? 0 : 1, 2 + labelled.length);
+  return hints.find(({ zones }) => zones.length > 0) ?? explicit.find(({ text }) => text !== '') ?? null;
 }
 
 /** An offset that is understood only in part is suggested only if it stands in the header, where it surely describes the times. */
@@ -89,13 +84,7 @@ export function meaningsIn(zone: Zone | null): ReadonlyMap<string, number> {
 }
 
 /** Adds to `decisions` how the file's zone names were read, and to `questions` the names that the owner must clarify. */
-export function describeZones(
-  plan: Plan,
-  notes: RowNotes,
-  { zone }: ImportOptions,
-  decisions: LocalizedText[],
-  questions: Question[],
-): void {
+export function describeZones(plan: Plan, notes: RowNotes, { zone }: ImportOptions, decisions: LocalizedText[], questions: Question[]) {
   const askZone = (text: string, zones: readonly string[], choices: readonly LocalizedText[]) => {
     const about = say`The file gives its time zone as "${text}". Which zone is meant?`;
     const answers = zones.map((each) => ({ zone: each }));

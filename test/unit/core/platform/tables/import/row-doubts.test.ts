@@ -165,3 +165,14 @@ test('repeated times stop an import only if the column that tells the sensors ap
   expect((await read(['time,Adr,value', ...rows('')], { sensor: [] })).stops).toEqual([]);
   expect((await read(['time,tag,Adr,value', ...rows('flow,')], { sensor: ['tag'], value: 'value' })).stops).toEqual(['repeated-times']);
 });
+
+test.each([
+  ['is set back and stays there', (row: number) => at(row, row < 40 ? '2026-02-16T06:00' : '2006-07-03T06:00')],
+  ['begins with the first minute of an earlier year', (row: number) => at(row, row < 15 ? '2016-01-01T00:00' : '2026-02-16T06:00')],
+])('asks about a clock that %s', async (_, time) => {
+  expect((await read(['time,temp', ...range(100, (row) => `${time(row)},60`)])).stops).toEqual(['clock-reset']);
+});
+
+test('names a single column by its tag, and not by the kind of its values', async () => {
+  expect((await read(['tag,supply_temp', 'timestamp,avg', ...range(9, (row) => `${at(row)},60`)])).ranges).toBe('supply_temp 60..60');
+});
