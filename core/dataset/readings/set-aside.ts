@@ -4,8 +4,9 @@
  */
 
 import { type LocalizedText, listed, type Sentence, say } from '../../base/sentence.ts';
-import { NAME_LENGTH_MAX } from './messages/values.ts';
 
+/** The maximum length of a series name that can be stored. */
+export const NAME_LENGTH_MAX = 300;
 export const TEXT_LENGTH_MAX = 10_000;
 export const SERIES_MAX = 10_000;
 

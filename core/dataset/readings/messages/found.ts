@@ -6,12 +6,13 @@
 
 import type { Verdict } from '../../fields/quality.ts';
 import { type About, isSameValue, type ReadingSink, type ReadingValue, type SeriesName, type SetAside } from '../readings.ts';
+import { NAME_LENGTH_MAX } from '../set-aside.ts';
 import type { Interleaving } from './interleaving.ts';
 import type { Flag, Levels } from './levels.ts';
 import { type Identity, identityOf, moved, type Sensors, type Slot } from './sensors.ts';
 import type { TextKind, Texts } from './texts.ts';
 import type { Time, When } from './times.ts';
-import { EXAMPLE_LENGTH_MAX, exampleOf, type Json, NAME_LENGTH_MAX, Refusal, VALUES_MAX } from './values.ts';
+import { EXAMPLE_LENGTH_MAX, exampleOf, type Json, Refusal, VALUES_MAX } from './values.ts';
 
 const NO_SENSOR = identityOf([], false);
 const NO_DOUBTS: readonly Doubt[] = [];

@@ -6,6 +6,7 @@
 
 import type { Key } from '../../fields/keys.ts';
 import type { SeriesName } from '../readings.ts';
+import { NAME_LENGTH_MAX } from '../set-aside.ts';
 import type { Body } from './devices.ts';
 import { Fields } from './fields.ts';
 import { addDoubt, type Context, contextOf, type MessageReadings, setTime } from './found.ts';
@@ -18,18 +19,7 @@ import { valueAt } from './rules.ts';
 import { identityOf, type Sensors } from './sensors.ts';
 import { findConflictingTime, type MainTime, mainTimeIn, otherTimeIn } from './stated-time.ts';
 import { isTime, timeOf, type When } from './times.ts';
-import {
-  checksumOf,
-  DEPTH_MAX,
-  exactValue,
-  exampleOf,
-  isObject,
-  type Json,
-  type JsonObject,
-  NAME_LENGTH_MAX,
-  Refusal,
-  VALUES_MAX,
-} from './values.ts';
+import { checksumOf, DEPTH_MAX, exactValue, exampleOf, isObject, type Json, type JsonObject, Refusal, VALUES_MAX } from './values.ts';
 
 const LABELS_MAX = 64;
 const UNIT_KEYS = ['unit', 'units', 'uom'];

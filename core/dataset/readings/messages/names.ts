@@ -5,7 +5,8 @@
 
 import { BoundedMap } from '../../fields/bounded-map.ts';
 import type { SeriesName } from '../readings.ts';
-import { NAME_LENGTH_MAX, seriesBelow } from './values.ts';
+import { NAME_LENGTH_MAX } from '../set-aside.ts';
+import { seriesBelow } from './values.ts';
 
 export class Names {
   readonly #children = new BoundedMap<Map<string, SeriesName>>(8);

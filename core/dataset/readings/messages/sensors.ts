@@ -7,10 +7,11 @@
 
 import { BoundedMap } from '../../fields/bounded-map.ts';
 import type { ReadingSink, SeriesName } from '../readings.ts';
+import { NAME_LENGTH_MAX } from '../set-aside.ts';
 import type { Label } from './labels.ts';
 import { Succession } from './succession.ts';
 import type { When } from './times.ts';
-import { NAME_LENGTH_MAX, seriesBelow, shortened } from './values.ts';
+import { seriesBelow, shortened } from './values.ts';
 
 /**
  * Separates the parts of an origin: the path, the labels, and the marker for a series of codes.

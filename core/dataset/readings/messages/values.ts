@@ -8,8 +8,6 @@ import type { ReadingValue, SeriesName, SetAside } from '../readings.ts';
 export const MESSAGE_BYTES_MAX = 1 << 20;
 export const VALUES_MAX = 20_000;
 export const DEPTH_MAX = 16;
-/** The maximum length of a series name that can be stored. */
-export const NAME_LENGTH_MAX = 300;
 export const EXAMPLE_LENGTH_MAX = 200;
 
 /** A whole number beyond 2^53 is a bigint. */

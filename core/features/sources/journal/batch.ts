@@ -7,7 +7,7 @@
 
 import { assert } from '../../../base/assert.ts';
 import { PlausibilityCheck } from '../../../dataset/fields/plausibility.ts';
-import { EXAMPLE_LENGTH_MAX, NAME_LENGTH_MAX } from '../../../dataset/readings/messages/values.ts';
+import { EXAMPLE_LENGTH_MAX } from '../../../dataset/readings/messages/values.ts';
 import {
   type About,
   type Gap,
@@ -20,7 +20,7 @@ import {
   textOfReading,
 } from '../../../dataset/readings/readings.ts';
 import { digestOf } from '../../../dataset/readings/recent-times.ts';
-import { type SetAsideCounts, TEXT_LENGTH_MAX } from '../../../dataset/readings/set-aside.ts';
+import { NAME_LENGTH_MAX, type SetAsideCounts, TEXT_LENGTH_MAX } from '../../../dataset/readings/set-aside.ts';
 import { addGap, type CountedGap, excerpt, type Problem, Problems } from './problems.ts';
 import type { KnownSeries, SeriesRegister, StoredSeries } from './series-register.ts';
 
