@@ -87,7 +87,7 @@ function readAs(command: Command): Command {
     .option('--unit <column=unit...>', 'unit of a column or sensor; the numbers are not changed', [])
     .option(
       '--outliers <column=choice...>',
-      'how to treat values or times that lie far from all others: "missing" treats them as missing, and "reading" keeps them',
+      'how to treat doubtful values or times of a column: "missing" makes them gaps, and "reading" keeps them',
     )
     .option('--factors <how>', 'how a row of factors above the data applies to the numbers: divide, multiply or ignore')
     .option('--cell-values <which>', 'if a workbook shows numbers in thousands or millions, read them as shown or as stored')

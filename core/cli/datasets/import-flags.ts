@@ -130,7 +130,7 @@ export function readingLines({ decisions, questions, losses }: Report): readonly
   return [
     ...decisions.map((decision) => `- ${english(decision)}`),
     ...questions.flatMap((question) => [
-      `${question.needsAnswer ? '?' : '-'} ${english(question.about)} ${question.choices.map(english).join(' or ')}; assumed: ${english(question.suggested)}`,
+      `${question.needsAnswer ? '?' : '-'} ${english(question.about)} Assumed: ${english(question.suggested)}.`,
       ...optionLines(question),
     ]),
     ...losses.map((loss) => `! ${english(loss)}`),

@@ -133,7 +133,7 @@ describe('times', () => {
 
 test.each([
   ['with the month first or the day first?', table('Start: 03/04/2026 08:00:00\nTime (s),a', '§,1')],
-  ['Only some of the times include a time zone', table(`time,a\n${first}+02:00,1`, `${time},1`)],
+  ['Only some of the times have a time zone', table(`time,a\n${first}+02:00,1`, `${time},1`)],
   ['Number of rows with an empty time: 1', `${table('time,a', `${time},§`)},7\n`],
   ['tables stand side by side', table('A Time,A,B Time,B', `${time},1,2024-01-30 09:0§:00,2`)],
   ['Is "52.121" a number with three decimals', table('time;a;lat', `${time};1,§;52.12§`)],

@@ -68,7 +68,7 @@ describe('units', () => {
     const { units, reading } = await imported(fileOf('X (g),Y (g)', ['1,2', '3,4']));
     expect(units).toEqual(['{g}', '{g}']);
     expect(readingLines(reading).slice(-4)).toEqual([
-      '- The unit "g" of "X (g)", "Y (g)" has several meanings. Which one is right? gram or standard gravity or do not convert; assumed: do not convert',
+      '- The unit "g" of "X (g)", "Y (g)" has several meanings. Which one is right? Assumed: do not convert.',
       "    gram: --unit 'X (g)=gram' --unit 'Y (g)=gram'",
       "    standard gravity: --unit 'X (g)=g₀' --unit 'Y (g)=g₀'",
       "    do not convert: --unit 'X (g)={g}' --unit 'Y (g)={g}'",

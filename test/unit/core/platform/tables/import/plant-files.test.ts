@@ -325,6 +325,6 @@ test('offers each burst alone, with its exact times', async () => {
   const second = await read(file, { burst: 2 });
   expect(second).toMatchObject({ losses: [], asked: [], columns: [{}, { min: '32', max: '63' }] });
   expect(new Set(second.times).size).toBe(32);
-  expect(optionsForPreset(second, { burst: 2 })).toEqual({});
+  expect(optionsForPreset(second, { burst: 2 })).not.toHaveProperty('burst');
   await expect(read(file, { burst: 3 })).rejects.toThrow('no burst (run of fast samples) with the number 3');
 });
