@@ -1,11 +1,10 @@
 /**
  * Counts how a new version of a table differs from the version before. Rows are matched by their times, or by their numbers if a table has
  * no times. Columns are matched by their titles and kinds. A *reading* is a cell that is neither empty nor a time.
- * Both tables are read one column at a time, so the comparison needs only two bytes of memory for each row.
  */
 import { z } from 'zod';
-import { type BlockTable, planCut } from './cut-plan.ts';
-import { powerOfTen } from './integers.ts';
+import { type BlockTable, millisecondsOf, planCut } from './cut-plan.ts';
+import { type Cell, cellsAt, isTime, isValue, type MergedRows, mergeRows, NO_TIME, rescale } from './merged-rows.ts';
 import { type Column, EMPTY, type Table } from './table.ts';
 
 const sizeShape = z.strictObject({ rows: z.int(), period: z.strictObject({ firstMs: z.number(), lastMs: z.number() }).nullable() });
@@ -39,102 +38,105 @@ export interface ComparedVersions {
   readonly common: { readonly equal: number; readonly different: number };
 }
 
-/** What has happened to a row. A new row is `atEdge` if it repeats the first or last time, as the exports of adjacent periods often do. */
-const Row = { kept: 0, removed: 1, outside: 2, atEdge: 3, inside: 4 } as const;
-
 const Effect = { kept: 0, added: 1, changed: 2, removed: 3 } as const;
 
 /** Spans that are closer than this fraction of the whole period are joined, which limits their number. */
 const SPAN_GAP = 1 / 200;
-const TIME_DECIMALS = 9;
-/** These stand for a row without a time, and for the end of a table. Both are later than any time in nanoseconds. */
-const NO_TIME = 1n << 100n;
-const NO_ROW = NO_TIME + 1n;
 
-const isTime = ({ kind }: Column) => kind === 'time';
-const hasTimes = ({ columns }: Table) => columns.some(isTime);
-
-interface Counts {
-  added: number;
-  atEdge: number;
-  inside: number;
-  changed: number;
-  removed: number;
-  equal: number;
-  different: number;
-  /** A value of {@link Effect} for each row. */
-  readonly rowEffects: Uint8Array;
-}
-
-/** Reads a column cell by cell. It waits only between two blocks, because waiting for each cell would be many times slower. */
-class Cells {
-  readonly #blocks: AsyncIterator<ArrayLike<bigint | string>> | undefined;
-  readonly #factor: bigint;
-  #block: ArrayLike<bigint | string> = [];
-  #index = 0;
-
-  /** Numbers are scaled to `decimals`. A column that the table lacks has only empty cells. */
-  constructor(table: Table, position: number, decimals: number) {
-    const column = table.columns[position];
-    const blocks = column && (column.kind === 'text' ? table.texts(position) : table.integers(position));
-    this.#blocks = blocks?.[Symbol.asyncIterator]();
-    this.#factor = powerOfTen(decimals - (column?.decimals ?? decimals));
-  }
-
-  get exists(): boolean {
-    return this.#blocks !== undefined;
-  }
-
-  get needsBlock(): boolean {
-    return this.#blocks !== undefined && this.#index === this.#block.length;
-  }
-
-  async readBlock(): Promise<void> {
-    this.#block = (await this.#blocks?.next())?.value ?? [];
-    this.#index = 0;
-  }
-
-  /** Returns null for an empty cell. */
-  next(): bigint | string | null {
-    const cell = this.#block[this.#index++] ?? EMPTY;
-    if (cell === EMPTY || cell === '') return null;
-    return typeof cell === 'string' || this.#factor === 1n ? cell : cell * this.#factor;
-  }
-}
+/** The positions of a column in both tables. The position is -1 in a table that lacks the column. */
+type Pair = readonly [before: number, after: number];
 
 export async function compareVersions(before: Table & BlockTable, after: Table & BlockTable): Promise<ComparedVersions> {
-  const rows = await matchRows(before, after);
   const pairs = matchColumns(before.columns, after.columns);
-  const rowEffects = new Uint8Array(rows.length);
-  const counts: Counts = { added: 0, atEdge: 0, inside: 0, changed: 0, removed: 0, equal: 0, different: 0, rowEffects };
-  const addedColumns: string[] = [];
-  const removedColumns: string[] = [];
-  const units: Changes['units'] = [];
-  for (const [earlierPosition, position] of pairs) {
-    const earlier = before.columns[earlierPosition];
-    const later = after.columns[position];
-    const { title } = (earlier ?? later) as Column;
-    if (earlier === undefined) addedColumns.push(title);
-    else if (later === undefined) removedColumns.push(title);
-    else if (earlier.unit !== later.unit) units.push({ title, before: earlier.unit, after: later.unit });
-    const decimals = Math.max(earlier?.decimals ?? 0, later?.decimals ?? 0);
-    await countReadings(rows, new Cells(before, earlierPosition, decimals), new Cells(after, position, decimals), counts);
+  const sizes = { before: await sizeOf(before), after: await sizeOf(after) };
+  const whole = wholePeriodOf(sizes);
+  const gapMs = whole === null ? 0 : (whole.lastMs - whole.firstMs) * SPAN_GAP;
+  const decimals = Math.max(0, ...[...before.columns, ...after.columns].filter(isTime).map((column) => column.decimals));
+  const [firstTime = 0n, lastTime = 0n] = await endsOf(before, decimals);
+  const counts = { added: 0, atEdge: 0, inside: 0, changed: 0, removed: 0, equal: 0, different: 0 };
+
+  /** Counts the readings of one column in a block, and raises the {@link Effect} of each row. */
+  const countReadings = async ([earlierPosition, position]: Pair, block: MergedRows, rowEffects: Uint8Array): Promise<void> => {
+    const [earlier, later] = [before.columns[earlierPosition], after.columns[position]];
+    const places = earlier && later ? later.decimals - earlier.decimals : 0;
+    const earlierCells = await cellsAt(before, earlierPosition, block.stored);
+    const laterCells = await cellsAt(after, position, block.added);
+    for (let row = 0; row < rowEffects.length; row++) {
+      const old = readingOf(earlierCells[row], places);
+      const cell = readingOf(laterCells[row], -places);
+      if (old === cell) {
+        if (cell !== null) counts.equal++;
+        continue;
+      }
+      const isCommonRow = (block.stored[row] as number) >= 0 && (block.added[row] as number) >= 0;
+      if (earlier && later && isCommonRow) counts.different++;
+      const effect = cell === null ? 'removed' : old === null ? 'added' : 'changed';
+      rowEffects[row] = Math.max(rowEffects[row] as number, Effect[effect]);
+      counts[effect]++;
+      if (effect !== 'added') continue;
+      const time = block.times[row] as bigint;
+      if (isCommonRow || (time > firstTime && time < lastTime)) counts.inside++;
+      // The exports of adjacent periods often repeat the first or last time.
+      else if (time === firstTime || time === lastTime) counts.atEdge++;
+    }
+  };
+
+  const spans: Changes['spans'] = [];
+  const lastByEffect: Changes['spans'] = [];
+  let previous: number | undefined;
+  for await (const block of mergeRows(before, after, { decimals, pairs: 'all' })) {
+    const rowEffects = new Uint8Array(block.times.length);
+    for (const pair of pairs) await countReadings(pair, block, rowEffects);
+    // Rows with one effect form a span if they follow each other, or are at most `gapMs` apart.
+    for (const [row, time] of block.times.entries()) {
+      if (whole === null || time === NO_TIME) break;
+      const atMs = millisecondsOf(time, decimals);
+      const effect = rowEffects[row] as 0 | 1 | 2 | 3;
+      const last = lastByEffect[effect];
+      if (last !== undefined && (previous === effect || atMs - last.lastMs <= gapMs)) last.lastMs = atMs;
+      else {
+        lastByEffect[effect] = { effect: effects[effect], firstMs: atMs, lastMs: atMs };
+        spans.push(lastByEffect[effect]);
+      }
+      previous = effect;
+    }
   }
 
   const { added, atEdge, inside, changed, removed, equal, different } = counts;
-  const isContinuation = inside + changed + removed === 0 && hasTimes(before) === hasTimes(after);
-  const sizes = { before: await sizeOf(before), after: await sizeOf(after) };
-  const whole = wholePeriodOf(sizes);
+  const columns = pairs.map(([earlier, later]) => [before.columns[earlier], after.columns[later]]);
+  const units = columns.flatMap(([old, now]) =>
+    old && now && old.unit !== now.unit ? { title: old.title, before: old.unit, after: now.unit } : [],
+  );
+  const isContinuation = inside + changed + removed === 0 && before.columns.some(isTime) === after.columns.some(isTime);
   const changes = {
     ...sizes,
-    addedColumns,
-    removedColumns,
+    addedColumns: columns.flatMap(([old, now]) => (now && !old ? now.title : [])),
+    removedColumns: columns.flatMap(([old, now]) => (old && !now ? old.title : [])),
     units,
     readings: { added, overlapping: atEdge + inside, changed, removed },
     altersEarlier: !isContinuation || atEdge + units.length > 0,
-    spans: whole === null ? [] : await spansOf(before, after, rows, rowEffects, (whole.lastMs - whole.firstMs) * SPAN_GAP),
+    spans,
   };
   return { changes, isContinuation, common: { equal, different } };
+}
+
+/** Returns null for an empty cell. A number gains `places` decimal places, but never loses any. */
+function readingOf(cell: Cell | undefined, places: number): Cell | null {
+  if (!isValue(cell)) return null;
+  return typeof cell === 'string' || places < 0 ? cell : rescale(cell, places);
+}
+
+/** Returns the first and the last time of a table exactly, with `decimals` decimal places. */
+async function endsOf(table: Table, decimals: number): Promise<bigint[]> {
+  const position = table.columns.findIndex(isTime);
+  const column = table.columns[position];
+  if (column === undefined) return [];
+  let ends: bigint[] = [];
+  for await (const block of table.integers(position)) {
+    const last = block.findLast((time) => time !== EMPTY);
+    if (last !== undefined) ends = [ends[0] ?? (block[0] as bigint), last];
+  }
+  return ends.map((time) => rescale(time, decimals - column.decimals));
 }
 
 /** Returns the period that both versions cover together, or null if one of them has no times. */
@@ -143,42 +145,14 @@ export function wholePeriodOf({ before, after }: Pick<Changes, 'before' | 'after
   return { firstMs: Math.min(before.period.firstMs, after.period.firstMs), lastMs: Math.max(before.period.lastMs, after.period.lastMs) };
 }
 
-/** Joins the rows with one effect into a span if they follow each other, or are at most `gapMs` apart. */
-async function spansOf(before: Table, after: Table, rows: Uint8Array, rowEffects: Uint8Array, gapMs: number): Promise<Changes['spans']> {
-  const earlier = new Cells(before, before.columns.findIndex(isTime), TIME_DECIMALS);
-  const later = new Cells(after, after.columns.findIndex(isTime), TIME_DECIMALS);
-  const spans: Changes['spans'] = [];
-  const lastByEffect: Changes['spans'] = [];
-  for (let index = 0; index < rows.length; index++) {
-    const isEarlier = rows[index] === Row.kept || rows[index] === Row.removed;
-    const isLater = rows[index] !== Row.removed;
-    if (isEarlier && earlier.needsBlock) await earlier.readBlock();
-    if (isLater && later.needsBlock) await later.readBlock();
-    const earlierTime = isEarlier ? earlier.next() : null;
-    const time = isLater ? later.next() : earlierTime;
-    if (time === null) break;
-
-    const atMs = Number((time as bigint) / 1_000_000n);
-    const effect = rowEffects[index] as 0 | 1 | 2 | 3;
-    const last = lastByEffect[effect];
-    if (last !== undefined && (rowEffects[index - 1] === effect || atMs - last.lastMs <= gapMs)) last.lastMs = atMs;
-    else {
-      const span = { effect: effects[effect], firstMs: atMs, lastMs: atMs };
-      lastByEffect[effect] = span;
-      spans.push(span);
-    }
-  }
-  return spans;
-}
-
 async function sizeOf(table: BlockTable): Promise<Changes['before']> {
   return { rows: table.rows, period: (await planCut(table, {})).period };
 }
 
-/** Pairs the positions of the columns other than the time. A column that only one table has is paired with -1. */
-function matchColumns(before: readonly Column[], after: readonly Column[]): (readonly [number, number])[] {
+/** Pairs the positions of the columns other than the time. */
+function matchColumns(before: readonly Column[], after: readonly Column[]): Pair[] {
   const unmatched = new Map([...after.entries()].filter(([, { kind }]) => kind !== 'time'));
-  const pairs: (readonly [number, number])[] = [];
+  const pairs: Pair[] = [];
   for (const [earlierPosition, { title, kind }] of before.entries()) {
     if (kind === 'time') continue;
     const [position = -1] = [...unmatched].find(([, column]) => column.title === title && column.kind === kind) ?? [];
@@ -186,75 +160,6 @@ function matchColumns(before: readonly Column[], after: readonly Column[]): (rea
     pairs.push([earlierPosition, position]);
   }
   return [...pairs, ...[...unmatched.keys()].map((position) => [-1, position] as const)];
-}
-
-/** Merges the rows of both tables by time, and returns a value of {@link Row} for each. A table has its rows without a time at its end. */
-async function matchRows(before: Table, after: Table): Promise<Uint8Array> {
-  const byTime = hasTimes(before) && hasTimes(after);
-  const earlier = new Cells(before, byTime ? before.columns.findIndex(isTime) : -1, TIME_DECIMALS);
-  const later = new Cells(after, byTime ? after.columns.findIndex(isTime) : -1, TIME_DECIMALS);
-  const rows = new Uint8Array(before.rows + after.rows);
-  let length = 0;
-  let earlierRow = 0;
-  let laterRow = 0;
-  let earlierTime: bigint | undefined;
-  let laterTime: bigint | undefined;
-  let firstTime: bigint | undefined;
-  let passedTime: bigint | undefined;
-
-  while (earlierRow < before.rows || laterRow < after.rows) {
-    if (earlierTime === undefined && earlier.needsBlock) await earlier.readBlock();
-    if (laterTime === undefined && later.needsBlock) await later.readBlock();
-    earlierTime ??= earlierRow < before.rows ? ((earlier.next() as bigint | null) ?? NO_TIME) : NO_ROW;
-    laterTime ??= laterRow < after.rows ? ((later.next() as bigint | null) ?? NO_TIME) : NO_ROW;
-    firstTime ??= earlierTime;
-
-    let row: number;
-    if (earlierTime <= laterTime) row = earlierTime === laterTime ? Row.kept : Row.removed;
-    else if (passedTime === undefined || laterTime === NO_TIME) row = Row.outside;
-    else if (earlierTime >= NO_TIME) row = laterTime === passedTime ? Row.atEdge : Row.outside;
-    else row = laterTime === firstTime ? Row.atEdge : Row.inside;
-    rows[length++] = row;
-
-    if (row === Row.kept || row === Row.removed) {
-      passedTime = earlierTime;
-      earlierTime = undefined;
-      earlierRow++;
-    }
-    if (row !== Row.removed) {
-      laterTime = undefined;
-      laterRow++;
-    }
-  }
-  return rows.subarray(0, length);
-}
-
-async function countReadings(rows: Uint8Array, earlier: Cells, later: Cells, counts: Counts): Promise<void> {
-  const { rowEffects } = counts;
-  const isCommonColumn = earlier.exists && later.exists;
-  for (let index = 0; index < rows.length; index++) {
-    const row = rows[index];
-    const isEarlier = row === Row.kept || row === Row.removed;
-    const isLater = row !== Row.removed;
-    if (isEarlier && earlier.needsBlock) await earlier.readBlock();
-    if (isLater && later.needsBlock) await later.readBlock();
-    const old = isEarlier ? earlier.next() : null;
-    const cell = isLater ? later.next() : null;
-    if (old === cell) {
-      if (cell !== null) counts.equal++;
-      continue;
-    }
-    if (isCommonColumn && row === Row.kept) counts.different++;
-    const effect = cell === null ? Effect.removed : old === null ? Effect.added : Effect.changed;
-    if (effect > (rowEffects[index] as number)) rowEffects[index] = effect;
-    if (effect === Effect.removed) counts.removed++;
-    else if (effect === Effect.changed) counts.changed++;
-    else {
-      counts.added++;
-      if (row === Row.atEdge) counts.atEdge++;
-      else if (row !== Row.outside) counts.inside++;
-    }
-  }
 }
 
 /** Whether earlier readings or their units are changed or removed. */

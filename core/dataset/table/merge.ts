@@ -7,20 +7,21 @@ import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { fittingDecimals } from '../import/columns/precision.ts';
 import type { Loss } from '../import/plan.ts';
+import type { TableDestination } from '../import/rows/filled-table.ts';
 import { unitForPeople } from '../units/for-people.ts';
 import { isSameUnit } from '../units/spelling.ts';
-import { BLOCK_ROWS, COLUMNS_MAX, ROWS_MAX, SPREAD_MAX } from './constants.ts';
+import { COLUMNS_MAX, ROWS_MAX, SPREAD_MAX } from './constants.ts';
 import { recordedUnit } from './conversion.ts';
 import type { BlockTable } from './cut-plan.ts';
 import { type Cells, UNKNOWN_ZONE } from './exported.ts';
 import { decimalText } from './facts.ts';
 import { greater, lesser, powerOfTen } from './integers.ts';
-import { type MergedRows, mergeRows, NO_ROW, rescale } from './merged-rows.ts';
+import { type Cell, cellsAt, emptyCells, isTime, isValue, type MergedRows, mergeRows, NO_ROW, NO_TIME, rescale } from './merged-rows.ts';
 import type { ColumnOutliers } from './outliers.ts';
 import { FRAMES_BYTES_MAX } from './payload.ts';
 import { isFineRounding, precisionOf, timeStepOf } from './rounding.ts';
 import { CELL_BYTES } from './size-limit.ts';
-import { type Column, EMPTY, INTEGER_END } from './table.ts';
+import { type Column, INTEGER_END } from './table.ts';
 
 export interface InputTable extends BlockTable {
   readonly outliers: readonly ColumnOutliers[];
@@ -43,8 +44,6 @@ export interface Merged {
   /** The greatest number of times at which both tables have a reading in one column. */
   readonly collisions: number;
 }
-
-type Cell = bigint | string;
 
 /** A column of one table, and what the passes find in those of its cells that the merged table keeps. */
 interface Side {
@@ -70,24 +69,23 @@ interface Pair {
  * Passes the merged blocks to `put`. The stored columns keep their positions. A stored block that gains no row is passed on as it is.
  * @throws AppError `DATASET_COLUMNS_DIFFER`, `DATASET_ZONE_UNKNOWN`, `DATASET_TOO_LARGE`
  */
-export async function mergeTables(
-  stored: InputTable,
-  added: InputTable,
-  rules: MergeRules,
-  put: (block: readonly Cells[]) => void,
-): Promise<Merged> {
+export async function mergeTables(stored: InputTable, added: InputTable, rules: MergeRules, put: TableDestination['put']): Promise<Merged> {
   const pairs = pairColumns(stored, added);
-  const [storedTime, addedTime] = [stored, added].map(({ columns }) => columns.find(({ kind }) => kind === 'time'));
+  const [storedTime, addedTime] = [stored, added].map(({ columns }) => columns.find(isTime));
   // Rounded times can only be recognised after the same rounding.
   const decimals = Math.max(storedTime?.decimals ?? 0, storedTime?.rounded ? 0 : (addedTime?.decimals ?? 0));
   const dropsSurplus = rules.replaces && !rules.isSparse && pairs.every((pair) => pair.added !== undefined);
   let gap = 0n;
-  for await (const block of mergeRows(stored, added, { decimals, pairsRows: true, dropsSurplus })) {
+  let lastTime: bigint | undefined;
+  for await (const block of mergeRows(stored, added, { decimals, pairs: 'timed', dropsSurplus })) {
     for (const pair of pairs) pair.collisions += await visitCells(pair, block, rules, addToRange);
-    gap = block.gap;
+    for (const time of block.times) {
+      if (time < NO_TIME) gap = greater(gap, time - (lastTime ?? time));
+      lastTime = time;
+    }
   }
   const collisions = Math.max(...pairs.map((pair) => pair.collisions));
-  const columns = pairs.map((pair) => (isTime(pair) ? timeColumn(pair, decimals, gap) : valueColumn(pair, rules)));
+  const columns = pairs.map((pair) => (isTimePair(pair) ? timeColumn(pair, decimals, gap) : valueColumn(pair, rules)));
 
   const outliers = pairs.map((pair, position): ColumnOutliers => {
     const found = [pair.stored?.outliers, pair.added?.outliers].filter((each) => each !== undefined);
@@ -96,7 +94,11 @@ export async function mergeTables(
     return { position, cells: found.reduce((sum, { cells }) => sum + cells, 0), isExact, firstRow: ROWS_MAX, lastRow: 0 };
   });
   let rows = 0;
-  for await (const block of mergeRows(stored, added, { decimals, pairsRows: rules.replaces || collisions === 0, dropsSurplus })) {
+  for await (const block of mergeRows(stored, added, {
+    decimals,
+    pairs: rules.replaces || collisions === 0 ? 'timed' : 'none',
+    dropsSurplus,
+  })) {
     const cells: Cells[] = [];
     for (const [position, pair] of pairs.entries()) {
       cells.push(await mergeCells(pair, columns[position] as Column, block, rules));
@@ -112,8 +114,7 @@ export async function mergeTables(
   return { columns: marked, rows, outliers: found, losses: losses.filter((loss) => loss !== null), collisions };
 }
 
-const isTime = ({ stored }: Pair) => stored?.column.kind === 'time';
-const isValue = (cell: Cell | undefined): cell is Cell => cell !== undefined && cell !== EMPTY && cell !== '';
+const isTimePair = ({ stored }: Pair) => stored?.column.kind === 'time';
 
 function sidesOf(table: InputTable): Side[] {
   return table.columns.map((column, position) => {
@@ -141,32 +142,11 @@ function pairColumns(stored: InputTable, added: InputTable): Pair[] {
   ];
 }
 
-/** Returns the cells of some rows, which must be in ascending order. A negative row has no cell. */
-async function cellsAt(side: Side | undefined, rows: readonly number[]): Promise<ArrayLike<Cell | undefined>> {
-  if (side === undefined) return [];
-  const cells: Cell[] = [];
-  let block: Cells = [];
-  let end = 0;
-  for (let index = 0; index < rows.length; index++) {
-    const row = rows[index] as number;
-    if (row >= end) {
-      block = await readBlock(side, row);
-      end = row - (row % BLOCK_ROWS) + BLOCK_ROWS;
-    }
-    cells.push(row < 0 ? EMPTY : (block[row % BLOCK_ROWS] as Cell));
-  }
-  return cells;
-}
-
-function readBlock({ table, position, column }: Side, row: number): Promise<Cells> {
-  const block = Math.floor(row / BLOCK_ROWS);
-  return column.kind === 'text' ? table.textBlock(position, block) : table.integerBlock(position, block);
-}
-
 /** Visits the values that one column keeps in a block, in each row the stored one last. Returns in how many rows both tables have one. */
 async function visitCells(pair: Pair, block: MergedRows, rules: MergeRules, visit: (side: Side, cell: Cell, row: number) => void) {
-  const [storedCells, addedCells] = [await cellsAt(pair.stored, block.stored), await cellsAt(pair.added, block.added)];
-  const replaces = rules.replaces && pair.added !== undefined && !isTime(pair);
+  const storedCells = pair.stored ? await cellsAt(pair.stored.table, pair.stored.position, block.stored) : [];
+  const addedCells = pair.added ? await cellsAt(pair.added.table, pair.added.position, block.added) : [];
+  const replaces = rules.replaces && pair.added !== undefined && !isTimePair(pair);
   let collisions = 0;
   for (let row = 0; row < block.stored.length; row++) {
     const storedCell = storedCells[row];
@@ -178,7 +158,7 @@ async function visitCells(pair: Pair, block: MergedRows, rules: MergeRules, visi
     const isReplaced = replaces && (rules.isSparse ? isAdded : block.added[row] !== NO_ROW);
     if (!isReplaced) visit(pair.stored as Side, storedCell, row);
   }
-  return isTime(pair) ? 0 : collisions;
+  return isTimePair(pair) ? 0 : collisions;
 }
 
 function addToRange(side: Side, cell: Cell): void {
@@ -231,35 +211,23 @@ function valueColumn(pair: Pair, { matched }: MergeRules): Column {
   const [least, greatest] = [ends.reduce(lesser), ends.reduce(greater)];
   const decimals = fittingDecimals({ digits: least, exponent: -needed }, { digits: greatest, exponent: -needed }, needed);
   if (decimals === null) throw tooLarge();
-  const unit = recordedUnit(
-    { unit: first.unit || last.unit, decimals },
-    rescale(least, decimals - needed),
-    rescale(greatest, decimals - needed),
-  );
+  const [low, high] = [rescale(least, decimals - needed), rescale(greatest, decimals - needed)];
+  const unit = recordedUnit({ unit: first.unit || last.unit, decimals }, low, high);
   return { ...first, unit, decimals, rounded: first.rounded || last.rounded };
 }
 
 async function mergeCells(pair: Pair, column: Column, block: MergedRows, rules: MergeRules): Promise<Cells> {
   const { stored } = pair;
-  const [firstRow = NO_ROW] = block.stored;
-  const isStoredBlock = firstRow % BLOCK_ROWS === 0 && block.added.every((row, at) => row === NO_ROW && block.stored[at] === firstRow + at);
-  if (isStoredBlock && stored?.column.kind === column.kind && stored.column.decimals === column.decimals)
-    return (await readBlock(stored, firstRow)).slice(0, block.stored.length);
-
-  const { length } = block.stored;
-  const cells = column.kind === 'text' ? new Array<string>(length).fill('') : new BigInt64Array(length).fill(EMPTY);
+  const isUnchanged = stored?.column.kind === column.kind && stored.column.decimals === column.decimals;
+  if (isUnchanged && block.added.every((row) => row === NO_ROW)) return cellsAt(stored.table, stored.position, block.stored);
+  const cells = emptyCells(column, block.stored.length);
   await visitCells(pair, block, rules, (side, cell, row) => {
-    if (typeof cell === 'string') cells[row] = cell;
-    else cells[row] = storeInteger(side, cell, column.decimals - side.column.decimals);
+    const places = column.decimals - side.column.decimals;
+    cells[row] = typeof cell === 'string' ? cell : rescale(cell, places);
+    if (typeof cell === 'string' || places >= 0 || cell % powerOfTen(-places) === 0n) return;
+    if (side.roundedCell === undefined || cell ** 2n < side.roundedCell ** 2n) side.roundedCell = cell;
   });
   return cells;
-}
-
-function storeInteger(side: Side, cell: bigint, places: number): bigint {
-  const integer = rescale(cell, places);
-  const isRounded = places < 0 && rescale(integer, -places) !== cell;
-  if (isRounded && (side.roundedCell === undefined || cell ** 2n < side.roundedCell ** 2n)) side.roundedCell = cell;
-  return integer;
 }
 
 /** Extends `known`, the outliers of a merged column, to those of a block that begins at the row `offset`. */
@@ -290,27 +258,23 @@ function lossOf({ title, stored, added }: Pair, { kind, decimals }: Column): Los
   return { topic: [side === stored ? 'rounded-stored' : 'rounded-added', title, String(decimals)], needsAnswer, ...about };
 }
 
-export function columnsDiffer(what: Sentence): AppError {
-  const remedy = "If a column was only renamed, match it with the dataset's column. On the command line, add --match NEW=OLD.";
-  return new AppError('DATASET_COLUMNS_DIFFER', { what, consequence: 'Nothing was imported.', remedy });
+const matchColumn = say`If a column was only renamed, match it with the dataset's column. On the command line, add --match NEW=OLD.`;
+
+export function columnsDiffer(what: Sentence, remedy = matchColumn, data = {}): AppError {
+  return new AppError('DATASET_COLUMNS_DIFFER', { what, consequence: 'Nothing was imported.', remedy }, { data });
 }
 
 function otherKind(title: string, kind: Column['kind']): AppError {
-  const sentences = {
-    what: say`The column "${title}" holds numbers in either the dataset or the new file, and text in the other.`,
-    consequence: 'Nothing was imported.',
-    remedy: 'Read the column as the dataset does. On the command line, add --kind. To change its kind, replace the readings.',
-  };
-  return new AppError('DATASET_COLUMNS_DIFFER', sentences, { data: { title, kind } });
+  const what = say`The column "${title}" holds numbers in either the dataset or the new file, and text in the other.`;
+  const remedy = say`Read the column as the dataset does. On the command line, add --kind. To change its kind, replace the readings.`;
+  return columnsDiffer(what, remedy, { title, kind });
 }
 
 export function otherUnit(title: string, stored: string, added: string): AppError {
   const inFile = added === '' ? say`no unit` : unitForPeople(added);
-  return new AppError('DATASET_COLUMNS_DIFFER', {
-    what: say`The column "${title}" has the unit ${unitForPeople(stored)} in the dataset, but the new file gives ${inFile}.`,
-    consequence: 'Nothing was imported.',
-    remedy: "If the numbers are in the dataset's unit, choose it. On the command line, add --unit. Otherwise import a new dataset.",
-  });
+  const what = say`The column "${title}" has the unit ${unitForPeople(stored)} in the dataset, but the new file gives ${inFile}.`;
+  const remedy = say`If the numbers are in the dataset's unit, choose it. On the command line, add --unit. Otherwise import a new dataset.`;
+  return columnsDiffer(what, remedy);
 }
 
 function tooLarge(): AppError {

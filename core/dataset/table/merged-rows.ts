@@ -1,94 +1,96 @@
-/** Merges the rows of a stored table and an added one by time, block by block. It reads only the times. merge.ts fills in the cells. */
+/** Walks through two tables in the order of their times, block by block. Joining them (merge.ts) and comparing them (changes.ts) build on it. */
 import { BLOCK_ROWS } from './constants.ts';
 import type { BlockTable } from './cut-plan.ts';
-import { greater, powerOfTen, roundDivide } from './integers.ts';
-import { EMPTY } from './table.ts';
+import { powerOfTen, roundDivide } from './integers.ts';
+import { type Column, EMPTY } from './table.ts';
 
 /** Stands for a row that has no source in one of the tables. */
 export const NO_ROW = -1;
 /** Like {@link NO_ROW}, for a stored row whose time the added table has too, but in fewer rows. */
 const SURPLUS = -2;
-/** This is later than any time in nanoseconds. */
-const NO_TIME = 1n << 100n;
+/** These stand for a row without a time, and for the end of a table. Both are later than any time in nanoseconds. */
+export const NO_TIME = 1n << 100n;
+const END = NO_TIME + 1n;
 
-/** For each row of one merged block, its row in the stored table and in the added one. */
+export type Cell = bigint | string;
+
+/** For each row of one merged block, its row in the stored table and in the added one, and its time. */
 export interface MergedRows {
-  readonly stored: readonly number[];
-  readonly added: readonly number[];
-  /** The longest step between two times so far. */
-  readonly gap: bigint;
+  readonly stored: number[];
+  readonly added: number[];
+  readonly times: bigint[];
 }
 
-export interface RowRules {
+interface RowRules {
   /** Times are compared with this many decimal places. */
   readonly decimals: number;
-  /** Whether rows with equal times become one row, in their order. Otherwise the stored rows come first. */
-  readonly pairsRows: boolean;
+  /** Which rows with equal times become one row, in their order. `all` includes rows without a time. Otherwise stored rows come first. */
+  readonly pairs: 'none' | 'timed' | 'all';
   /** Whether a stored row is left out if the added table has its time, but no row to pair with it. */
-  readonly dropsSurplus: boolean;
+  readonly dropsSurplus?: boolean;
 }
 
-/** Rows without a time come last, and are never paired. So a table without times is appended. */
-export async function* mergeRows(storedTable: BlockTable, addedTable: BlockTable, rules: RowRules): AsyncGenerator<MergedRows> {
-  const stored = new Times(storedTable, rules.decimals);
-  const added = new Times(addedTable, rules.decimals);
-  let block = { stored: [] as number[], added: [] as number[] };
-  let gap = 0n;
-  let lastTime: bigint | undefined;
+export const isTime = ({ kind }: Column) => kind === 'time';
+export const isValue = (cell: Cell | undefined): cell is Cell => cell !== undefined && cell !== EMPTY && cell !== '';
+
+/** Rows without a time come last. If one of the tables has no times, no row counts as having one. */
+export async function* mergeRows(stored: BlockTable, added: BlockTable, rules: RowRules): AsyncGenerator<MergedRows> {
+  const byTime = stored.columns.some(isTime) && added.columns.some(isTime);
+  const readTimes = async (table: BlockTable, row: number): Promise<bigint[]> => {
+    if (row === table.rows || !byTime) return new Array(Math.min(BLOCK_ROWS, table.rows - row)).fill(NO_TIME);
+    const position = table.columns.findIndex(isTime);
+    const places = rules.decimals - (table.columns[position] as Column).decimals;
+    return Array.from(await table.integerBlock(position, row / BLOCK_ROWS), (cell) => (cell === EMPTY ? NO_TIME : rescale(cell, places)));
+  };
+  let [storedRow, addedRow] = [0, 0];
+  let [storedTimes, addedTimes] = [await readTimes(stored, 0), await readTimes(added, 0)];
+  let block: MergedRows = { stored: [], added: [], times: [] };
   let pairedTime: bigint | undefined;
-  while (stored.row < storedTable.rows || added.row < addedTable.rows) {
-    if (stored.needsBlock) await stored.readBlock();
-    if (added.needsBlock) await added.readBlock();
-    const [storedTime, addedTime] = [stored.current(), added.current()];
+  while (storedRow < stored.rows || addedRow < added.rows) {
+    const storedTime = storedTimes[storedRow % BLOCK_ROWS] ?? END;
+    const addedTime = addedTimes[addedRow % BLOCK_ROWS] ?? END;
     const isStored = storedTime <= addedTime;
     const time = isStored ? storedTime : addedTime;
-    const isPaired = rules.pairsRows && storedTime === addedTime && time < NO_TIME;
+    const isPaired = storedTime === addedTime && (rules.pairs === 'all' || (rules.pairs === 'timed' && time < NO_TIME));
+    const isAdded = isPaired || !isStored;
     if (isPaired) pairedTime = time;
-    if (time < NO_TIME) gap = greater(gap, time - (lastTime ?? time));
-    lastTime = time;
-
-    const storedRow = isStored ? stored.row++ : NO_ROW;
-    const addedRow = isPaired || !isStored ? added.row++ : time === pairedTime ? SURPLUS : NO_ROW;
-    if (addedRow === SURPLUS && rules.dropsSurplus) continue;
-    block.stored.push(storedRow);
-    block.added.push(addedRow);
-    if (block.stored.length < BLOCK_ROWS) continue;
-    yield { ...block, gap };
-    block = { stored: [], added: [] };
+    if (isAdded || time !== pairedTime || !rules.dropsSurplus) {
+      block.stored.push(isStored ? storedRow : NO_ROW);
+      block.added.push(isAdded ? addedRow : time === pairedTime ? SURPLUS : NO_ROW);
+      block.times.push(time);
+    }
+    // The loop waits only between two blocks, because waiting for each row would be many times slower.
+    if (isStored && ++storedRow % BLOCK_ROWS === 0) storedTimes = await readTimes(stored, storedRow);
+    if (isAdded && ++addedRow % BLOCK_ROWS === 0) addedTimes = await readTimes(added, addedRow);
+    if (block.times.length < BLOCK_ROWS) continue;
+    yield block;
+    block = { stored: [], added: [], times: [] };
   }
-  if (block.stored.length > 0) yield { ...block, gap };
+  if (block.times.length > 0) yield block;
 }
 
-/** Reads a table's times row by row. It waits only between two blocks, because waiting for each row would be many times slower. */
-class Times {
-  row = 0;
-  readonly #table: BlockTable;
-  readonly #position: number;
-  readonly #decimals: number;
-  #cells: BigInt64Array = new BigInt64Array();
-  #rowsRead = 0;
+export function emptyCells({ kind }: Column, length: number): BigInt64Array | string[] {
+  return kind === 'text' ? new Array<string>(length).fill('') : new BigInt64Array(length).fill(EMPTY);
+}
 
-  constructor(table: BlockTable, decimals: number) {
-    this.#table = table;
-    this.#position = table.columns.findIndex(({ kind }) => kind === 'time');
-    this.#decimals = decimals;
+/** Returns a copy of the cells in at most a block's number of rows. A negative row has an empty cell, and an unknown column has no cells. */
+export async function cellsAt(table: BlockTable, position: number, rows: readonly number[]): Promise<BigInt64Array | string[]> {
+  const column = table.columns[position];
+  if (column === undefined) return [];
+  const read = (block: number) => (column.kind === 'text' ? table.textBlock(position, block) : table.integerBlock(position, block));
+  const [first = NO_ROW] = rows;
+  if (first % BLOCK_ROWS === 0 && rows.every((row, at) => row === first + at))
+    return (await read(first / BLOCK_ROWS)).slice(0, rows.length);
+  const cells = emptyCells(column, rows.length);
+  const blocks: ArrayLike<Cell>[] = [];
+  for (let at = 0; at < rows.length; at++) {
+    const row = rows[at] as number;
+    if (row < 0) continue;
+    const block = Math.floor(row / BLOCK_ROWS);
+    blocks[block] ??= await read(block);
+    cells[at] = blocks[block][row % BLOCK_ROWS] as Cell;
   }
-
-  get needsBlock(): boolean {
-    return this.#position >= 0 && this.row === this.#rowsRead && this.row < this.#table.rows;
-  }
-
-  async readBlock(): Promise<void> {
-    this.#cells = await this.#table.integerBlock(this.#position, this.row / BLOCK_ROWS);
-    this.#rowsRead += BLOCK_ROWS;
-  }
-
-  /** The end of the table is later than a row without a time. */
-  current(): bigint {
-    if (this.row === this.#table.rows) return NO_TIME + 1n;
-    const cell = this.#cells[this.row % BLOCK_ROWS] ?? EMPTY;
-    return cell === EMPTY ? NO_TIME : rescale(cell, this.#decimals - (this.#table.columns[this.#position]?.decimals ?? 0));
-  }
+  return cells;
 }
 
 /** Gives a fixed-point integer more decimal places. If `places` is negative, it is rounded, and a half goes to the even step. */

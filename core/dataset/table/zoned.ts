@@ -10,7 +10,8 @@ import { BLOCK_ROWS, SPREAD_MAX } from './constants.ts';
 import { cellText } from './csv.ts';
 import type { BlockTable } from './cut-plan.ts';
 import { type Cells, UNKNOWN_ZONE } from './exported.ts';
-import { blockCount } from './payload.ts';
+import { cellsAt } from './merged-rows.ts';
+import { blockCount, blockRows } from './payload.ts';
 import { type Column, EMPTY } from './table.ts';
 
 const HOUR = 3600;
@@ -88,34 +89,24 @@ function unclearHour(clock: number, mayHaveBoth: boolean): AppError {
 
 /** Passes the converted blocks to `put`, and returns the new columns. @throws AppError `DATASET_ZONE_NOT_SET` */
 export async function convertToZone(table: BlockTable, zone: Zone, { moved }: ZonePlan, put: (block: Cells[]) => void): Promise<Column[]> {
-  const movesByBlock = Map.groupBy(moved, ([row]) => Math.floor(row / BLOCK_ROWS));
   const checks = table.columns.map(limitCheck);
   for (let block = 0; block < blockCount(table.rows); block++) {
-    const movesBySource = Map.groupBy(movesByBlock.get(block) ?? [], ([, { row }]) => Math.floor(row / BLOCK_ROWS));
+    const moves = Array.from({ length: blockRows(table.rows, block) }, (_, at) => moved.get(block * BLOCK_ROWS + at));
+    const rows = moves.map((move, at) => move?.row ?? block * BLOCK_ROWS + at);
     const converted = await Array.fromAsync(table.columns.entries(), async ([position, column]) => {
-      const cells = await readInUtc(table, position, block, zone);
-      for (const [sourceBlock, moves] of movesBySource) {
-        const source = await readInUtc(table, position, sourceBlock, zone);
-        for (const [target, { row, time }] of moves)
-          cells[target % BLOCK_ROWS] = column.kind === 'time' ? time : (source[row % BLOCK_ROWS] as bigint | string);
-      }
-      if (column.zone === UNKNOWN_ZONE) checks[position]?.(cells as BigInt64Array);
-      return cells;
+      const cells = await cellsAt(table, position, rows);
+      if (column.zone !== UNKNOWN_ZONE || Array.isArray(cells)) return cells;
+      // In a column other than the rows' time, a repeated time counts as summer time.
+      const inUtc = (cell: bigint) => (cell === EMPTY ? cell : shifted(cell, zone.offsetOf(secondsOf(cell, column)), column));
+      const times = cells.map((cell, at) => (column.kind === 'time' ? moves[at]?.time : undefined) ?? inUtc(cell));
+      checks[position]?.(times);
+      return times;
     });
     put(converted);
   }
   return table.columns.map(({ zone: _, ...column }) =>
     column.kind === 'time' && zone.name !== 'UTC' ? { ...column, zone: zone.name } : column,
   );
-}
-
-/** Returns a copy of a block's cells. A repeated time counts as summer time. */
-async function readInUtc(table: BlockTable, position: number, block: number, zone: Zone): Promise<BigInt64Array | string[]> {
-  const column = table.columns[position] as Column;
-  if (column.kind === 'text') return [...(await table.textBlock(position, block))];
-  const cells = await table.integerBlock(position, block);
-  if (column.zone !== UNKNOWN_ZONE) return cells.slice();
-  return cells.map((cell) => (cell === EMPTY ? cell : shifted(cell, zone.offsetOf(secondsOf(cell, column)), column)));
 }
 
 /** Returns a function that checks a column's blocks. Times with many decimal places may have no room for the hour that a zone adds. */

@@ -82,7 +82,7 @@ import {
   writeTableFolder,
 } from './table-folder.ts';
 import { previewOfReceived } from './table-preview.ts';
-import type { ZoneChoice, ZonedTable } from './table-zone.ts';
+import { writeZoned, type ZoneChoice, type ZonedTable } from './table-zone.ts';
 
 /** The two values that the file operations need to know about a dataset: its id and the seed of its commitment. */
 export interface TableFacts {
@@ -148,11 +148,9 @@ export class HomeTables extends HomeFolders {
     // Inspecting is the first half of the progress, and writing is the second.
     // Report 50 % only just before the first write, because a command starts to handle stop signals at that point.
     const reportHalf = (done: number, total: number) => onProgress?.(isInspected ? total + done : Math.min(done, total - 1), 2 * total);
-    const reading = await inspectTable(
-      source,
-      { ...(signal ? { signal } : {}), onProgress: reportHalf, listed, recordsAll: picked === undefined && names === undefined },
-      withExpectedUnits(answers, units),
-    );
+    const recordsAll = picked === undefined && names === undefined;
+    const inspection = { ...(signal && { signal }), onProgress: reportHalf, listed, recordsAll };
+    const reading = await inspectTable(source, inspection, withExpectedUnits(answers, units));
     isInspected = true;
     reportHalf(0, 1);
     const chosen = picked ?? indexesOfColumns(reading, names);
@@ -173,19 +171,11 @@ export class HomeTables extends HomeFolders {
     };
     const document = await writeTableFolder(folder, fill, keepsFile ? named : null, signal);
     const { header, decisions } = reading;
-    const { losses } = doubts;
     // The table's mark takes the place of the question about the zone.
     const questions = doubts.questions.filter(({ topic }) => topic[0] !== 'zone');
     const pickedIds = found.filter((_, index) => picked?.includes(index) !== false).map(({ id }) => id);
     const hasSeries = reading.recipe.series.size > 0;
-    const report = {
-      header,
-      decisions,
-      questions,
-      losses,
-      hasSeries,
-      chosen: pickedIds.length < found.length ? pickedIds : (names ?? null),
-    };
+    const chosenNames = pickedIds.length < found.length ? pickedIds : (names ?? null);
     const forLater = namesForLater(reading, optionsForPreset(reading, answers));
     const origin = {
       ...(await hashedFiles(files, document.original ?? named, signal)),
@@ -194,7 +184,17 @@ export class HomeTables extends HomeFolders {
       period: (await withTable(folder, (table) => planCut(table, {}), signal)).period,
       ...(outliers.length > 0 && { outliers }),
     };
-    return { ...document, report: { ...report, answers: forLater, source: origin } };
+    const report = {
+      header,
+      decisions,
+      questions,
+      losses: doubts.losses,
+      hasSeries,
+      chosen: chosenNames,
+      answers: forLater,
+      source: origin,
+    };
+    return { ...document, report };
   }
 
   /** Imports the next version of the dataset `earlierId`, and compares the two tables. With `earlier`, it joins the files to its table. */
@@ -228,8 +228,7 @@ export class HomeTables extends HomeFolders {
   }
 
   /** Writes the table with its times in a zone into a temporary folder. `finishZone` then replaces the table. */
-  async prepareZone(datasetId: Hex, choice: ZoneChoice, { signal }: TransferOptions): Promise<ZonedTable> {
-    const { writeZoned } = await import('./table-zone.ts');
+  prepareZone(datasetId: Hex, choice: ZoneChoice, { signal }: TransferOptions): Promise<ZonedTable> {
     const folder = this.ownFiles(datasetId);
     return writeZoned(folder, { ...folder, path: datasetPaths.draft(this.home, datasetId) }, choice, signal);
   }
@@ -258,12 +257,11 @@ export class HomeTables extends HomeFolders {
 
   /** Writes a table from memory into a temporary folder. `finishImport` completes it. */
   async writeTable(datasetId: Hex, table: MadeTable, { signal }: TransferOptions): Promise<void> {
-    const folder = this.importedFiles(datasetId);
     const fill = async ({ put }: TableDestination) => {
       for (const block of blocksOf(table)) put(block);
       return table;
     };
-    await writeTableFolder(folder, fill, null, signal);
+    await writeTableFolder(this.importedFiles(datasetId), fill, null, signal);
   }
 
   /** Finds the rows and columns of a part. @throws AppError `PART_INVALID`, `PART_EMPTY` */
@@ -405,11 +403,8 @@ export class HomeTables extends HomeFolders {
    * The part has no random seed yet, so the preview's salt is only a placeholder.
    */
   cutPreview(datasetId: Hex, choice: CutChoice, level: PreviewLevel, { signal }: TransferOptions): Promise<string> {
-    return withTable(
-      this.ownFiles(datasetId),
-      async (table) => previewOf(await cutView(table, await planCut(table, choice)), new Uint8Array(32), level),
-      signal,
-    );
+    const preview = async (table: TableFile) => previewOf(await cutView(table, await planCut(table, choice)), new Uint8Array(32), level);
+    return withTable(this.ownFiles(datasetId), preview, signal);
   }
 
   receivedPreview(offerId: string, level: PreviewLevel, { signal }: TransferOptions): Promise<string> {
@@ -430,15 +425,10 @@ export class HomeTables extends HomeFolders {
     options: TransferOptions,
   ): Promise<{ readonly root: bigint; readonly fileSha256: Hex | null }> {
     const folder = this.receivedFiles(offerId);
-    const { signal } = options;
     const { seed, original } = await readTableDocument(folder);
-    const facts = { seed: fromHex(seed ?? '0x'), original: original && fromHex(original.sha256), datasetId: BigInt(datasetId) };
-    const root = await unlessDamaged(
-      withTable(folder, async (table) => (await commitTable(table, facts, await this.hash(), pausing(options))).root, signal),
-      0n,
-    );
+    const root = await this.#rootOrZero(folder, { datasetId, seed: seed ?? '0x' }, options);
     if (original === null) return { root, fileSha256: null };
-    const hashing = sha256OfKeyed(fileIn(folder, 'original'), signal);
+    const hashing = sha256OfKeyed(fileIn(folder, 'original'), options.signal);
     return { root, fileSha256: await unlessDamaged(hashing, toHex(new Uint8Array(32))) };
   }
 
@@ -461,20 +451,17 @@ export class HomeTables extends HomeFolders {
    * Recomputes the root of one of the owner's datasets from its table, ignoring the stored commitment. Returns zero if the file is damaged.
    */
   recomputeOwn(facts: TableFacts, options: TransferOptions): Promise<bigint> {
-    const root = this.#hashOwn(facts, options).then((commitment) => commitment.root);
-    return unlessDamaged(root, 0n);
+    return this.#rootOrZero(this.ownFiles(facts.datasetId), facts, options);
   }
 
-  #hashOwn({ datasetId, seed }: TableFacts, options: TransferOptions): Promise<Commitment> {
-    return withTable(
-      this.ownFiles(datasetId),
-      async (table, document) => {
-        const original = sentOriginal(document);
-        const facts = { seed: fromHex(seed), original: original && fromHex(original.sha256), datasetId: BigInt(datasetId) };
-        return commitTable(table, facts, await this.hash(), pausing(options));
-      },
-      options.signal,
-    );
+  async #rootOrZero(folder: KeyedFolder, facts: TableFacts, options: TransferOptions): Promise<bigint> {
+    return (await unlessDamaged(this.#hashTable(folder, facts, options), null))?.root ?? 0n;
+  }
+
+  async #hashTable(folder: KeyedFolder, { datasetId, seed }: TableFacts, options: TransferOptions): Promise<Commitment> {
+    const original = sentOriginal(await readTableDocument(folder));
+    const facts = { seed: fromHex(seed), original: original && fromHex(original.sha256), datasetId: BigInt(datasetId) };
+    return withTable(folder, async (table) => commitTable(table, facts, await this.hash(), pausing(options)), options.signal);
   }
 
   async #commitment({ datasetId, seed }: TableFacts, options: TransferOptions): Promise<Commitment> {
@@ -482,7 +469,7 @@ export class HomeTables extends HomeFolders {
     // Reuse the stored commitment. It was computed from this folder's table and written atomically, so it is current and complete.
     const cached = tryParseJson(readNote(folder, commitmentName), bigintReviver);
     if (cached !== undefined) return cached as Commitment;
-    const commitment = await this.#hashOwn({ datasetId, seed }, options);
+    const commitment = await this.#hashTable(folder, { datasetId, seed }, options);
     await notePayload(folder, seed, commitment.root, options.signal);
     await writeNote(folder, commitmentName, JSON.stringify(commitment, bigintReplacer));
     return commitment;
@@ -501,15 +488,10 @@ export class HomeTables extends HomeFolders {
   }
 
   /** Returns the cells of a number or time column, encoded for proofs. */
-  cells(datasetId: Hex, position: number, { signal }: TransferOptions): Promise<Uint32Array> {
-    return withTable(
-      this.ownFiles(datasetId),
-      async (table, { columns, rows }) => {
-        const read = () => table.integers(position);
-        return (await (columns[position]?.kind === 'time' ? timeCells(read, rows) : numberCells(read, rows))).cells;
-      },
-      signal,
-    );
+  async cells(datasetId: Hex, position: number, { signal }: TransferOptions): Promise<Uint32Array> {
+    const encode = (table: TableFile) =>
+      (table.columns[position]?.kind === 'time' ? timeCells : numberCells)(() => table.integers(position), table.rows);
+    return (await withTable(this.ownFiles(datasetId), encode, signal)).cells;
   }
 
   /**
@@ -639,17 +621,9 @@ export class HomeTables extends HomeFolders {
   async save(offerId: string, path: string, options: TransferOptions): Promise<{ sha256: Hex; bytes: number; name: string }> {
     const folder = this.receivedFiles(offerId);
     const { original } = await readTableDocument(folder);
-    if (original === null) {
-      return withTable(
-        folder,
-        async (table) => {
-          const copied = await copyToNewFile(csvOf(table), path, 0, options);
-          return { ...copied, name: `${offerId.slice(0, 8)}.csv` };
-        },
-        options.signal,
-      );
-    }
-    return { ...(await saveOriginal(folder, original, path, options)), name: original.name };
+    if (original !== null) return { ...(await saveOriginal(folder, original, path, options)), name: original.name };
+    const copied = await withTable(folder, (table) => copyToNewFile(csvOf(table), path, 0, options), options.signal);
+    return { ...copied, name: `${offerId.slice(0, 8)}.csv` };
   }
 }
 

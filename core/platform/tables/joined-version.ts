@@ -20,12 +20,12 @@ import { unitInName } from '../../dataset/units/titles.ts';
 import type { TransferOptions } from '../rules/messages/service-ports.ts';
 import { writing } from '../system/atomic-file.ts';
 import type { HomeFolders } from './home-folders.ts';
+import { packedFiles } from './import/archives.ts';
 import { type Inputs, listInputs, originalOf } from './import/input-file.ts';
-import { storedFiles } from './import/stored-inputs.ts';
-import type { ImportChoices, ImportedTable, ImportReport } from './imported-table.ts';
+import type { ImportChoices, ImportedTable } from './imported-table.ts';
 import { fileIn, type KeyedFolder } from './keyed-folder.ts';
 import type { TableFile } from './table-file.ts';
-import { type Original, readTableDocument, withTable, writeTableFolder } from './table-folder.ts';
+import { openCells, readTableDocument, withTable, writeTableFolder } from './table-folder.ts';
 
 /** What the home's documents say about the version that gains the files. */
 export interface EarlierVersion {
@@ -60,40 +60,24 @@ export async function importJoined(join: Join, options: TransferOptions): Promis
     const [unit, earlierUnit] = headings.map((heading) => readUnit(unitInName(heading) ?? '', heading).recorded);
     if (unit && earlierUnit && !isSameUnit(unit, earlierUnit)) throw otherUnit(headings[1], earlierUnit, unit);
   }
-  const scratch = `${tables.ownFolder(datasetId)}.inputs`;
-  return withTable(
-    join.stored,
-    async (stored, { original }) => {
-      const packOriginal = async () => {
-        if (original === null || choices.original === false) return null;
-        const files = await storedFiles({ ...fileIn(join.stored, 'original'), name: original.name }, scratch, options.signal);
-        return originalOf([...files, ...(await listInputs(source)).files]);
-      };
-      const answers: ImportOptions = { ...choices.answers };
-      if (earlier.sensor === null || answers.overlap === 'sensors') Object.assign(answers, { overlap: 'sensors', isEachFileSensor: true });
-      // The zone is asked for only if the dataset has one, and its settings do not say which.
-      const needsZone = choices.needsZone && earlier.zone === undefined && !isZoneUnknown(stored.columns);
-      let adapted: ImportChoices | null = { ...choices, answers, needsZone, original: false };
-      for (;;) {
-        try {
-          const { report } = await tables.importTable(source, datasetId, adapted, options);
-          const folder = { ...tables.importedFiles(datasetId), path: scratch };
-          await writing(scratch, () => rename(tables.importedFiles(datasetId).path, scratch));
-          return await withTable(
-            folder,
-            async (added) => merge(join, stored, added, folder, report, packOriginal, options),
-            options.signal,
-          );
-        } catch (error) {
-          adapted = isAppError(error) ? adaptToDataset(adapted, error, earlier) : null;
-          if (adapted === null) throw error;
-        } finally {
-          await rm(scratch, { recursive: true, force: true });
-        }
-      }
-    },
-    options.signal,
-  );
+  const { columns } = await readTableDocument(join.stored);
+  const answers: ImportOptions = { ...choices.answers };
+  if (earlier.sensor === null || answers.overlap === 'sensors') Object.assign(answers, { overlap: 'sensors', isEachFileSensor: true });
+  // The zone is asked for only if the dataset has one, and its settings do not say which.
+  const needsZone = choices.needsZone && earlier.zone === undefined && !isZoneUnknown(columns);
+  const added = { ...tables.importedFiles(datasetId), path: `${tables.ownFolder(datasetId)}.inputs` };
+  for (let adapted: ImportChoices | null = { ...choices, answers, needsZone, original: false }; ;) {
+    try {
+      const imported = await tables.importTable(source, datasetId, adapted, options);
+      await writing(added.path, () => rename(tables.importedFiles(datasetId).path, added.path));
+      return await merge(join, added, imported, options);
+    } catch (error) {
+      adapted = isAppError(error) ? adaptToDataset(adapted, error, earlier) : null;
+      if (adapted === null) throw error;
+    } finally {
+      await rm(added.path, { recursive: true, force: true });
+    }
+  }
 }
 
 /** Returns the choices with which the files may fit the dataset after an error, or null if there are none. */
@@ -128,15 +112,13 @@ function withoutName(options: ImportOptions, name: string): ImportOptions {
   return Object.fromEntries(entries);
 }
 
-async function merge(
-  { tables, datasetId, earlier, choices, stored: storedFolder }: Join,
-  stored: TableFile,
-  added: TableFile,
-  addedFolder: KeyedFolder,
-  report: ImportReport,
-  packOriginal: () => Promise<Original | null>,
-  { signal }: TransferOptions,
-): Promise<ImportedTable> {
+async function merge(join: Join, addedFolder: KeyedFolder, imported: ImportedTable, { signal }: TransferOptions): Promise<ImportedTable> {
+  const { tables, datasetId, earlier, choices } = join;
+  const { report } = imported;
+  const before = await readTableDocument(join.stored);
+  await using stored = await openCells(join.stored, before, signal);
+  await using added = await openCells(addedFolder, imported, signal);
+  const [storedPeriod, addedPeriod] = [await periodOf(stored), report.source.period];
   const { overlap, matches = {}, names: givenNames } = choices.answers ?? {};
   const { isEachFileSensor, ...answers } = report.answers;
   // A heading that the owner renames in this update gets its new title in the stored rows too.
@@ -151,21 +133,21 @@ async function merge(
   const columns = stored.columns.map((column) => ({ ...column, title: retitle(column) }));
   const readings = columns.filter(({ kind }) => kind !== 'time').map(({ title }) => title);
   const missing = readings.filter((title) => added.columns.every((column) => column.title !== title));
-  if (missing.length === readings.length && !report.hasSeries && !overlapsInTime(await periodOf(stored), report.source.period))
+  if (missing.length === readings.length && !report.hasSeries && !overlapsInTime(storedPeriod, addedPeriod))
     throw columnsDiffer(say`The new file has none of the dataset's columns: ${titleList(missing)}.`);
 
   const folder = tables.importedFiles(datasetId);
   const rules = { replaces: overlap === 'correction', isSparse: report.hasSeries, matched: Object.values(matches).map(titleOf) };
   const inputs = [asInput(stored, columns, earlier.outliers), asInput(added, added.columns, report.source.outliers ?? [])] as const;
-  const documents = [await readTableDocument(storedFolder), await readTableDocument(addedFolder)];
-  const isAppended = ((await periodOf(stored))?.lastMs ?? Infinity) < (report.source.period?.firstMs ?? 0);
-  const isInFileOrder = isAppended && documents.every((each) => each.isInFileOrder);
+  const isAppended = storedPeriod !== null && addedPeriod !== null && storedPeriod.lastMs < addedPeriod.firstMs;
   let merged!: Merged;
   const fill: Parameters<typeof writeTableFolder>[1] = async ({ put }) => {
     merged = await mergeTables(...inputs, rules, put);
-    return { ...merged, isInFileOrder };
+    return { ...merged, isInFileOrder: isAppended && before.isInFileOrder && imported.isInFileOrder };
   };
-  const document = await writeTableFolder(folder, fill, await packOriginal(), signal);
+  const kept = choices.original !== false && before.original && { ...fileIn(join.stored, 'original'), name: before.original.name };
+  const original = kept ? originalOf((await listInputs(join.source)).files, await packedFiles(kept)) : null;
+  const document = await writeTableFolder(folder, fill, original, signal);
 
   const { outliers: _, ...source } = report.source;
   const file = document.original ?? source.file;

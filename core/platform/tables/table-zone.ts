@@ -6,7 +6,7 @@ import { type Period, planCut } from '../../dataset/table/cut-plan.ts';
 import { convertToZone, planZone } from '../../dataset/table/zoned.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
 import { fileIn, type KeyedFolder } from './keyed-folder.ts';
-import { withTable, writeTableFolder } from './table-folder.ts';
+import { openCells, readTableDocument, withTable, writeTableFolder } from './table-folder.ts';
 
 export interface ZoneChoice {
   readonly zone: string;
@@ -26,15 +26,11 @@ export interface ZonedTable {
 export async function writeZoned(source: KeyedFolder, target: KeyedFolder, choice: ZoneChoice, signal?: AbortSignal): Promise<ZonedTable> {
   const zone = Zone.named(choice.zone);
   assert(zone !== null, 'the caller has checked the zone');
-  const { skipped } = await withTable(
-    source,
-    async (table, { original, rows, isInFileOrder = false }) => {
-      const plan = await planZone(table, zone, choice.repeatedHour, isInFileOrder);
-      const file = original && { name: original.name, pieces: () => KeyedFile.pieces(fileIn(source, 'original')) };
-      await writeTableFolder(target, async ({ put }) => ({ columns: await convertToZone(table, zone, plan, put), rows }), file, signal);
-      return plan;
-    },
-    signal,
-  );
-  return { skipped, period: (await withTable(target, (table) => planCut(table, {}), signal)).period };
+  const document = await readTableDocument(source);
+  const { original, rows, isInFileOrder = false } = document;
+  await using table = await openCells(source, document, signal);
+  const plan = await planZone(table, zone, choice.repeatedHour, isInFileOrder);
+  const file = original && { name: original.name, pieces: () => KeyedFile.pieces(fileIn(source, 'original')) };
+  await writeTableFolder(target, async ({ put }) => ({ columns: await convertToZone(table, zone, plan, put), rows }), file, signal);
+  return { skipped: plan.skipped, period: (await withTable(target, (zoned) => planCut(zoned, {}), signal)).period };
 }

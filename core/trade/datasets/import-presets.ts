@@ -48,8 +48,8 @@ export function requirePreset(presets: readonly Preset[], name: string): Preset 
 }
 
 /** Saves a preset, replacing any preset with the same name. */
-export function savePreset(documents: Documents, preset: Preset): Promise<void> {
-  return replacePreset(documents, preset.name, [preset]);
+export async function savePreset(documents: Documents, preset: Preset): Promise<void> {
+  await saveAll(documents, [...(await importPresets(documents)).filter(({ name }) => name !== preset.name), preset]);
 }
 
 /**
@@ -68,8 +68,8 @@ export async function extendPresets(documents: Documents, given: ImportOptions, 
 
 /** @throws AppError `PRESET_UNKNOWN` */
 export async function removePreset(documents: Documents, name: string): Promise<void> {
-  requirePreset(await importPresets(documents), name);
-  await replacePreset(documents, name, []);
+  const presets = await importPresets(documents);
+  await saveAll(documents, presets.toSpliced(presets.indexOf(requirePreset(presets, name)), 1));
 }
 
 /** @throws AppError `PRESET_UNKNOWN`, `FILE_EXISTS`, `FILE_NOT_WRITABLE` */
@@ -91,11 +91,6 @@ export async function loadPresetFile(documents: Documents, path: string): Promis
     throw refusal(say`You already have a preset "${preset.name}".`, say`Remove that preset first, or change the name in the file.`);
   await savePreset(documents, preset);
   return preset.name;
-}
-
-async function replacePreset(documents: Documents, name: string, added: readonly Preset[]): Promise<void> {
-  const others = (await importPresets(documents)).filter((preset) => preset.name !== name);
-  await saveAll(documents, [...others, ...added]);
 }
 
 function saveAll(documents: Documents, presets: readonly Preset[]): Promise<void> {

@@ -6,7 +6,7 @@
 
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
-import { say } from '../../base/sentence.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
 import type { BeyondTable } from '../../dataset/import/beyond-table.ts';
 import { requireSettled } from '../../dataset/import/doubts.ts';
 import { subjectOf } from '../../dataset/import/formats/file-names.ts';
@@ -24,7 +24,7 @@ import type { ImportRequest } from '../operations/datasets.ts';
 import { type DatasetWork, datasetDocument, isPeriodDataset, isPlainDataset } from '../rules/datasets/dataset-record.ts';
 import { changesNothing, needsConsent } from '../rules/datasets/update-rules.ts';
 import { type History, type UpdateMode, versionDocument } from '../rules/datasets/versions.ts';
-import { correctionReading, type Footprint } from '../rules/overlap.ts';
+import { correctionReading } from '../rules/overlap.ts';
 import { isFromSource } from '../rules/same-readings.ts';
 import { requireDataset } from './datasets.ts';
 import { hasFileForEachSensor, importSettingsDocument } from './import-settings.ts';
@@ -59,26 +59,18 @@ export async function requireNewest(openHome: LocalHome, datasetId: Hex): Promis
 /** Returns why a dataset cannot get a new version in this way, or null if it can. */
 export async function updateRefusal(openHome: LocalHome, work: DatasetWork, mode: UpdateMode): Promise<AppError | null> {
   const lineage = work.version === 2 && isPlainDataset(work) && !isPeriodDataset(work) ? await lineageOf(openHome, work.datasetId) : null;
+  const refusal = (what: Sentence, remedy = say`Replace its readings instead, and choose the earlier files together with the new one.`) =>
+    new AppError('DATASET_NOT_UPDATABLE', { what, consequence: 'Nothing was imported.', remedy });
   // A dataset from a source is compared with others by its series, which a file does not name.
   if (lineage === null || lineage.part !== null || isFromSource(lineage))
-    return new AppError('DATASET_NOT_UPDATABLE', {
-      what: say`The dataset "${work.name}" cannot have versions, because it is a part, comes from a source, or has the old data format.`,
-      consequence: 'Nothing was imported.',
-      remedy: 'Import the file as a new dataset. For a part, update the dataset from which it was cut.',
-    });
-  if (mode === 'correct' && !lineage.columns.includes(null))
-    return new AppError('DATASET_NOT_UPDATABLE', {
-      what: say`The dataset "${work.name}" has no times, so it has no period to correct.`,
-      consequence: 'Nothing was imported.',
-      remedy: 'Replace its readings instead, and choose the earlier files together with the new one.',
-    });
-  if (mode === 'correct' && (await hasFileForEachSensor(openHome.documents, work.datasetId)))
-    return new AppError('DATASET_NOT_UPDATABLE', {
-      what: say`Each file of the dataset "${work.name}" holds other sensors, so a correction would mix them.`,
-      consequence: 'Nothing was imported.',
-      remedy: 'Replace its readings instead, and choose the earlier files together with the new one.',
-    });
-  return null;
+    return refusal(
+      say`The dataset "${work.name}" cannot have versions, because it is a part, comes from a source, or has the old data format.`,
+      say`Import the file as a new dataset. For a part, update the dataset from which it was cut.`,
+    );
+  if (mode !== 'correct') return null;
+  if (!lineage.columns.includes(null)) return refusal(say`The dataset "${work.name}" has no times, so it has no period to correct.`);
+  if (!(await hasFileForEachSensor(openHome.documents, work.datasetId))) return null;
+  return refusal(say`Each file of the dataset "${work.name}" holds other sensors, so a correction would mix them.`);
 }
 
 /** Imports the next version into a temporary folder, and calls `use`. Deletes the folder unless `use` has added the dataset. */
@@ -207,15 +199,8 @@ export function continuesHistory({ all, existing }: History, { isContinuation }:
   return isContinuation && all.at(-1)?.datasetId === existing.at(-1)?.datasetId;
 }
 
-/**
- * Returns the fields of a version's lineage that connect it with all earlier versions, including the deleted ones.
- */
-async function originOf(
-  openHome: LocalHome,
-  history: History,
-  datasetId: Hex,
-  imported: ImportedVersion,
-): Promise<Pick<Footprint, 'root' | 'files' | 'reading'>> {
+/** Returns the fields of a version's lineage that connect it with all earlier versions, including the deleted ones. */
+async function originOf(openHome: LocalHome, history: History, datasetId: Hex, imported: ImportedVersion) {
   const known = await lineages(openHome);
   const earlier = await lineageOf(openHome, history.existing.at(-1)?.datasetId as Hex);
   const ofOthers = history.all.flatMap((version) => known.get(version.datasetId)?.files ?? []);

@@ -2,13 +2,13 @@
  * Gives a zone to a dataset whose times are stored as written. Its versions, parts and copies get the same zone, because an exclusive sale
  * compares their periods. Such a dataset has never left the home, so its table may change under the same id.
  */
+import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
-import { DAY_SECONDS } from '../../base/durations.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { skippedHourNote } from '../../dataset/import/time/doubtful-zone.ts';
 import type { Zone } from '../../dataset/import/time/zones.ts';
-import { isNoPart, type Period } from '../../dataset/table/cut-plan.ts';
+import type { Period } from '../../dataset/table/cut-plan.ts';
 import { isZoneUnknown, zoneOf } from '../../dataset/table/exported.ts';
 import { zoneNotSet } from '../../dataset/table/zoned.ts';
 import { readZone } from '../../dataset/typed/zones.ts';
@@ -55,17 +55,20 @@ export function setDatasetZone(
     try {
       // Write all tables first, so that a question or a refusal changes nothing.
       for (const lineage of family) {
-        const id = lineage.datasetId;
-        if (await mixesRepeatedHour(openHome, lineage, zone, options)) {
+        const { datasetId: id, thinned } = lineage;
+        // An interval of more than an hour holds both passes of the repeated hour, and begins with the first.
+        // A shorter one can combine readings that were an hour apart. It gets no answer, so any row in that hour is refused.
+        const mayMix = thinned.some((everyMs) => everyMs <= HOUR_MS);
+        const repeatedHour = thinned.length === 0 ? choice.repeatedHour : mayMix ? undefined : 'summer';
+        try {
+          converted.set(lineage, await tables.prepareZone(id, { ...choice, repeatedHour }, options));
+        } catch (error) {
+          if (!mayMix || !(isAppError(error, 'DATASET_HOUR_UNCLEAR') || isAppError(error, 'DATASET_ZONE_NOT_SET'))) throw error;
           const { name } = await requireDataset(openHome, id);
           const what = say`The part "${name}" combines readings of the hour that repeats when summer time ends, so it cannot get this zone.`;
           if (id === datasetId) throw zoneNotSet(what, say`Give the zone to the dataset from which it was cut, and cut the part again.`);
           notes.push(what);
-          continue;
         }
-        // An interval of more than an hour holds both passes of the repeated hour, and begins with the first.
-        const repeatedHour = lineage.thinned.length > 0 ? 'summer' : choice.repeatedHour;
-        converted.set(lineage, await tables.prepareZone(id, { ...choice, repeatedHour }, options));
       }
       for (const lineage of family) await saveZone(openHome, lineage, zone, choice, converted.get(lineage));
       for (const lineage of converted.keys()) await tables.finishZone(lineage.datasetId);
@@ -101,31 +104,6 @@ async function unknownFamilyOf(openHome: LocalHome, datasetId: Hex): Promise<Lin
   for (const [id, lineage] of known)
     if (roots.has(lineage.root) && (await hasUnknownZone(openHome.folders.ownFiles(id)))) family.push(lineage);
   return family;
-}
-
-/** Whether a part was thinned to rows within a repeated hour. Such a row can combine readings that were an hour apart. */
-async function mixesRepeatedHour(openHome: LocalHome, lineage: Lineage, zone: Zone, options: TransferOptions): Promise<boolean> {
-  const { thinned, datasetId } = lineage;
-  if (!thinned.some((everyMs) => everyMs <= HOUR_MS)) return false;
-  const tables = await openHome.tables;
-  const { period } = await tables.cutPlan(datasetId, {}, options);
-  for (const range of period === null ? [] : repeatedRanges(zone, period)) {
-    const plan = await tables.cutPlan(datasetId, range, options).catch((error: unknown) => {
-      if (!isNoPart(error)) throw error;
-    });
-    if (plan !== undefined) return true;
-  }
-  return false;
-}
-
-/** Lists the ranges of local time that occur twice, in and around a period. */
-function* repeatedRanges(zone: Zone, { firstMs, lastMs }: Period): Generator<{ fromMs: number; toMs: number }> {
-  for (let at = firstMs / 1000; at < lastMs / 1000 + 3 * DAY_SECONDS; at += 3 * DAY_SECONDS) {
-    const change = zone.changeNear(at);
-    if (change === undefined) continue;
-    const [before, after] = [zone.offsetAt(change - 1), zone.offsetAt(change)];
-    if (after < before) yield { fromMs: 1000 * (change + after), toMs: 1000 * (change + before) };
-  }
 }
 
 /** Makes a dataset's documents say what an import with the zone would have stored. Safe to repeat. */

@@ -26,12 +26,6 @@ export function headerRepairOf(rows: readonly Row[], delimiter: string): ((cells
   return (cells) => (starts.has(cells[0]?.trim()) ? joinBrackets(cells, delimiter) : cells);
 }
 
-/** Returns the part of a name before the delimiter, if the delimiter is inside brackets. */
-export function fragmentOf(name: string, delimiter: string): string | null {
-  const [fragment = '', rest] = name.split(delimiter);
-  return rest !== undefined && countOpenBrackets(fragment) > 0 ? fragment.trim() : null;
-}
-
 function isTyped(cell: string): boolean {
   return /^(number|time)$/.test(classOf(cell));
 }

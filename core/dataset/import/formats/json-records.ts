@@ -11,7 +11,7 @@ import { jsonTooLong } from '../refusals.ts';
 export interface JsonList {
   /** The keys that lead to the list, such as `energy.values`. Empty for a top-level list. */
   readonly path: string;
-  /** Whether any value is a number or a time. A list without such values only describes the file. */
+  /** Whether any value other than an id is a number or a time. A list without such values only describes the file. */
   hasNumbers: boolean;
 }
 
@@ -36,95 +36,71 @@ export interface RecordLocation extends JsonList {
 
 /** Matches the JSON that the Python library pandas writes with `orient="split"`, but only if the rows are indexed by time. */
 const pandasSplit = /^\s*\{\s*"columns":\s*\[[^\]]*\],\s*"index":\s*\[\s*(\d{10}|"\d{4}-)/;
+const idKey = /^(?:[iI][dD]|.*(?:[_ -][iI][dD]|I[dD])|index)$/;
 const QUOTE = '"';
 const LISTS_MAX = 100;
 const KEY_LENGTH_MAX = 1000;
 
+type Pieces = AsyncIterable<string> | readonly string[];
 /** Receives the text of each record, and the number of the line on which the record starts. */
-export type RecordSink = (text: string, line: number) => void;
+type RecordSink = (text: string, line: number) => void;
 
 /**
  * Splits streamed JSON into records. A record is an element of a list, or a top-level value as in JSON Lines.
  * The reader looks at each character only once, and refuses a record beyond the limits before it is parsed.
+ * `skip` is the number of characters before the first element. Unless `areKeysColumns`, an object may have a key for each row.
+ * Returns the line on which an incomplete last record starts, or null.
+ * @throws AppError `DATASET_TOO_LARGE`
  */
-export class RecordReader {
-  readonly #sink: RecordSink;
-  /** The parts of the incomplete record that arrived in earlier calls to `push`. */
-  #parts: string[] = [];
-  /** The number of characters to skip at the start of the next `push`. */
-  #skip: number;
-  #line = 1;
-  #beginLine: number | null = null;
-  #length = 0;
-  #depth = 0;
-  #values = 0;
+export async function readRecords(pieces: Pieces, skip: number, sink: RecordSink, areKeysColumns = true) {
+  /** The part of the incomplete record that arrived in earlier pieces. */
+  let held = '';
+  let line = 1;
+  let beginLine: number | null = null;
+  let depth = 0;
+  let values = 0;
   /** The number of keys in the open object of each depth. */
-  readonly #keys: number[] = [];
-  readonly #areKeysColumns: boolean;
-  #isInText = false;
-  #textLength = 0;
-  #isOver = false;
-
-  /** `skip` is the number of characters before the first element. Unless `areKeysColumns`, an object may have a key for each row. */
-  constructor(skip: number, sink: RecordSink, areKeysColumns = true) {
-    this.#areKeysColumns = areKeysColumns;
-    this.#sink = sink;
-    this.#skip = skip;
-  }
-
-  /** @throws AppError `DATASET_TOO_LARGE` */
-  push(text: string): void {
-    if (this.#isOver) return;
-    let at = Math.min(this.#skip, text.length);
-    this.#skip -= at;
-    if (this.#beginLine === null) this.#line += text.slice(0, at).split('\n').length - 1;
+  const keys: number[] = [];
+  /** The length of the open text so far, or -1 outside a text. */
+  let textLength = -1;
+  let toSkip = skip;
+  for await (const text of pieces) {
+    if (depth < 0) continue;
+    let at = Math.min(toSkip, text.length);
+    toSkip -= at;
+    if (beginLine === null) line += text.slice(0, at).split('\n').length - 1;
     let begin = 0;
-    for (; at < text.length; at++) {
+    for (; at < text.length && depth >= 0; at++) {
       const character = text[at] as string;
-      if (this.#isInText) {
+      if (textLength >= 0) {
         if (character === '\\') at++;
-        if (character === QUOTE) this.#isInText = false;
-        else requireCellLength(++this.#textLength);
-      } else if (character === QUOTE) {
-        this.#isInText = true;
-        this.#textLength = 0;
-      } else if (character === '\n') this.#line++;
-      else if (character === ',' && this.#depth > 0) requireJsonValues(++this.#values);
-      else if (character === ':' && this.#areKeysColumns) requireReadable(++(this.#keys[this.#depth] as number));
+        if (character === QUOTE) textLength = -1;
+        else requireCellLength(++textLength);
+      } else if (character === QUOTE) textLength = 0;
+      else if (character === '\n') line++;
+      else if (character === ',' && depth > 0) requireJsonValues(++values);
+      else if (character === ':' && areKeysColumns) requireReadable(++(keys[depth] as number));
       else if (character === '{' || character === '[') {
-        requireDepth(++this.#depth);
-        this.#keys[this.#depth] = 0;
-        this.#values++;
-        if (this.#depth > 1) continue;
+        requireDepth(++depth);
+        keys[depth] = 0;
+        values++;
+        if (depth > 1) continue;
         begin = at;
-        this.#beginLine = this.#line;
-      } else if (character === '}' || character === ']') {
-        if (--this.#depth < 0) {
-          this.#isOver = true;
-          return;
-        }
-        if (this.#depth > 0 || this.#beginLine === null) continue;
-        const record = this.#parts.join('') + text.slice(begin, at + 1);
-        const line = this.#beginLine;
-        this.#parts = [];
-        this.#length = 0;
-        this.#values = 0;
-        this.#beginLine = null;
-        this.#sink(record, line);
+        beginLine = line;
+      } else if ((character === '}' || character === ']') && --depth === 0 && beginLine !== null) {
+        sink(held + text.slice(begin, at + 1), beginLine);
+        held = '';
+        values = 0;
+        beginLine = null;
       }
     }
-    // If `text` ends with a backslash inside a string, the next call to `push` must skip the escaped character.
-    this.#skip += at - text.length;
-    if (this.#beginLine === null) return;
-    this.#parts.push(text.slice(begin));
-    this.#length += text.length - begin;
-    if (this.#length > JSON_LENGTH_MAX) throw jsonTooLong(this.#beginLine, JSON_LENGTH_MAX);
+    // If a piece ends with a backslash inside a string, the next one begins with the escaped character.
+    toSkip += at - text.length;
+    if (beginLine === null) continue;
+    held += text.slice(begin);
+    if (held.length > JSON_LENGTH_MAX) throw jsonTooLong(beginLine, JSON_LENGTH_MAX);
   }
-
-  /** The number of the line on which the incomplete record starts, or null if no record is incomplete. */
-  get openLine(): number | null {
-    return this.#beginLine;
-  }
+  return beginLine;
 }
 
 /** Returns the lists of records that can be streamed, the longest first. `pieces` is the whole text, and `beginning` its start. */
@@ -140,16 +116,17 @@ export async function locateRecords(beginning: string, pieces: AsyncIterable<str
   const separate: List[] = [];
   for (const list of lists.slice(0, LISTS_MAX))
     if (!separate.some((longer) => isWithin(list, longer) || isWithin(longer, list))) separate.push(list);
-  return separate.map(({ start, path, outer, first, hasNumbers }) => {
-    if (outer === null) return { start, path, hasNumbers, areArrays: first === '[', inner: null };
+  return separate.map((list) => {
+    const { path, outer, first } = list;
+    if (outer === null) return { ...list, areArrays: first === '[', inner: null };
     const inner = path.slice(outer.path.length).split('.').filter(Boolean);
     const isAlone = separate.filter((other) => other.outer === outer).length === 1;
-    return { start: outer.start, path: isAlone ? outer.path : path, hasNumbers, areArrays: false, inner };
+    return { ...list, start: outer.start, path: isAlone ? outer.path : path, areArrays: false, inner };
   });
 }
 
 /** Returns the longest list of objects or lists at each path, the longest first. */
-async function listsIn(pieces: AsyncIterable<string> | readonly string[]): Promise<readonly List[]> {
+async function listsIn(pieces: Pieces): Promise<readonly List[]> {
   const longest = new Map<string, List>();
   const keep = (list: List | null | undefined): void => {
     if (list && /[[{]/.test(list.first) && list.elements >= (longest.get(list.path)?.elements ?? 0)) longest.set(list.path, list);
@@ -164,7 +141,8 @@ async function listsIn(pieces: AsyncIterable<string> | readonly string[]): Promi
     for (let at = 0; at < piece.length; at++, offset++) {
       const character = piece[at] as string;
       const inside = open.at(-1);
-      if (inside?.around && character >= '0' && character <= '9' && !(isInText && lastText)) inside.around.hasNumbers = true;
+      if (inside?.around && character >= '0' && character <= '9' && !(isInText && lastText))
+        inside.around.hasNumbers ||= !idKey.test(inside.name);
       if (isInText) {
         isInText = isEscaped || character !== QUOTE;
         isEscaped = !isEscaped && character === '\\';
@@ -234,28 +212,28 @@ interface Lists {
   readonly path?: string;
   readonly lists: Readonly<Record<string, readonly Json[]>>;
   /** The unit of each list. The units come from a sibling object, such as `hourly_units`, that has the same keys as `lists`. */
-  readonly units: JsonObject | null;
+  readonly units?: JsonObject | null;
 }
 
 function pandasSplitLists(value: Json): Lists | null {
   const { columns, index, data } = value as JsonObject;
   if (!Array.isArray(columns) || !Array.isArray(index) || !Array.isArray(data)) return null;
   requireJsonValues(data.length * columns.length);
-  const lists = columns.map((name, column) => [
-    typeof name === 'string' ? name : JSON.stringify(name),
-    data.map((row) => row?.[column] ?? null),
-  ]);
-  return { lists: { [columns.includes('time') ? 'index time' : 'time']: index, ...Object.fromEntries(lists) }, units: null };
+  const names = columns.map((name) => (typeof name === 'string' ? name : JSON.stringify(name)));
+  const lists = names.map((name, column) => [name, data.map((row) => row?.[column] ?? null)]);
+  return { lists: { [columns.includes('time') ? 'index time' : 'time']: index, ...Object.fromEntries(lists) } };
 }
 
-function listGroups(value: Json, units: Lists['units'], path: string): readonly Lists[] {
+function listGroups(value: Json, units: JsonObject | null, path: string): readonly Lists[] {
   if (!isObject(value)) return [];
   const parts = Object.entries(value);
   const lists = parts.filter((part): part is [string, readonly Json[]] => Array.isArray(part[1]));
   const length = lists[0]?.[1].length ?? 0;
   if (lists.length > 1 && length > 0 && lists.every(([, list]) => list.length === length))
     return [{ path, lists: Object.fromEntries(lists), units }];
-  return parts.flatMap(([name, part]) => listGroups(part, (value[`${name}_units`] as Lists['units']) ?? null, joinKeys(path, name)));
+  return parts.flatMap(([name, part]) =>
+    listGroups(part, (value[`${name}_units`] as JsonObject | undefined) ?? null, joinKeys(path, name)),
+  );
 }
 
 /**
@@ -274,20 +252,15 @@ function indexedLists(value: Json): Lists | null {
     const isRow = (key: string) => (isTimed ? areTimes([key]) : /^\d+$/.test(key));
     const keys = [...new Set(parts.flatMap(([, cells]) => Object.keys(cells)))].filter(isRow);
     requireJsonValues(keys.length * parts.length);
-    return {
-      lists: {
-        ...(isTimed ? { time: keys } : {}),
-        ...Object.fromEntries(parts.map(([name, cells]) => [name, keys.map((key) => cells[key] ?? null)])),
-      },
-      units: null,
-    };
+    const lists = Object.fromEntries(parts.map(([name, cells]) => [name, keys.map((key) => cells[key] ?? null)]));
+    return { lists: isTimed ? { time: keys, ...lists } : lists };
   }
   const index = parts.map(([name]) => name);
   if (!isNumbered(index) && !areTimes(index)) return null;
   const names = new Set(parts.flatMap(([, cells]) => Object.keys(cells)));
   requireJsonValues(parts.length * names.size);
   const lists = Object.fromEntries([...names].map((name) => [name, parts.map(([, cells]) => cells[name] ?? null)]));
-  return { lists: areTimes(index) ? { time: index, ...lists } : lists, units: null };
+  return { lists: areTimes(index) ? { time: index, ...lists } : lists };
 }
 
 export type Json = string | number | LongNumber | boolean | null | readonly Json[] | JsonObject;
@@ -320,14 +293,8 @@ export function rowsOfRecord(text: string, inner: readonly string[] | null): rea
   const record = parseExactly(text);
   if (inner === null) return [cellsOf(record)];
   const rows = rowsWithin(record, inner, 0, []);
-  let values = 0;
-  for (const parts of rows) for (const { size } of parts) values += size;
-  requireJsonValues(values);
-  return rows.map((parts) => {
-    const row = new Map<string, Json>();
-    for (const cells of parts) for (const [name, value] of cells) row.set(name, value);
-    return row;
-  });
+  requireJsonValues(rows.flat().reduce((values, { size }) => values + size, 0));
+  return rows.map((parts) => new Map(parts.flatMap((cells) => [...cells])));
 }
 
 /**

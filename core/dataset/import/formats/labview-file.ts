@@ -42,18 +42,18 @@ export function labviewDelimiter(beginning: string): string | undefined {
 export function labviewRows(source: RowSource): RowSource {
   const mark = source.first.some(({ cells }) => cells.some((cell) => /^-?\d+,\d+(E[-+]\d+)?$/.test(cell))) ? ',' : '.';
   const sharing = new Set<boolean>();
-  const sample = new Segments(mark, (_cells, _line, _timeOf, isShared) => sharing.add(isShared));
-  for (const { cells, line } of source.first) sample.add(cells, line);
-  const { entries } = sample;
-  const names = entries?.get('X_Value')?.cells;
-  if (entries === null || names === undefined) throw noRows();
+  const entries = new Map<string, Row>();
+  const sample = segmentReader(mark, (_cells, _line, _timeOf, isShared) => sharing.add(isShared), entries);
+  for (const { cells, line } of source.first) sample(cells, line);
+  const names = entries.get('X_Value')?.cells;
+  if (names === undefined) throw noRows();
   const units = names.map((name, column) =>
     name === 'X_Value' ? null : (unitInCell(entries.get('Y_Unit_Label')?.cells[column] ?? '') ?? unitInName(name)),
   );
   const isTimed = /^(time|zeit|temps|$)/i.test(entries.get('X_Dimension')?.cells[1] ?? '');
   const isUnfolded = isTimed && sharing.has(false);
-  const convert = (sink: RowSink): RowSink => {
-    const segments = new Segments(mark, (cells, line, timeOf, isShared) => {
+  const convert = (sink: RowSink): RowSink =>
+    segmentReader(mark, (cells, line, timeOf, isShared) => {
       if (isUnfolded) {
         for (const [column, name] of names.entries())
           if (name !== 'X_Value' && cells[column]) sink([timeOf(column), name, cells[column], units[column] ?? ''], line);
@@ -64,8 +64,6 @@ export function labviewRows(source: RowSource): RowSource {
       // The last column is for comments. Most rows omit that cell, so add an empty cell.
       sink(cells.length === names.length - 1 ? [...timed, ''] : timed, line);
     });
-    return (cells, line) => segments.add(cells, line);
-  };
   const columns = isUnfolded ? { names: ['X_Value', 'sensor', 'value', 'unit'], units: [null, null, null, null] } : { names, units };
   const note = say`The file is a LabVIEW measurement. The start time, the sampling interval and the units come from its header.`;
   const rows = convertedLines(source, convert, { ...columns, titles: isTimed ? startRows(entries, 1) : [] }, note);
@@ -82,26 +80,20 @@ function toNumber(text = ''): number {
   return Number(text.replace(',', '.'));
 }
 
-class Segments {
-  /** The header of the first segment. */
-  entries: Entries | null = null;
-  readonly #latest = new Map<string, Row>();
-  readonly #mark: DecimalMark;
-  readonly #sink: TimedSink;
-  #segment: { readonly names: readonly string[]; readonly clocks: readonly Clock[]; readonly counts: number[] } | null = null;
-
-  constructor(mark: DecimalMark, sink: TimedSink) {
-    this.#mark = mark;
-    this.#sink = sink;
-  }
-
-  add(cells: readonly string[], line: number): void {
+/** Returns a sink for the lines of the file. It fills `first` with the header of the first segment. */
+function segmentReader(mark: DecimalMark, sink: TimedSink, first = new Map<string, Row>()): RowSink {
+  const latest = new Map<string, Row>();
+  let segment: { readonly names: readonly string[]; readonly clocks: readonly Clock[]; readonly counts: number[] } | null = null;
+  return (cells, line) => {
     const [name = ''] = cells;
-    if (name === 'Channels') this.#segment = null;
-    if (entryNames.has(name)) this.#latest.set(name, { cells, line });
-    if (name === 'X_Value') this.#begin(cells, line);
-    else if (this.#segment !== null && cells.some((cell) => cell !== '')) {
-      const { names, clocks, counts } = this.#segment;
+    if (name === 'Channels') segment = null;
+    if (entryNames.has(name)) latest.set(name, { cells, line });
+    if (name === 'X_Value') {
+      if (first.size === 0) for (const [key, row] of latest) first.set(key, row);
+      if (cells.join() !== first.get('X_Value')?.cells.join()) throw secondTable(line);
+      segment = { names: cells, clocks: clocksOf(cells, first, latest), counts: [] };
+    } else if (segment !== null && cells.some((cell) => cell !== '')) {
+      const { names, clocks, counts } = segment;
       const isShared = clocks.every((clock) => isSameClock(clock, clocks[0]));
       const timeOf = (column: number): string => {
         const clock = clocks[column] as Clock;
@@ -110,35 +102,30 @@ class Segments {
         const x = isSameClock(clock, clocks[xColumn]) ? (cells[xColumn] ?? '') : '';
         if (x !== '' && clock.shift === 0) return x;
         const seconds = x === '' ? clock.x0 + clock.shift + clock.step * (counts[column] ?? 0) : toNumber(x) + clock.shift;
-        return seconds.toFixed(x !== '' && clock.x0 > RELATIVE_MAX ? 6 : 9).replace('.', this.#mark);
+        return seconds.toFixed(x !== '' && clock.x0 > RELATIVE_MAX ? 6 : 9).replace('.', mark);
       };
-      this.#sink(cells, line, timeOf, isShared);
+      sink(cells, line, timeOf, isShared);
       // A slower channel has empty cells where the others go on. These are no samples.
       for (const [column, title] of names.entries())
         if (isShared || cells[column] || title === 'Comment') counts[column] = (counts[column] ?? 0) + 1;
     }
-  }
+  };
+}
 
-  #begin(names: readonly string[], line: number): void {
-    this.entries ??= new Map(this.#latest);
-    if (names.join() !== this.entries.get('X_Value')?.cells.join()) throw secondTable(line);
-    const [xColumns, samples] = ['X_Columns', 'Samples'].map((name) => this.#latest.get(name)?.cells.slice(1).filter(Boolean));
-    // If LabVIEW writes one sample of each channel at a time, the X column gives the time of the whole line.
-    const isOneMoment = xColumns?.[0] === 'One' && samples?.every((count) => count === '1');
-    const clocks = names.map((name, column) => this.#clockOf(isOneMoment ? 1 : column + Number(name === 'X_Value')));
-    this.#segment = { names, clocks, counts: [] };
-  }
-
-  /** A column without entries of its own, such as that of the comments, has the clock of the first channel. */
-  #clockOf(column: number): Clock {
-    const entries = this.entries as Entries;
-    const rows = ['X0', 'Delta_X'].map((name) => this.#latest.get(name)?.cells ?? []);
+/** A column without entries of its own, such as that of the comments, has the clock of the first channel. */
+function clocksOf(names: readonly string[], first: Entries, latest: Entries): Clock[] {
+  const [xColumns, samples] = ['X_Columns', 'Samples'].map((name) => latest.get(name)?.cells.slice(1).filter(Boolean));
+  // If LabVIEW writes one sample of each channel at a time, the X column gives the time of the whole line.
+  const isOneMoment = xColumns?.[0] === 'One' && samples?.every((count) => count === '1');
+  const rows = ['X0', 'Delta_X'].map((name) => latest.get(name)?.cells ?? []);
+  return names.map((name, position) => {
+    const column = isOneMoment ? 1 : position + Number(name === 'X_Value');
     const [x0 = 0, step = 0] = rows.map((cells) => toNumber(cells[column] || cells[1]));
-    const [first, own] = [startRows(entries, 1), startRows(this.#latest, column)].map((titles) => startOf({ titles }, {}, false));
-    const later = first && own ? own.seconds - first.seconds + (own.nanos - first.nanos) / 1e9 : 0;
+    const [start, own] = [startRows(first, 1), startRows(latest, column)].map((titles) => startOf({ titles }, {}, false));
+    const later = start && own ? own.seconds - start.seconds + (own.nanos - start.nanos) / 1e9 : 0;
     // If X0 is 0, the channel measures its times from its own start, which may be later than that of the first segment.
-    return { x0, step, shift: x0 > RELATIVE_MAX ? -toNumber(entries.get('X0')?.cells[1]) : x0 === 0 ? later : 0 };
-  }
+    return { x0, step, shift: x0 > RELATIVE_MAX ? -toNumber(first.get('X0')?.cells[1]) : x0 === 0 ? later : 0 };
+  });
 }
 
 function isSameClock({ x0, step, shift }: Clock, other: Clock | undefined): boolean {

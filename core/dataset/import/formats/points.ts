@@ -91,10 +91,7 @@ export function readPoints(text: string, options: PointOptions, sink: ReadingSin
     }
     start = text.indexOf('\n', reader.at) + 1 || text.length;
   }
-  if (firstBad < 0) return null;
-  let line = 1;
-  for (let at = text.indexOf('\n'); at >= 0 && at < firstBad; at = text.indexOf('\n', at + 1)) line++;
-  return line;
+  return firstBad < 0 ? null : text.slice(0, firstBad).split('\n').length;
 }
 
 function describeBadLine(text: string, start: number): About {
@@ -239,26 +236,15 @@ export class PointReader {
  */
 function parseKey(raw: string): Key | null {
   const head = /^(?:[^\\,]|\\.)*/s.exec(raw)?.[0] ?? '';
-  const tags: [name: string, value: string][] = [];
   const rest = raw.slice(head.length + 1);
-  let length = 0;
-  tagPattern.lastIndex = 0;
-  for (let found = tagPattern.exec(rest); found !== null; found = tagPattern.exec(rest)) {
-    tags.push([unescaped(found[1] as string), unescaped(found[2] as string)]);
-    length = tagPattern.lastIndex;
-  }
-  if (head === '' || length < rest.length || (tags.length === 0 && head !== raw)) return null;
+  const found = [...rest.matchAll(tagPattern)];
+  if (head === '' || found.map(([all]) => all).join('') !== rest || (found.length === 0 && head !== raw)) return null;
+  const tags = found.map(([, name = '', value = '']) => [unescaped(name), unescaped(value)] as const);
+  if (new Map(tags).size < tags.length) return null;
   tags.sort(([left], [right]) => (left < right ? -1 : 1));
   const measurement = unescaped(head);
-  let tagValues = '';
-  let origin = String(measurement.length);
-  let last = '';
-  for (const [name, value] of tags) {
-    if (name === last) return null;
-    last = name;
-    tagValues += ` ${value}`;
-    origin += ` ${name}=${value.length}`;
-  }
+  const tagValues = tags.map(([, value]) => ` ${value}`).join('');
+  const origin = measurement.length + tags.map(([name, value]) => ` ${name}=${value.length}`).join('');
   return { text: unescaped(raw), measurement, tags, tagValues, origin, fields: new Map() };
 }
 

@@ -19,10 +19,6 @@ type Quoting = 'strict' | 'lenient' | 'line-bound';
 
 /** The value of `delimiter` for files whose columns are aligned with spaces. */
 export const ALIGNED = ' ';
-const NEWLINE = 0x0a;
-/** The longest text for `#splitPlain`. It is enough for one piece of a file and the unfinished row before it. */
-const PLAIN_LENGTH_MAX = 1 << 17;
-const encoder = new TextEncoder();
 
 /**
  * Copies a cell's text. A cell is a substring of a large chunk of the file.
@@ -37,7 +33,6 @@ export class RecordSplitter {
   readonly #delimiter: string;
   readonly #sink: RowSink;
   readonly #quoting: Quoting;
-  #bytes = new Uint8Array();
   #rest = '';
   #line = 1;
   /** The line of the quote that is still open at the end of `#rest`, if there is one. */
@@ -82,40 +77,13 @@ export class RecordSplitter {
         .slice(0, text.length - held.length)
         .replaceAll('\r\n', '\n')
         .replaceAll('\r', '\n');
-    this.#rest = text.slice(this.#splitPlain(text) ?? this.#split(text)) + held;
+    this.#rest = text.slice(this.#split(text)) + held;
   }
 
   /** @throws AppError `DATASET_CSV_MALFORMED` */
   end(): void {
     if (this.#rest !== '') this.push(this.#rest.endsWith('\r') ? '\n' : '\n\n');
     if (this.#rest.trim() !== '') throw unclosedQuote(this.#quoteLine ?? this.#line);
-  }
-
-  /** Works like `#split`, but a third quicker. Returns null unless the text is ASCII without quotes. */
-  #splitPlain(text: string): number | null {
-    if (this.#delimiter.length !== 1 || text.length > PLAIN_LENGTH_MAX || text.includes('"')) return null;
-    if (this.#bytes.length < text.length) this.#bytes = new Uint8Array(2 * text.length);
-    const bytes = this.#bytes;
-    const { read, written } = encoder.encodeInto(text, bytes);
-    if (read !== text.length || written !== read) return null;
-    const delimiter = this.#delimiter.charCodeAt(0);
-    let cells = new Array<string>(this.#width);
-    let count = 0;
-    let row = 0;
-    for (let at = 0, cell = 0; at < written; at++) {
-      const code = bytes[at];
-      if (code !== delimiter && code !== NEWLINE) continue;
-      if (code !== NEWLINE || at > row) cells[count++] = text.substring(cell, at);
-      cell = at + 1;
-      if (code !== NEWLINE) continue;
-      if (count < cells.length) cells.length = count;
-      this.#emit(cells);
-      this.#line++;
-      cells = new Array<string>(count);
-      count = 0;
-      row = cell;
-    }
-    return row;
   }
 
   /** Passes each complete row to the sink. Returns the offset at which the remaining text starts. */

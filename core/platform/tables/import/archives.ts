@@ -14,8 +14,8 @@ import { isNamedAsMeasurement } from '../../../dataset/import/formats/unread-for
 import { ENTRIES_MAX, UNPACKED_BYTES_MAX } from '../../../dataset/import/limits.ts';
 import { notATable, tooMuchPacked } from '../../../dataset/import/refusals.ts';
 import { decodingFailure, wrongChecksum } from './format-refusals.ts';
-import { headOf, piecesOf, type RandomBytes, reopenedBytes } from './input-bytes.ts';
-import { dataAmong, type InputFile, type Listing, settingsNames } from './input-file.ts';
+import { headOf, piecesOf, type RandomBytes, reopenedBytes, storedPieces } from './input-bytes.ts';
+import { dataAmong, type FileBytes, type InputFile, type Listing, settingsNames } from './input-file.ts';
 import { isZipBomb, Zip } from './zip.ts';
 
 const UTF8_NAME = 0x800;
@@ -48,21 +48,27 @@ export async function unpacked(file: InputFile, filesMax = ENTRIES_MAX): Promise
   for (const { entry } of files) addBytes(entry.uncompressedSize);
   const memberOf = ({ name, entry }: NamedEntry) => ({ ...file, name, unpack: () => entryPieces(directory.zip, entry) });
   const byName = new Map(entries.map((each) => [each.name, each]));
-  const settingsOf = (name: string) =>
-    settingsNames(name)
-      .flatMap((each) => byName.get(each) ?? [])
-      .map(memberOf)[0];
-  const members = files.map((each) => ({ ...memberOf(each), settings: settingsOf(each.name) }));
+  const members = files.map((each) => {
+    const settings = settingsNames(each.name).flatMap((name) => byName.get(name) ?? []);
+    return { ...memberOf(each), settings: settings.map(memberOf)[0] };
+  });
   return { files: members.map((member) => (endingOf(member.name) === 'gz' ? gunzipped(member, addBytes) : member)), skipped };
 }
 
-/** Lists all files in a ZIP archive as they are, also those that hold no data. @throws AppError `DATASET_*` */
-export async function entriesOf(file: InputFile): Promise<{ readonly name: string; pieces(): AsyncIterable<Uint8Array> }[]> {
+/**
+ * Returns the files of a dataset's original. If `originalOf` has packed several, they are taken out, so that archives never nest deeper.
+ * @throws AppError `DATASET_*`
+ */
+export async function packedFiles(file: InputFile): Promise<FileBytes[]> {
+  const itself = [{ name: file.name, pieces: () => storedPieces(file) }];
+  const count = / \((\d+) files\)\.zip$/.exec(file.name)?.[1];
+  if (count === undefined) return itself;
   const { zip, entries } = await directoryOf(await reopenedBytes(file)).catch((error: unknown) => {
     throw decodingFailure(say`ZIP`, error);
   });
   if (entries.reduce((sum, { entry }) => sum + entry.uncompressedSize, 0) > UNPACKED_BYTES_MAX) throw tooMuchPacked();
-  return entries.map(({ name, entry }) => ({ name, pieces: () => entryPieces(zip, entry) }));
+  // A user's own archive can have such a name too.
+  return entries.length === Number(count) ? entries.map(({ name, entry }) => ({ name, pieces: () => entryPieces(zip, entry) })) : itself;
 }
 
 function refuseZipBomb(bytes: number, packedBytes: number): void {
@@ -92,9 +98,8 @@ async function directoryOf(bytes: RandomBytes): Promise<{ readonly zip: Zip; rea
  */
 function withoutTopFolder(entries: readonly NamedEntry[]): readonly NamedEntry[] {
   const top = /^[^/\d]+\//.exec(entries[0]?.name ?? '')?.[0] ?? '';
-  return entries.every(({ name }) => name.startsWith(top))
-    ? entries.map(({ name, entry }) => ({ name: name.slice(top.length), entry }))
-    : entries;
+  if (!entries.every(({ name }) => name.startsWith(top))) return entries;
+  return entries.map(({ name, entry }) => ({ name: name.slice(top.length), entry }));
 }
 
 async function* entryPieces(zip: Zip, entry: Entry): AsyncGenerator<Uint8Array> {

@@ -7,71 +7,47 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { type Hex, toHex } from '../../../base/bytes.ts';
 import { unreadable } from '../../../dataset/import/refusals.ts';
-import { type InputFile, originalOf } from './input-file.ts';
+import { type FileBytes, type InputFile, originalOf } from './input-file.ts';
 
-export interface FileHashes {
-  readonly sha256: Hex;
-  /** The SHA-256 of the first bytes, for each of the given lengths that the file reaches. */
-  readonly beginnings: ReadonlySet<Hex>;
+export interface HashedFiles {
+  readonly file: { readonly name: string; readonly size: number; readonly sha256: Hex };
+  readonly files: readonly Hex[];
+}
+
+/** `beginnings` has the SHA-256 of the first bytes, for each of the `lengths` that the file reaches. */
+async function hashesOf(pieces: AsyncIterable<Uint8Array>, signal: AbortSignal | undefined, lengths: readonly number[] = []) {
+  const hash = createHash('sha256');
+  const beginnings = new Set<Hex>();
+  let size = 0;
+  for await (const piece of pieces) {
+    signal?.throwIfAborted();
+    for (const length of lengths.filter((each) => each > size && each <= size + piece.length)) {
+      const rest = piece.subarray(0, length - size);
+      beginnings.add(toHex(hash.copy().update(rest).digest()));
+    }
+    hash.update(piece);
+    size += piece.length;
+  }
+  return { size, sha256: toHex(hash.digest()), beginnings };
 }
 
 /** @throws AppError `DATASET_SOURCE_UNREADABLE` */
-export async function hashesOfFile(path: string, lengths: readonly number[], signal?: AbortSignal): Promise<FileHashes> {
-  const hash = createHash('sha256');
-  const beginnings = new Set<Hex>();
-  let done = 0;
-  try {
-    for await (const piece of createReadStream(path, { highWaterMark: 1 << 20, signal }) as AsyncIterable<Buffer>) {
-      for (const length of lengths.filter((each) => each > done && each <= done + piece.length)) {
-        const rest = piece.subarray(0, length - done);
-        beginnings.add(toHex(hash.copy().update(rest).digest()));
-      }
-      hash.update(piece);
-      done += piece.length;
-    }
-  } catch (error) {
-    throw unreadable(path, error);
-  }
-  return { sha256: toHex(hash.digest()), beginnings };
-}
-
-interface Described {
-  readonly name: string;
-  readonly size: number;
-  readonly sha256: Hex;
-}
-
-export interface HashedFiles {
-  readonly file: Described;
-  readonly files: readonly Hex[];
+export function hashesOfFile(path: string, lengths: readonly number[], signal?: AbortSignal): ReturnType<typeof hashesOf> {
+  const pieces = createReadStream(path, { highWaterMark: 1 << 20, signal });
+  return hashesOf(pieces, signal, lengths).catch((error: unknown) => Promise.reject(unreadable(path, error)));
 }
 
 /**
  * Returns the hashes that identify an import. `file` describes the "original": the single input file, or a ZIP archive of several.
  * It is hashed here unless its hash is given. Such an archive differs with each import, so `files` also has the hash of each input.
  */
-export async function hashedFiles(
-  inputs: readonly InputFile[],
-  original: Described | ReturnType<typeof originalOf>,
-  signal?: AbortSignal,
-): Promise<HashedFiles> {
-  const { name, size, sha256 } = 'pieces' in original ? await described(original, signal) : original;
+export async function hashedFiles(inputs: readonly InputFile[], original: HashedFiles['file'] | FileBytes, signal?: AbortSignal) {
+  const { size, sha256 } = 'pieces' in original ? await hashesOf(original.pieces(), signal) : original;
   const files = [sha256];
   if (inputs.length > 1) for (const input of inputs) files.push(await hashOfInput(input, signal));
-  return { file: { name, size, sha256 }, files };
+  return { file: { name: original.name, size, sha256 }, files };
 }
 
 export async function hashOfInput(input: InputFile, signal?: AbortSignal): Promise<Hex> {
-  return (await described(originalOf([input]), signal)).sha256;
-}
-
-async function described({ name, pieces }: ReturnType<typeof originalOf>, signal?: AbortSignal): Promise<Described> {
-  const hash = createHash('sha256');
-  let size = 0;
-  for await (const piece of pieces()) {
-    signal?.throwIfAborted();
-    hash.update(piece);
-    size += piece.length;
-  }
-  return { name, size, sha256: toHex(hash.digest()) };
+  return (await hashesOf(originalOf([input]).pieces(), signal)).sha256;
 }

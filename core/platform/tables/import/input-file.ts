@@ -64,11 +64,7 @@ export async function loadInputs(inputs: Inputs, signal: AbortSignal | undefined
   const files: InputFile[] = [];
   for (const file of listed.files) {
     signal?.throwIfAborted();
-    try {
-      files.push(await withContent(file));
-    } catch (error) {
-      throw unreadable(file.path, error);
-    }
+    files.push(await withContent(file).catch((error: unknown) => Promise.reject(unreadable(file.path, error))));
   }
   return { ...listed, files };
 }
@@ -127,25 +123,30 @@ export function dataAmong<File extends { readonly name: string }>(
   return { files, skipped: visible.filter((file) => !isData(file)).map(({ name }) => name) };
 }
 
-/** Returns the original to store with the dataset. With one input file, this is that file. With several, it is a ZIP archive of them. */
-export function originalOf(files: readonly InputFile[]): { readonly name: string; pieces(): AsyncIterable<Uint8Array> } {
-  const [first] = files as [InputFile];
-  if (files.length === 1)
-    return { name: basename(first.name), pieces: () => (first.content ? storedPieces(first) : KeyedFile.transientPieces(first)) };
-  return {
-    name: `${basename(first.name).replace(/\.[^.]+$/, '')} (${files.length} files).zip`,
-    pieces: () => {
-      const zip = new ZipFile();
-      const output = zip.outputStream as Readable;
-      const taken = new Set<string>();
-      for (const [index, file] of files.entries()) {
-        // The ZIP library yazl ignores errors of its input streams, so we forward them to the output.
-        const open = () => Readable.from(storedPieces(file)).on('error', (error) => output.destroy(unreadable(file.path, error) as Error));
-        zip.addReadStreamLazy(taken.has(file.name) ? `${index + 1}/${file.name}` : file.name, (done) => done(null, open()));
-        taken.add(file.name);
-      }
-      zip.end();
-      return output;
-    },
+export interface FileBytes {
+  readonly name: string;
+  pieces(): AsyncIterable<Uint8Array>;
+}
+
+/** Returns the original to store with the dataset. With one file, this is that file. With several, it is a ZIP archive of them. */
+export function originalOf(inputs: readonly InputFile[], earlier: readonly FileBytes[] = []): FileBytes {
+  const [input] = inputs as [InputFile];
+  const { name } = earlier[0] ?? input;
+  const count = earlier.length + inputs.length;
+  if (count === 1) return { name: basename(name), pieces: () => (input.content ? storedPieces(input) : KeyedFile.transientPieces(input)) };
+  const pieces = () => {
+    const zip = new ZipFile();
+    const output = zip.outputStream as Readable;
+    const taken = new Set<string>();
+    for (const [index, file] of [...earlier, ...inputs].entries()) {
+      // The ZIP library yazl ignores errors of its input streams, so we forward them to the output.
+      const fail = (error: Error) => output.destroy(unreadable('path' in file ? file.path : file.name, error) as Error);
+      const open = () => Readable.from('path' in file ? storedPieces(file) : file.pieces()).on('error', fail);
+      zip.addReadStreamLazy(taken.has(file.name) ? `${index + 1}/${file.name}` : file.name, (done) => done(null, open()));
+      taken.add(file.name);
+    }
+    zip.end();
+    return output;
   };
+  return { name: `${basename(name).replace(/\.[^.]+$/, '')} (${count} files).zip`, pieces };
 }

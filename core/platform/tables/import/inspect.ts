@@ -21,7 +21,7 @@ import { checkOptionsUsed } from '../../../dataset/import/unused-options.ts';
 import { requireRecordable, widthOf } from '../../../dataset/import/width.ts';
 import { titleList } from '../../../dataset/table/cut-plan.ts';
 import type { TransferOptions } from '../../rules/messages/service-ports.ts';
-import { FilesProgress } from './files-progress.ts';
+import { filesProgress } from './files-progress.ts';
 import { isLoneHeader, withoutHeaderOnly } from './header-only.ts';
 import { headOf } from './input-bytes.ts';
 import { headOfSettings, type InputFile, type Inputs, type Listing, loadInputs, type SourceFile } from './input-file.ts';
@@ -83,25 +83,21 @@ export function firstLines(inputs: Inputs, importOptions: ImportOptions): Promis
   });
 }
 
-type Work<Result> = (
-  files: readonly [NamedSource, ...NamedSource[]],
-  notes: readonly Sentence[],
-  packedBeside: readonly string[],
-) => Promise<Result>;
+type Sources = readonly [NamedSource, ...NamedSource[]];
 
 /** Opens the files for `work`. */
 async function withSources<Result>(
   inputs: Inputs,
   { signal, onProgress, listed, wrap }: InspectOptions,
   importOptions: ImportOptions,
-  work: Work<Result>,
+  work: (files: Sources, notes: readonly Sentence[], packedBeside: readonly string[]) => Promise<Result>,
 ): Promise<Result> {
   const { files, skipped, packedBeside } = await filesOf(listed ?? (await loadInputs(inputs, signal)));
   // Errors name the file in which they occur, unless the user has passed exactly this one file.
   const isAlone = files.length === 1 && isGiven(files[0] as InputFile, inputs);
   const withErrorContext: typeof withFileNameInErrors = isAlone ? (_, run) => run() : withFileNameInErrors;
   const sources: NamedSource[] = [];
-  const progress = new FilesProgress(files.length, onProgress);
+  const report = filesProgress(files.length, onProgress);
   let path = '';
   try {
     for (const [index, file] of files.entries()) {
@@ -109,7 +105,7 @@ async function withSources<Result>(
       signal?.throwIfAborted();
       const onRead = (done: number, total: number): void => {
         signal?.throwIfAborted();
-        progress.report(index, done, total);
+        report(index, done, total);
       };
       const source = await withErrorContext(file.name, () => sourceOf({ ...file, onRead }, importOptions, files.length === 1));
       if (source !== null) sources.push({ name: file.name, source: wrap?.(source) ?? source });
@@ -137,18 +133,17 @@ function isGiven({ path, unpack }: InputFile, inputs: Inputs): boolean {
 /** Replaces archives with the files in them. `packedBeside` names the files in those archives that are not data. */
 async function filesOf(listed: Listing): Promise<Listing & { readonly packedBeside: readonly string[] }> {
   const files: InputFile[] = [];
-  const packedBeside: (readonly string[])[] = [];
+  let packedBeside: readonly string[] = [];
   for (const file of listed.files) {
-    const inner = await withFileNameInErrors(file.name, () => membersOf(file)).catch((error: unknown) => {
-      throw unreadable(file.path, error);
-    });
+    const listing = withFileNameInErrors(file.name, () => membersOf(file));
+    const inner = await listing.catch((error: unknown) => Promise.reject(unreadable(file.path, error)));
     if (files.length + inner.files.length > FILES_MAX) throw tooManyFiles(FILES_MAX);
     // With several archives, prefix each file with its archive's name, which may be the only hint of the day or the machine.
     const prefix = listed.files.length > 1 ? `${file.name.replace(/\.zip$/i, '')}/` : '';
     files.push(...inner.files.map((member) => (member.name === file.name ? member : { ...member, name: prefix + member.name })));
-    packedBeside.push(inner.skipped);
+    packedBeside = packedBeside.concat(inner.skipped);
   }
-  return { files, skipped: [...listed.skipped, ...packedBeside.flat()], packedBeside: packedBeside.flat() };
+  return { files, skipped: [...listed.skipped, ...packedBeside], packedBeside };
 }
 
 async function membersOf(file: InputFile): Promise<Listing> {
@@ -172,10 +167,8 @@ async function sourceOf(file: SourceFile & InputFile, importOptions: ImportOptio
 }
 
 /** Refuses import settings that do not apply to the file's format, such as a sheet name for a CSV file. */
-function requireOptionsFitFormat(
-  { header, sheets, otherSheets }: RowSource,
-  { sheet, delimiter, range, headerLine, unitsLine }: ImportOptions,
-): void {
+function requireOptionsFitFormat({ header, sheets, otherSheets }: RowSource, options: ImportOptions): void {
+  const { sheet, delimiter, range, headerLine, unitsLine } = options;
   const unfit = [otherSheets === undefined ? sheet : undefined, sheets && delimiter, header && (range ?? headerLine ?? unitsLine)];
   if (unfit.some((option) => option !== undefined)) throw notForFormat();
 }

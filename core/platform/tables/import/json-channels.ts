@@ -75,9 +75,7 @@ export function channelTable(text: string, options: ImportOptions): JsonTable | 
       const micros = start.micros + Math.round(Number(key) * (Number(step.nanos) / 1000));
       // Keys that lead far beyond the stated end are not seconds.
       if (end !== undefined && micros - end.micros > end.micros - start.micros) return null;
-      const row = rows.get(micros) ?? [(micros - first.micros) / 1e6];
-      row[column + 1] = value;
-      rows.set(micros, row);
+      rows.getOrInsert(micros, [(micros - first.micros) / 1e6])[column + 1] = value;
       requireJsonValues(rows.size * channels.length);
     }
   }
@@ -130,8 +128,7 @@ function transposed(seconds: readonly Entry[]): JsonObject | null {
     if (cells !== null && !isObject(cells)) return null;
     for (const [name, value] of Object.entries(cells ?? {})) {
       if (isObject(value) || Array.isArray(value) || SECONDS.test(name)) return null;
-      if (!byName.has(name)) byName.set(name, []);
-      byName.get(name)?.push([second, value]);
+      byName.getOrInsert(name, []).push([second, value]);
     }
   }
   return Object.fromEntries([...byName].map(([name, values]) => [name, Object.fromEntries(values)]));

@@ -14,7 +14,7 @@ import {
   LongNumber,
   locateRecords,
   type RecordLocation,
-  RecordReader,
+  readRecords,
   rowsOfRecord,
 } from '../../../dataset/import/formats/json-records.ts';
 import { SAMPLE_ROWS, sampleRows } from '../../../dataset/import/layout/layout.ts';
@@ -26,7 +26,7 @@ import { titleList } from '../../../dataset/table/cut-plan.ts';
 import { noChannelStart } from './format-refusals.ts';
 import { channelTable, mayListChannels } from './json-channels.ts';
 import { encodingDecisions, type TextFile, textOf } from './text-file.ts';
-import { type NumberMark, programDecimals, withMark } from './typed-numbers.ts';
+import { type NumberMark, type TypedRow, typedRows, withMark } from './typed-numbers.ts';
 
 /** Whether a text starts like JSON. Leading comments and Markdown code fences are skipped. */
 export function isJson(text: string): boolean {
@@ -71,25 +71,26 @@ async function chosenRows<List extends JsonList>(
 }
 
 async function recordRows(file: TextFile, position: RecordLocation, isOnlyList: boolean, importOptions: ImportOptions): Promise<RowSource> {
-  const decisions = encodingDecisions(file);
-  const eachRecord = async (visit: (cells: ReadonlyMap<string, Json>, line: number) => void): Promise<void> => {
-    const reader = new RecordReader(position.start, (text, line) => {
-      for (const cells of parseOrReportLine(() => rowsOfRecord(text, position.inner), line)) visit(cells, line);
+  const each = async (visit: (cells: ReadonlyMap<string, Json>, line: number) => void): Promise<void> => {
+    let row = 0;
+    const openLine = await readRecords(textOf(file), position.start, (text, line) => {
+      // Arrays get row numbers instead of line numbers, because they are often all on one line.
+      for (const cells of parseOrReportLine(() => rowsOfRecord(text, position.inner), line))
+        visit(cells, position.areArrays ? ++row : line);
     });
-    for await (const piece of textOf(file)) reader.push(piece);
-    if (reader.openLine !== null) throw brokenJson(reader.openLine);
+    if (openLine !== null) throw brokenJson(openLine);
   };
   // A first pass collects the column names, because different records may have different keys.
   const names = new Set<string>();
-  const sample: { readonly cells: ReadonlyMap<string, Json>; readonly line: number }[] = [];
+  const sample: TypedRow<ReadonlyMap<string, Json>>[] = [];
   let records = 0;
   let values = 0;
-  await eachRecord((cells, line) => {
+  await each((cells, line) => {
     for (const name of cells.keys()) names.add(name);
     records++;
     values += cells.size;
     requireFilled(names.size, records * names.size - values);
-    if (sample.length < SAMPLE_ROWS) sample.push({ cells, line });
+    if (sample.length < SAMPLE_ROWS) sample.push({ values: cells, line });
   });
   if (sample.length === 0) throw noRows();
   const columns = [...names];
@@ -104,46 +105,20 @@ async function recordRows(file: TextFile, position: RecordLocation, isOnlyList: 
     }
     return texts;
   };
-  const decimals = programDecimals(
-    sample.map(({ cells }) => textsOf(cells, null)),
-    importOptions,
-  );
-  const rowOf = (cells: ReadonlyMap<string, Json>) => textsOf(cells, decimals.mark);
+  const source = { ...typedRows({ first: sample, each, textsOf }, importOptions), decisions: encodingDecisions(file) };
   const above = position.start > file.beginning.length ? '' : file.beginning.slice(0, position.start);
   // Among several lists, only the properties directly before a list are known to describe it.
   const before = isOnlyList ? above : above.slice(Math.max(above.lastIndexOf('{'), above.lastIndexOf('}')));
-  const namesPattern = /"(?:columns|fields|headers?|names)"\s*:\s*(\["(?:(?!":)[^\]])*\])/;
-  const [, columnNamesJson] = namesPattern.exec(isOnlyList ? file.beginning : before) ?? [];
-  if (!position.areArrays) {
-    const [, quoted = 'null'] = /"units?"\s*:\s*("(?:[^"\\]|\\.){1,40}")/.exec(before) ?? [];
-    const unit = parseOrReportLine(() => JSON.parse(quoted) as string | null, 1);
-    return {
-      delimiter: ',',
-      decimals,
-      decisions,
-      // The file may have a `unit` property before the list of records. We use it only if the records have two fields: a time and a value.
-      header: { names: columns, units: columns.map(() => (columns.length === 2 ? unit : null)) },
-      first: sample.map(({ cells, line }) => ({ cells: rowOf(cells), line })),
-      last: [],
-      rows: (sink) => eachRecord((cells, line) => sink(rowOf(cells), line)),
-    };
+  if (position.areArrays) {
+    const [, listed] = /"(?:columns|fields|headers?|names)"\s*:\s*(\["(?:(?!":)[^\]])*\])/.exec(isOnlyList ? file.beginning : before) ?? [];
+    // Without a list of names, the first record may be the header.
+    if (listed === undefined) return source;
+    return { ...source, header: { names: parseOrReportLine(() => JSON.parse(listed) as string[], 1), units: columns.map(() => null) } };
   }
-  // Here each record is an array, and the first record may be the header.
-  // We report row numbers instead of line numbers, because the arrays are often all on one line.
-  return {
-    delimiter: ',',
-    decimals,
-    decisions,
-    ...(columnNamesJson === undefined
-      ? {}
-      : { header: { names: parseOrReportLine(() => JSON.parse(columnNamesJson) as string[], 1), units: columns.map(() => null) } }),
-    first: sample.map(({ cells }, row) => ({ cells: rowOf(cells), line: row + 1 })),
-    last: [],
-    rows: (sink) => {
-      let row = 0;
-      return eachRecord((cells) => sink(rowOf(cells), ++row));
-    },
-  };
+  // The file may have a `unit` property before the list of records. We use it only if the records have two fields: a time and a value.
+  const [, quoted = 'null'] = /"units?"\s*:\s*("(?:[^"\\]|\\.){1,40}")/.exec(before) ?? [];
+  const unit = parseOrReportLine(() => JSON.parse(quoted) as string | null, 1);
+  return { ...source, header: { names: columns, units: columns.map(() => (columns.length === 2 ? unit : null)) } };
 }
 
 /** Reads JSON that stores the table as one entry per column, or as rows keyed by an index. This loads the whole file into memory. */
@@ -161,43 +136,26 @@ async function columnRows(file: TextFile, importOptions: ImportOptions): Promise
 
 async function parseWhole<Value>(file: TextFile, parse: (text: string) => Value): Promise<Value> {
   if (file.size > JSON_LENGTH_MAX) throw jsonTooLong(1, JSON_LENGTH_MAX);
-  // The reader only checks the limits here.
-  const reader = new RecordReader(0, () => undefined, false);
-  let text = '';
-  let lines = 1;
-  for await (const piece of textOf(file)) {
-    reader.push(piece);
-    text += piece;
-    lines += piece.split('\n').length - 1;
-  }
-  return parseOrReportLine(() => parse(text), lines);
+  const pieces = await Array.fromAsync(textOf(file));
+  // This only checks the limits.
+  await readRecords(pieces, 0, () => undefined, false);
+  const text = pieces.join('');
+  return parseOrReportLine(() => parse(text), text.split('\n').length);
 }
 
-function tableRows(file: TextFile, found: JsonTable, importOptions: ImportOptions): RowSource {
-  const { names, units, start, rows } = found;
+function tableRows(file: TextFile, { names, units, start, rows }: JsonTable, importOptions: ImportOptions): RowSource {
   requireReadable(names.length);
   const count = sampleRows(names.length);
-  const decimals = programDecimals(
-    rows.slice(0, count).map((values) => values.map((value) => cellText(value, null))),
-    importOptions,
-  );
-  const textsOf = (values: readonly Json[]) => values.map((value) => cellText(value, decimals.mark));
-  const sampleFrom = (top: number) => rows.slice(top, top + count).map((values, row) => ({ cells: textsOf(values), line: top + row + 1 }));
+  const sampleFrom = (top: number) => rows.slice(top, top + count).map((values, row) => ({ values, line: top + row + 1 }));
+  const each = async (visit: (values: readonly Json[], line: number) => void) => {
+    for (const [row, values] of rows.entries()) visit(values, row + 1);
+  };
+  const textsOf = (values: readonly Json[], mark: NumberMark) => values.map((value) => cellText(value, mark));
+  const note = say`The keys of the values are read as seconds since the start, unless the file gives another unit of time.`;
   return {
-    delimiter: ',',
-    decimals,
-    decisions: [
-      ...encodingDecisions(file),
-      ...(start === undefined
-        ? []
-        : [say`The keys of the values are read as seconds since the start, unless the file gives another unit of time.`]),
-    ],
+    ...typedRows({ first: sampleFrom(0), last: sampleFrom(Math.max(count, rows.length - count)), each, textsOf }, importOptions),
+    decisions: [...encodingDecisions(file), ...(start === undefined ? [] : [note])],
     header: { names, units, titles: start === undefined ? [] : [{ line: 0, cells: ['Start', start] }] },
-    first: sampleFrom(0),
-    last: sampleFrom(Math.max(count, rows.length - count)),
-    rows: async (sink) => {
-      for (const [row, values] of rows.entries()) sink(textsOf(values), row + 1);
-    },
   };
 }
 

@@ -3,62 +3,52 @@
  * The result is a `RowSource` as for CSV, so all cells become text, and numbers are written with the import's decimal mark.
  */
 
-import { type FileMetaData, parquetMetadataAsync, type RowGroup } from 'hyparquet';
+import { type FileMetaData, parquetMetadataAsync } from 'hyparquet';
 import { say } from '../../../base/sentence.ts';
 import type { RowSink } from '../../../dataset/import/formats/records.ts';
 import { sampleRows } from '../../../dataset/import/layout/layout.ts';
 import { PARQUET_FOOTER_BYTES_MAX, PARQUET_GROUP_BYTES_MAX } from '../../../dataset/import/limits.ts';
 import type { ImportOptions } from '../../../dataset/import/options.ts';
-import type { Row, RowSource } from '../../../dataset/import/plan.ts';
+import type { RowSource } from '../../../dataset/import/plan.ts';
 import { footerTooLarge, groupTooLarge, noRows, tooManyRows } from '../../../dataset/import/refusals.ts';
 import { ROWS_MAX } from '../../../dataset/table/constants.ts';
 import { decodingFailure, unsupported } from './format-refusals.ts';
-import { type InputBytes, openBytes } from './input-bytes.ts';
+import { openBytes } from './input-bytes.ts';
 import type { SourceFile } from './input-file.ts';
 import { cellReaders } from './parquet/cells.ts';
-import { columnsOf, type ParquetColumn, type ParquetColumns } from './parquet/columns.ts';
-import { type NumberMark, programDecimals, withMark } from './typed-numbers.ts';
+import { columnsOf, type ParquetColumns } from './parquet/columns.ts';
+import { type NumberMark, type TypedRow, typedRows, withMark } from './typed-numbers.ts';
 
 /** @throws AppError `DATASET_FILE_DAMAGED`, `DATASET_TOO_LARGE`, `DATASET_NOT_TEXT`, `DATASET_EMPTY`, and file system errors */
 export async function parquetRows(source: SourceFile, importOptions: ImportOptions): Promise<RowSource> {
-  const { groups, columns, causes, decisions } = await withFile(source, readFooter);
+  const { groups, columns, causes, decisions } = await readFooter(source);
   const total = groups.reduce((sum, { num_rows }) => sum + Number(num_rows), 0);
   if (total > ROWS_MAX) throw tooManyRows(total, ROWS_MAX);
   if (groups.some((group) => group.total_byte_size > PARQUET_GROUP_BYTES_MAX)) throw groupTooLarge(PARQUET_GROUP_BYTES_MAX);
   if (columns.length === 0 && causes[0] !== undefined) throw unsupported(say`${causes[0]} The file has no other column that can be read.`);
   if (groups.length === 0 || columns.length === 0) throw noRows();
   const isNumber = columns.map(({ isNested, leaves }) => !isNested && /number|duration/.test(leaves[0]?.type.kind ?? ''));
-  const withDecimalMark = (cells: readonly string[], mark: NumberMark) =>
+  const textsOf = (cells: readonly string[], mark: NumberMark) =>
     mark === '.' ? cells : cells.map((cell, column) => (isNumber[column] ? withMark(cell, mark) : cell));
-  const first: Row[] = [];
-  await withFile(source, (file) =>
-    readRows(file, groups, columns, (cells, line) => first.push({ cells, line }), sampleRows(columns.length)),
-  );
-  const decimals = programDecimals(
-    first.map(({ cells }) => withDecimalMark(cells, null)),
-    importOptions,
-  );
-  return {
-    delimiter: ',',
-    decimals,
-    decisions,
-    header: { names: columns.map(({ name }) => name), units: columns.map(({ unit }) => unit) },
-    first: first.map(({ cells, line }) => ({ cells: withDecimalMark(cells, decimals.mark), line })),
-    last: [],
-    rows: (sink) =>
-      withFile(source, (file) =>
-        readRows(file, groups, columns, (cells, line) => sink(withDecimalMark(cells, decimals.mark), line), total, source.onRead),
-      ),
+  const readRows = async (sink: RowSink, rowsMax: number, onRead?: SourceFile['onRead']): Promise<void> => {
+    await using file = await openBytes(source);
+    let row = 0;
+    for (const group of groups) {
+      if (row === rowsMax) return;
+      onRead?.(row, rowsMax);
+      const readers = await cellReaders(file, group, columns).catch(throwDecodingFailure);
+      for (const end = Math.min(rowsMax, row + Number(group.num_rows)); row < end;) sink(nextRow(readers), ++row);
+    }
   };
-}
-
-async function withFile<Result>(source: SourceFile, work: (file: InputBytes) => Promise<Result>): Promise<Result> {
-  await using file = await openBytes(source);
-  return await work(file);
+  const first: TypedRow<readonly string[]>[] = [];
+  await readRows((values, line) => first.push({ values, line }), sampleRows(columns.length));
+  const header = { names: columns.map(({ name }) => name), units: columns.map(({ unit }) => unit) };
+  return { ...typedRows({ first, each: (sink) => readRows(sink, total, source.onRead), textsOf }, importOptions), decisions, header };
 }
 
 /** Returns the readable columns, and the row groups that have rows. `causes` explains why other columns cannot be read. */
-async function readFooter(file: InputBytes): Promise<ParquetColumns & { readonly groups: FileMetaData['row_groups'] }> {
+async function readFooter(source: SourceFile): Promise<ParquetColumns & { readonly groups: FileMetaData['row_groups'] }> {
+  await using file = await openBytes(source);
   if (Buffer.from(await file.read(0, 4)).toString() === 'PARE') throw unsupported(say`The Parquet file is encrypted.`);
   const slice = async (begin: number, end = file.size) => new Uint8Array(await file.read(begin, end - begin)).buffer;
   try {
@@ -68,24 +58,6 @@ async function readFooter(file: InputBytes): Promise<ParquetColumns & { readonly
     return { ...columnsOf(metadata), groups: metadata.row_groups.filter(({ num_rows }) => num_rows > 0n) };
   } catch (error) {
     return throwDecodingFailure(error);
-  }
-}
-
-/** Passes the first `rowsMax` rows to `sink`. */
-async function readRows(
-  file: InputBytes,
-  groups: readonly RowGroup[],
-  columns: readonly ParquetColumn[],
-  sink: RowSink,
-  rowsMax: number,
-  onRead?: SourceFile['onRead'],
-): Promise<void> {
-  let row = 0;
-  for (const group of groups) {
-    if (row === rowsMax) return;
-    onRead?.(row, rowsMax);
-    const readers = await cellReaders(file, group, columns).catch(throwDecodingFailure);
-    for (const end = Math.min(rowsMax, row + Number(group.num_rows)); row < end;) sink(nextRow(readers), ++row);
   }
 }
 

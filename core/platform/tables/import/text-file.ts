@@ -73,7 +73,7 @@ export async function openTextFile(file: SourceFile, options: ImportOptions = {}
   const isWhole = beginning.length < BEGINNING_BYTES;
   const { size, end, hasNuls, notUtf8 } = await readThrough(isWhole ? [beginning] : transientPieces(file), file, stated);
   const cells = mayBeOther && notUtf8 !== null ? nonAsciiCells(Buffer.concat([wholeCharacters(beginning), notUtf8])) : [];
-  const guesses = cells.length > 0 ? guessEncodings(cells).filter(isKnown) : [];
+  const guesses = cells.length > 0 ? guessEncodings(cells).flatMap((name) => encodings.filter((known) => known === name)) : [];
   const [guess = stated] = guesses;
   const decided = options.decided?.encoding;
   const encoding = guess === stated ? stated : (decided ?? guess);
@@ -91,10 +91,6 @@ export async function openTextFile(file: SourceFile, options: ImportOptions = {}
     hasNuls,
     hasInvalid: encoding === 'utf-8' ? notUtf8 !== null : (text + last).includes('\ufffd'),
   };
-}
-
-function isKnown(encoding: string): encoding is Encoding {
-  return encodings.some((known) => known === encoding);
 }
 
 /** Names the guessed encoding, and shows the headings in it and in the others. A wrong guess garbles texts, but changes no number. */
@@ -285,7 +281,12 @@ async function requireText(beginning: Buffer, file: SourceFile): Promise<void> {
   const head = beginning.toString('latin1', 0, 16);
   if (head.startsWith(OFFICE_DOCUMENT)) {
     const { end } = await readThrough(transientPieces(file), file, 'utf-8');
-    throw officeDocumentError(Buffer.concat([beginning, end]));
+    // An encrypted workbook begins with the same magic bytes as an old `.xls` file.
+    const unprotect = say`Open it in Excel, remove the password under "Protect Workbook", and save it again.`;
+    if (Buffer.concat([beginning, end]).includes('EncryptedPackage', 0, 'utf16le'))
+      throw notATable('The workbook is encrypted with a password.', unprotect);
+    const saveAgain = say`Open it in Excel, and save it as an Excel workbook (.xlsx) or as CSV.`;
+    throw notATable('The file is an Office document of the old format.', saveAgain);
   }
   const saveAsCsv = say`Save the data as CSV and import that file.`;
   const exportAsCsv = say`Export the data as CSV with the program that wrote the file.`;
@@ -307,18 +308,4 @@ async function requireText(beginning: Buffer, file: SourceFile): Promise<void> {
 function hasManyControls(bytes: Uint8Array): boolean {
   const controls = bytes.reduce((count, byte) => count + (byte > 0 && byte < 0x20 && (byte < 0x07 || byte > 0x0d) ? 1 : 0), 0);
   return controls * 100 > bytes.length;
-}
-
-/** Returns the error for an old `.xls` file or for an encrypted workbook. Both kinds of file begin with the same magic bytes. */
-function officeDocumentError(parts: Buffer): Error {
-  const isEncrypted = parts.includes('EncryptedPackage', 0, 'utf16le');
-  return isEncrypted
-    ? notATable(
-        'The workbook is encrypted with a password.',
-        'Open it in Excel, remove the password under "Protect Workbook", and save it again.',
-      )
-    : notATable(
-        'The file is an Office document of the old format.',
-        'Open it in Excel, and save it as an Excel workbook (.xlsx) or as CSV.',
-      );
 }

@@ -16,9 +16,24 @@ export function withMark(number: string, mark: NumberMark): string {
   return mark === '.' ? number : number.replace('.', mark);
 }
 
-/** Finds the decimal mark of a file that a program wrote. The mark is a point, unless a text looks like a number with a comma. */
-export function programDecimals(texts: readonly (readonly string[])[], { decimalMark }: ImportOptions): NonNullable<RowSource['decimals']> {
-  if (decimalMark !== undefined && decimalMark !== 'both') return { mark: decimalMark, open: null };
-  const hasCommas = texts.some((cells) => cells.some((cell) => /^-?[\d.]+,\d/.test(cell)));
-  return hasCommas ? decimalMarkOf(texts, ',') : { mark: '.', open: null };
+export interface TypedRow<Values> {
+  readonly values: Values;
+  readonly line: number;
+}
+
+interface TypedTable<Values> {
+  readonly first: readonly TypedRow<Values>[];
+  readonly last?: readonly TypedRow<Values>[];
+  each(visit: (values: Values, line: number) => void): Promise<void>;
+  textsOf(values: Values, mark: NumberMark): readonly string[];
+}
+
+/** Turns the rows of a file that a program wrote into texts. The mark is a point, unless a text looks like a number with a comma. */
+export function typedRows<Values>({ first, last = [], each, textsOf }: TypedTable<Values>, { decimalMark = 'both' }: ImportOptions) {
+  const texts = first.map(({ values }) => textsOf(values, null));
+  const isOpen = decimalMark === 'both' && texts.some((cells) => cells.some((cell) => /^-?[\d.]+,\d/.test(cell)));
+  const decimals = isOpen ? decimalMarkOf(texts, ',') : ({ mark: decimalMark === ',' ? ',' : '.', open: null } as const);
+  const toRow = ({ values, line }: TypedRow<Values>) => ({ cells: textsOf(values, decimals.mark), line });
+  const rows: RowSource['rows'] = (sink) => each((values, line) => sink(textsOf(values, decimals.mark), line));
+  return { delimiter: ',', decimals, first: first.map(toRow), last: last.map(toRow), rows };
 }

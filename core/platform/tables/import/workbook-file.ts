@@ -17,10 +17,8 @@ import type { SourceFile } from './input-file.ts';
 import type { NumberMark } from './typed-numbers.ts';
 import { type Archive, withArchive } from './workbook/archive.ts';
 import { readWorkbook, type Sheet, type Workbook } from './workbook/book.ts';
-import { CellReader } from './workbook/cell-reader.ts';
 import { rowReader } from './workbook/merged-cells.ts';
-import { type Cell, mergedRanges, readSheet } from './workbook/sheet.ts';
-import { SheetNotes } from './workbook/sheet-notes.ts';
+import { type Cell, mergedRanges, readSheet, SheetNotes } from './workbook/sheet.ts';
 
 const SHEETS_TRIED = 50;
 const ROWS_TRIED = 100;
@@ -47,16 +45,13 @@ export function workbookRows(file: SourceFile, importOptions: ImportOptions): Pr
     if (stored.length === 0) throw noRows();
     // Libraries such as XlsxWriter cannot calculate. They store 0 for each formula, and ask Excel to replace it.
     const hasZeroResults = book.wantsCalculation && stored.every(({ cells }) => cells.every(hasNoResult));
-    const readerFor = (mark: NumberMark) =>
-      rowReader(new CellReader(book, { ...importOptions, mark, hasZeroResults }, notes), merged, notes);
+    const readerFor = (mark: NumberMark) => rowReader(book, { ...importOptions, mark, hasZeroResults }, merged, notes);
     const sample = (mark: NumberMark) => {
       const read = readerFor(mark);
       return stored.map(({ cells, line }) => ({ cells: read(cells, line).map((cell) => cell.trim()), line }));
     };
-    const decimals = decimalMarkOf(
-      sample(null).map(({ cells }) => cells),
-      ';',
-    );
+    const texts = sample(null).map(({ cells }) => cells);
+    const decimals = decimalMarkOf(texts, ';');
     const { decimalMark: chosen = 'both' } = importOptions;
     const mark = chosen === 'both' ? decimals.mark : chosen;
     const first = sample(mark);
@@ -67,10 +62,10 @@ export function workbookRows(file: SourceFile, importOptions: ImportOptions): Pr
       const read = readerFor(mark);
       let absentCells = 0;
       const onRow = (cells: readonly Cell[], line: number): void => {
-        const texts = padded(read(cells, line));
-        absentCells += texts.length - cells.length;
-        requireFilled(texts.length, absentCells);
-        sink(texts, line);
+        const row = padded(read(cells, line));
+        absentCells += row.length - cells.length;
+        requireFilled(row.length, absentCells);
+        sink(row, line);
       };
       return withArchive(file, (again) => readSheet(again, sheet.part, notes, onRow, () => false, file.onRead));
     };

@@ -111,15 +111,8 @@ export function* pagesOf(bytes: Uint8Array, chunk: ColumnMetaData, { schemaPath,
   // Read INT96 timestamps as raw bytes, because hyparquet loses the day if the time of day is negative.
   const stored = chunk.type === 'INT96' ? ({ type: 'FIXED_LEN_BYTE_ARRAY', type_length: 12 } as const) : { type: chunk.type };
   const element = { ...field, ...stored };
-  const decoder = {
-    pathInSchema: path,
-    type: element.type,
-    element,
-    schemaPath,
-    codec: chunk.codec,
-    compressors,
-    parsers: DEFAULT_PARSERS,
-  };
+  const { codec } = chunk;
+  const decoder = { pathInSchema: path, type: element.type, element, schemaPath, codec, compressors, parsers: DEFAULT_PARSERS };
   const textOf = (value: Stored | undefined): string => {
     if (value === undefined) throw new Error(`a value of the column "${path.join('.')}" is not stored`);
     if (value instanceof Uint8Array) requireCellLength(value.length);
@@ -132,7 +125,7 @@ export function* pagesOf(bytes: Uint8Array, chunk: ColumnMetaData, { schemaPath,
     const body = new Uint8Array(packed);
     if (header.crc && crc32(body) !== header.crc >>> 0)
       throw wrongChecksum(say`The checksum of a page in the column "${path.join('.')}" is wrong, so the Parquet file is damaged.`);
-    const unpacked = () => decompressPage(body, header.uncompressed_page_size, chunk.codec, compressors);
+    const unpacked = () => decompressPage(body, header.uncompressed_page_size, codec, compressors);
     if (header.type === 'DICTIONARY_PAGE' && header.dictionary_page_header) {
       const { buffer, byteOffset, length } = unpacked();
       const entries = { view: new DataView(buffer, byteOffset, length), offset: 0 };

@@ -23,7 +23,6 @@ const JULIAN_DAY_OF_1970 = 2_440_588n;
 /** pandas and numpy store a missing time or duration as this number. */
 const NOT_A_TIME = -(2n ** 63n);
 const decimalsOf: Readonly<Record<TimeUnit, number>> = { MILLIS: 3, MICROS: 6, NANOS: 9 };
-const { f16round } = Math as Math & { f16round(value: number): number };
 
 /** Chooses the conversion to text for a column's type. Returns null for a type that we cannot read. */
 export function valueTypeOf(element: SchemaElement, hints: Hints): ValueType | null {
@@ -37,10 +36,7 @@ export function valueTypeOf(element: SchemaElement, hints: Hints): ValueType | n
   if (type === 'INT96') return text((value) => timestampText(int96Nanos(value as Uint8Array), offset));
   // fastparquet stores a duration as a time of day.
   if (hints.durationDecimals !== null && type === 'INT64') return duration(name === 'TIME' ? decimals : hints.durationDecimals);
-  if (isUnsigned(element))
-    return number((value) =>
-      String(typeof value === 'bigint' ? BigInt.asUintN(type === 'INT32' ? 32 : 64, value) : (value as number) >>> 0),
-    );
+  if (isUnsigned(element)) return number((value) => String(BigInt.asUintN(type === 'INT32' ? 32 : 64, BigInt(value as number | bigint))));
   switch (name) {
     case 'TIMESTAMP':
       return text((value) => (value === NOT_A_TIME ? '' : timestampText((value as bigint) * nanosEach, offset)));
@@ -105,10 +101,8 @@ function number(convert: ValueType['text']): ValueType {
 }
 
 function duration(decimals: number): ValueType {
-  return {
-    kind: 'duration',
-    text: (value) => (value === NOT_A_TIME ? '' : formatDecimal({ digits: value as bigint, exponent: -decimals })),
-  };
+  const toText = (value: Stored) => (value === NOT_A_TIME ? '' : formatDecimal({ digits: value as bigint, exponent: -decimals }));
+  return { kind: 'duration', text: toText };
 }
 
 function bufferOf(value: Stored): Buffer {
@@ -136,7 +130,7 @@ function shortest(value: number, round: (value: number) => number, digits: numbe
  * It is so imprecise that 20.12 and 20.125 are stored as the same number, so we prefer the exact value if it is short.
  */
 function halfText(value: number): string {
-  return Number(value.toPrecision(5)) === value ? String(value) : shortest(value, f16round, 3);
+  return Number(value.toPrecision(5)) === value ? String(value) : shortest(value, Math.f16round, 3);
 }
 
 function int96Nanos(bytes: Uint8Array): bigint {

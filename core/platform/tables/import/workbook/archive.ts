@@ -32,7 +32,8 @@ export interface Relationship {
 export async function withArchive<Result>(input: InputLocation, work: (archive: Archive) => Promise<Result>): Promise<Result> {
   await using file = await openBytes(input);
   const zip = await Zip.open(file).catch(damaged);
-  return await work(new Archive(zip, await entriesOf(zip).catch(damaged)));
+  const entries = await Array.fromAsync(zip.entries()).catch(damaged);
+  return await work(new Archive(zip, entries));
 }
 
 export function damaged(error: unknown): never {
@@ -41,12 +42,6 @@ export function damaged(error: unknown): never {
 
 export function requireFewEntries(count: number): void {
   if (count > ENTRIES_MAX) throw workbookTooComplex(ENTRIES_MAX);
-}
-
-async function entriesOf(zip: Zip): Promise<ReadonlyMap<string, Entry>> {
-  const entries = new Map<string, Entry>();
-  for await (const entry of zip.entries()) entries.set(keyOf(String(entry.fileName)), entry);
-  return entries;
 }
 
 /** The names of parts are URL paths in which letter case does not matter. */
@@ -58,9 +53,9 @@ export class Archive {
   readonly #zip: Zip;
   readonly #entries: ReadonlyMap<string, Entry>;
 
-  constructor(zip: Zip, entries: ReadonlyMap<string, Entry>) {
+  constructor(zip: Zip, entries: readonly Entry[]) {
     this.#zip = zip;
-    this.#entries = entries;
+    this.#entries = new Map(entries.map((entry) => [keyOf(String(entry.fileName)), entry]));
   }
 
   has(part: string): boolean {

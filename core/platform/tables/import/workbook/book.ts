@@ -115,14 +115,10 @@ async function readFormats(archive: Archive, part: string): Promise<Workbook['fo
   });
   // A format is parsed on its first use, because old workbooks collect thousands of unused styles.
   const formats = new Map<number, CellFormat>();
-  return (style) => {
-    const id = ids[style] ?? -1;
-    const known = formats.get(id);
-    if (known !== undefined) return known;
+  const parse = (id: number): CellFormat => {
     const code = codes.get(id);
     requireNameLength(code?.length ?? 0);
-    const format = code === undefined ? builtInFormat(id) : formatOf(code);
-    formats.set(id, format);
-    return format;
+    return code === undefined ? builtInFormat(id) : formatOf(code);
   };
+  return (style) => formats.getOrInsertComputed(ids[style] ?? -1, parse);
 }

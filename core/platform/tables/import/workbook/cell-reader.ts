@@ -8,13 +8,13 @@ import { say } from '../../../../base/sentence.ts';
 import { formatDecimal, parseDecimal } from '../../../../dataset/decimal.ts';
 import { isMissingMark } from '../../../../dataset/import/columns/cell-class.ts';
 import type { ImportOptions } from '../../../../dataset/import/options.ts';
+import { ask } from '../../../../dataset/import/plan.ts';
 import { type NumberMark, withMark } from '../typed-numbers.ts';
 import { damaged } from './archive.ts';
 import { isTrue, unescaped, type Workbook } from './book.ts';
 import { daysIn, timeText } from './cell-times.ts';
 import { type CellFormat, general, type NumberFormat, type TimeFormat } from './number-formats.ts';
-import { addressOf, type Cell } from './sheet.ts';
-import type { SheetNotes } from './sheet-notes.ts';
+import { addressOf, type Cell, type SheetNotes } from './sheet.ts';
 
 /** Excel's precision, in significant digits. Further digits of a fraction are noise from binary arithmetic. */
 const DIGITS = 15;
@@ -30,27 +30,12 @@ export interface CellSettings extends Pick<ImportOptions, 'cellValues'> {
   readonly hasZeroResults: boolean;
 }
 
-export class CellReader {
-  readonly #book: Workbook;
-  readonly #settings: CellSettings;
-  readonly #notes: SheetNotes;
-
-  constructor(book: Workbook, settings: CellSettings, notes: SheetNotes) {
-    this.#book = book;
-    this.#settings = settings;
-    this.#notes = notes;
-  }
-
-  /** Whether a cell holds a plain number, and not a text or a time. */
-  isNumber({ type, style, value }: Cell): boolean {
-    return type === 'n' && value !== '' && !/date|clock/.test(this.#book.formatOf(style).kind);
-  }
-
-  text(cell: Cell): string {
+export function cellReader(book: Workbook, { mark, cellValues, hasZeroResults }: CellSettings, notes: SheetNotes): (cell: Cell) => string {
+  function cellText(cell: Cell): string {
     const { type, value, hasFormula } = cell;
     if (type === 'str' || type === 'inlineStr') return unescaped(value);
-    if (hasFormula && (value === '' || (value === '0' && type === 'n' && this.#settings.hasZeroResults))) {
-      this.#notes.once(
+    if (hasFormula && (value === '' || (value === '0' && type === 'n' && hasZeroResults))) {
+      notes.once(
         'formula',
         () =>
           say`The workbook stores no result for the formula in cell ${addressOf(cell)}. Such cells count as missing. To get their values, let a spreadsheet program calculate the workbook and save it.`,
@@ -58,21 +43,20 @@ export class CellReader {
       return '';
     }
     if (value === '') return '';
-    if (type === 's') return this.#book.texts[Number(value)] ?? damaged(`the text of cell ${addressOf(cell)} is missing`);
+    if (type === 's') return book.texts[Number(value)] ?? damaged(`the text of cell ${addressOf(cell)} is missing`);
     if (type === 'b') return isTrue(value.toLowerCase()) ? 'TRUE' : 'FALSE';
     if (type === 'e') {
-      this.#notes.once('error', () => say`Cell ${addressOf(cell)} holds the error ${value}. Cells with errors count as missing.`);
+      notes.once('error', () => say`Cell ${addressOf(cell)} holds the error ${value}. Cells with errors count as missing.`);
       return isMissingMark(value) ? value : '#N/A';
     }
-    const format = this.#book.formatOf(cell.style);
-    if (type === 'd') return this.#isoTime(cell, format);
+    const format = book.formatOf(cell.style);
+    if (type === 'd') return isoText(cell, format);
     if (!Number.isFinite(Number(value))) return value;
-    return format.kind === 'number' ? this.#number(cell, format) : this.#time(cell, Number(value), format);
+    return format.kind === 'number' ? numberText(cell, format) : daysText(cell, Number(value), format);
   }
 
-  #number(cell: Cell, format: NumberFormat): string {
+  function numberText(cell: Cell, format: NumberFormat): string {
     const { value } = cell;
-    const { mark, cellValues } = this.#settings;
     const stored = value.length > DIGITS && !/^-?\d+$/.test(value) ? String(Number(Number(value).toPrecision(DIGITS))) : value;
     if (format === general || mark === null) return withMark(stored, mark);
     const { power, unit, label, pattern } = format;
@@ -82,7 +66,7 @@ export class CellReader {
     const shown = withMark(number, mark) + (unit === '' ? '' : ` ${unit}`);
     const usesStoredValue = power < 0 && cellValues === 'stored';
     if (label !== '')
-      this.#notes.once(
+      notes.once(
         `label ${label}`,
         () => say`Cell ${addressOf(cell)} shows "${label}" with its number. This is not a known unit, so only the number is read.`,
       );
@@ -90,30 +74,35 @@ export class CellReader {
     // We wait for a cell whose stored and shown numbers differ, because a zero would be a useless example.
     if (power !== 0 && number !== stored) {
       const example = () => say`Cell ${addressOf(cell)} stores ${withMark(stored, mark)}, and its format shows this as ${shown}.`;
-      this.#notes.once(`scale ${power} ${unit}`, () =>
+      notes.once(`scale ${power} ${unit}`, () =>
         usesStoredValue ? say`${example()} Such cells are read as stored.` : say`${example()} Such cells are read as shown.`,
       );
-      if (power < 0 && unit === '' && cellValues === undefined)
-        this.#notes.askScale(['scale', addressOf(cell), withMark(stored, mark), shown], example);
+      // The format shows thousands or millions without a unit, and the column's title may refer to either number.
+      if (power < 0 && unit === '' && cellValues === undefined && notes.questions.every(({ topic }) => topic[0] !== 'scale')) {
+        const topic = ['scale', addressOf(cell), withMark(stored, mark), shown] as const;
+        const about = say`${example()} How should such numbers be read?`;
+        notes.questions.push(ask(topic, about, [say`as shown`, say`as stored`], [{ cellValues: 'shown' }, { cellValues: 'stored' }]));
+      }
     }
     return usesStoredValue ? withMark(stored, mark) : shown;
   }
 
-  #isoTime(cell: Cell, format: CellFormat): string {
-    const found = daysIn(cell.value, this.#book.countsFrom1904);
+  function isoText(cell: Cell, format: CellFormat): string {
+    const found = daysIn(cell.value, book.countsFrom1904);
     if (found === null || Number.isNaN(found.days)) return cell.value;
-    return this.#time(cell, found.days, format.kind === 'number' ? { kind: found.kind, zone: '' } : format);
+    return daysText(cell, found.days, format.kind === 'number' ? { kind: found.kind, zone: '' } : format);
   }
 
-  #time(cell: Cell, days: number, format: TimeFormat): string {
+  function daysText(cell: Cell, days: number, format: TimeFormat): string {
     const ms = Math.round(days * DAY_MS);
     if (Math.abs(days * DAY_MS - ms) > NOISE_MS)
-      this.#notes.once(
+      notes.once(
         'precision',
         () => say`Times are rounded to milliseconds, as Excel shows them. Cell ${addressOf(cell)} stores a finer time.`,
       );
-    if (format.kind !== 'elapsed') return timeText(days, format, this.#book.countsFrom1904) ?? withMark(cell.value, this.#settings.mark);
-    this.#notes.once('elapsed', () => say`Cell ${addressOf(cell)} holds a duration. Durations are read in seconds.`);
-    return withMark(`${ms / 1000} s`, this.#settings.mark);
+    if (format.kind !== 'elapsed') return timeText(days, format, book.countsFrom1904) ?? withMark(cell.value, mark);
+    notes.once('elapsed', () => say`Cell ${addressOf(cell)} holds a duration. Durations are read in seconds.`);
+    return withMark(`${ms / 1000} s`, mark);
   }
+  return cellText;
 }

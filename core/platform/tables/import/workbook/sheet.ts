@@ -3,15 +3,15 @@
  * strings.
  */
 
-import { say } from '../../../../base/sentence.ts';
+import { type Sentence, say } from '../../../../base/sentence.ts';
 import { columnOf, type Range, rangeOf } from '../../../../dataset/import/layout/range.ts';
 import { MERGED_RANGES_MAX, requireCellLength } from '../../../../dataset/import/limits.ts';
+import type { Question } from '../../../../dataset/import/plan.ts';
 import { tooManyMerges } from '../../../../dataset/import/refusals.ts';
 import { COLUMNS_MAX } from '../../../../dataset/table/constants.ts';
 import type { SourceFile } from '../input-file.ts';
 import { type Archive, type Attributes, damaged } from './archive.ts';
 import { isCellText, isTrue } from './book.ts';
-import type { SheetNotes } from './sheet-notes.ts';
 
 const SHEET_COLUMNS_MAX = 16_384;
 /** A tag for merged cells is shorter than this, in characters. */
@@ -25,6 +25,18 @@ export interface Cell {
   readonly style: number;
   value: string;
   hasFormula: boolean;
+}
+
+/** Collects the messages for the user. The lists grow while a sheet is read, because any row can add to them. */
+export class SheetNotes {
+  readonly decisions: Sentence[] = [];
+  readonly questions: Question[] = [];
+  readonly #topics = new Set<string>();
+
+  /** Adds a message, unless one with the same topic was added before. */
+  once(topic: string, decision: () => Sentence): void {
+    if (this.#topics.size < this.#topics.add(topic).size) this.decisions.push(decision());
+  }
 }
 
 export function addressOf({ column, line }: Pick<Cell, 'column' | 'line'>): string {
