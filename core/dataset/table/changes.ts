@@ -3,9 +3,10 @@
  * no times. Columns are matched by their titles and kinds. A *reading* is a cell that is neither empty nor a time.
  */
 import { z } from 'zod';
+import { endsOf } from './converted.ts';
 import { type BlockTable, millisecondsOf, planCut } from './cut-plan.ts';
 import { type Cell, cellsAt, isTime, isValue, type MergedRows, mergeRows, NO_TIME, rescale } from './merged-rows.ts';
-import { type Column, EMPTY, type Table } from './table.ts';
+import type { Column, Table } from './table.ts';
 
 const sizeShape = z.strictObject({ rows: z.int(), period: z.strictObject({ firstMs: z.number(), lastMs: z.number() }).nullable() });
 
@@ -38,8 +39,6 @@ export interface ComparedVersions {
   readonly common: { readonly equal: number; readonly different: number };
 }
 
-const Effect = { kept: 0, added: 1, changed: 2, removed: 3 } as const;
-
 /** Spans that are closer than this fraction of the whole period are joined, which limits their number. */
 const SPAN_GAP = 1 / 200;
 
@@ -52,10 +51,12 @@ export async function compareVersions(before: Table & BlockTable, after: Table &
   const whole = wholePeriodOf(sizes);
   const gapMs = whole === null ? 0 : (whole.lastMs - whole.firstMs) * SPAN_GAP;
   const decimals = Math.max(0, ...[...before.columns, ...after.columns].filter(isTime).map((column) => column.decimals));
-  const [firstTime = 0n, lastTime = 0n] = await endsOf(before, decimals);
+  const earlierTimes = before.columns.find(isTime);
+  const ends = earlierTimes === undefined ? [] : await endsOf(before.integers(before.columns.indexOf(earlierTimes)));
+  const [firstTime = 0n, lastTime = 0n] = ends.map((end) => rescale(end, decimals - (earlierTimes?.decimals ?? 0)));
   const counts = { added: 0, atEdge: 0, inside: 0, changed: 0, removed: 0, equal: 0, different: 0 };
 
-  /** Counts the readings of one column in a block, and raises the {@link Effect} of each row. */
+  /** Counts the readings of one column in a block, and raises each row's index in {@link effects}. */
   const countReadings = async ([earlierPosition, position]: Pair, block: MergedRows, rowEffects: Uint8Array): Promise<void> => {
     const [earlier, later] = [before.columns[earlierPosition], after.columns[position]];
     const places = earlier && later ? later.decimals - earlier.decimals : 0;
@@ -71,7 +72,7 @@ export async function compareVersions(before: Table & BlockTable, after: Table &
       const isCommonRow = (block.stored[row] as number) >= 0 && (block.added[row] as number) >= 0;
       if (earlier && later && isCommonRow) counts.different++;
       const effect = cell === null ? 'removed' : old === null ? 'added' : 'changed';
-      rowEffects[row] = Math.max(rowEffects[row] as number, Effect[effect]);
+      rowEffects[row] = Math.max(rowEffects[row] as number, effects.indexOf(effect));
       counts[effect]++;
       if (effect !== 'added') continue;
       const time = block.times[row] as bigint;
@@ -124,19 +125,6 @@ export async function compareVersions(before: Table & BlockTable, after: Table &
 function readingOf(cell: Cell | undefined, places: number): Cell | null {
   if (!isValue(cell)) return null;
   return typeof cell === 'string' || places < 0 ? cell : rescale(cell, places);
-}
-
-/** Returns the first and the last time of a table exactly, with `decimals` decimal places. */
-async function endsOf(table: Table, decimals: number): Promise<bigint[]> {
-  const position = table.columns.findIndex(isTime);
-  const column = table.columns[position];
-  if (column === undefined) return [];
-  let ends: bigint[] = [];
-  for await (const block of table.integers(position)) {
-    const last = block.findLast((time) => time !== EMPTY);
-    if (last !== undefined) ends = [ends[0] ?? (block[0] as bigint), last];
-  }
-  return ends.map((time) => rescale(time, decimals - column.decimals));
 }
 
 /** Returns the period that both versions cover together, or null if one of them has no times. */

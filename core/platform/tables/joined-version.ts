@@ -118,7 +118,7 @@ async function merge(join: Join, addedFolder: KeyedFolder, imported: ImportedTab
   const before = await readTableDocument(join.stored);
   await using stored = await openCells(join.stored, before, signal);
   await using added = await openCells(addedFolder, imported, signal);
-  const [storedPeriod, addedPeriod] = [await periodOf(stored), report.source.period];
+  const [storedPeriod, addedPeriod] = [(await planCut(stored, {})).period, report.source.period];
   const { overlap, matches = {}, names: givenNames } = choices.answers ?? {};
   const { isEachFileSensor, ...answers } = report.answers;
   // A heading that the owner renames in this update gets its new title in the stored rows too.
@@ -151,7 +151,7 @@ async function merge(join: Join, addedFolder: KeyedFolder, imported: ImportedTab
 
   const { outliers: _, ...source } = report.source;
   const file = document.original ?? source.file;
-  const period = await withTable(folder, periodOf, signal);
+  const { period } = await withTable(folder, (table) => planCut(table, {}), signal);
   const names = Object.fromEntries(headings.map((heading) => [heading, titleOf(heading)]).filter(([heading, title]) => heading !== title));
   const lacking = missing.length > 0 ? [say`The columns ${titleList(missing)} are missing in these files: ${source.file.name}.`] : [];
   return {
@@ -179,21 +179,14 @@ function asInput(table: TableFile, columns: readonly Column[], outliers: readonl
   return { columns, outliers, rows: table.rows, integerBlock: table.integerBlock.bind(table), textBlock: table.textBlock.bind(table) };
 }
 
-async function periodOf(table: TableFile): Promise<Period | null> {
-  return (await planCut(table, {})).period;
-}
-
 function overlapsInTime(left: Period | null, right: Period | null): boolean {
   return left !== null && right !== null && left.firstMs < right.lastMs && right.firstMs < left.lastMs;
 }
 
 function overlapQuestion(name: string): Question {
   const about = say`The dataset and ${name} have readings for the same times. Does the file hold other sensors, or a correction?`;
-  const choices = [
-    say`other sensors, each with its own columns`,
-    say`a correction, in which ${name} replaces values of the same time`,
-    say`the same sensors, and all rows are kept`,
-  ];
+  const correction = say`a correction, in which ${name} replaces values of the same time`;
+  const choices = [say`other sensors, each with its own columns`, correction, say`the same sensors, and all rows are kept`];
   const answers = overlaps.map((overlap) => ({ overlap }));
   return ask(['overlap', 'keep'], about, choices, answers, -1);
 }

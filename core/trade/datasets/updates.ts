@@ -89,9 +89,8 @@ export async function withNextVersion<Result>(
   const { datasetId } = work;
   const { original = keepsOriginal(openHome, earlier.datasetId) } = choices;
   try {
-    const options = transferOf(openHome, watch);
     const importVersion = (joined: EarlierVersion | null) =>
-      tables.importVersion(files, datasetId, earlier.datasetId, joined, { ...choices, original }, options);
+      tables.importVersion(files, datasetId, earlier.datasetId, joined, { ...choices, original }, transferOf(openHome, watch));
     const imported = await (update.mode === 'replace' ? importVersion(null) : joinTo(openHome, earlier, importVersion));
     return await use(imported, earlier, work);
   } finally {

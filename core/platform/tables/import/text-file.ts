@@ -128,20 +128,16 @@ export async function firstNulLine(text: TextFile): Promise<number> {
   return line;
 }
 
-/** Yields the whole decoded text in chunks. */
-export function textOf(text: TextFile): AsyncGenerator<string> {
-  return text.isWhole ? textFromSample(text) : streamedText(text);
-}
-
-/** Yields a small file's text from its sample, so the file need not be opened again. The sample is the whole text plus one line break. */
-async function* textFromSample({ file, beginning }: TextFile): AsyncGenerator<string> {
-  const length = beginning.length - 1;
+/** Yields the whole decoded text in chunks. A small file need not be opened again, because its sample is its text plus one line break. */
+export async function* textOf(text: TextFile): AsyncGenerator<string> {
+  if (!text.isWhole) return yield* streamedText(text);
+  const length = text.beginning.length - 1;
   for (let at = 0; at < length; at += CHUNK_BYTES) {
     // Yield to the event loop, so a cancellation can arrive.
     await setImmediate();
     const end = Math.min(length, at + CHUNK_BYTES);
-    file.onRead(end, length);
-    yield beginning.slice(at, end);
+    text.file.onRead(end, length);
+    yield text.beginning.slice(at, end);
   }
 }
 

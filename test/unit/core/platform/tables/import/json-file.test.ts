@@ -45,6 +45,14 @@ describe('JSON', () => {
     expect([reading.rows, reading.columns.map(({ name }) => name)]).toEqual([6, ['name', 'time', 'value']]);
   });
 
+  test.each([
+    ['only ids', { id: 1, siteId: 7, name: 'oven' }, []],
+    ['other numbers', { id: 1, peak: 7 }, ['list']],
+  ])('asks about a second list only if it may hold readings: %s', async (_, other, topics) => {
+    const { questions } = await read(JSON.stringify({ sensors: [other], data: records }));
+    expect(questions.map(({ topic }) => topic[0]).filter((kind) => kind === 'list')).toEqual(topics);
+  });
+
   test('reads a history export from Home Assistant', async () => {
     const states = (name: string) =>
       records.map(({ time, temp }) => ({ entity_id: name, state: String(temp ?? 'unavailable'), last_changed: time }));
