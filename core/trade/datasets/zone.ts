@@ -70,13 +70,14 @@ export function setDatasetZone(
           notes.push(what);
         }
       }
+      // A zone cannot be taken back, and rows in its skipped hour show that it is wrong. Only a thinned row's interval may begin there.
+      const skipped = Math.max(0, ...converted.entries().map(([{ thinned }, table]) => (thinned.length === 0 ? table.skipped : 0)));
+      if (skipped > 0) throw zoneNotSet(skippedHourNote(skipped));
       for (const lineage of family) await saveZone(openHome, lineage, zone, choice, converted.get(lineage));
       for (const lineage of converted.keys()) await tables.finishZone(lineage.datasetId);
     } finally {
       for (const lineage of converted.keys()) await tables.discardZone(lineage.datasetId);
     }
-    const skipped = Math.max(0, ...converted.entries().map(([{ thinned }, table]) => (thinned.length === 0 ? table.skipped : 0)));
-    if (skipped > 0) notes.push(skippedHourNote(skipped));
     return { notes, changed: [...converted.keys()].map((lineage) => lineage.datasetId) };
   });
 }

@@ -169,11 +169,12 @@ test('takes the answer for irregular times that never step back, also in a part 
   expect((await stored(second))[3]).toBe('2026-10-25T02:13:00+01:00,3');
 });
 
-test('sorts and counts the rows of the skipped hour like an import', async () => {
+test('refuses a zone whose skipped hour has rows, and then takes an offset', async () => {
   const rows = ['01:40', '02:10', '02:40', '03:00', '03:20', '04:00'].map((time, row) => `2026-03-29T${time}:00,${row}`);
   const datasetId = await imported(rows);
-  expect((await setZone(datasetId)).notes.map(english)).toEqual([expect.stringContaining('rows in that hour: 2')]);
-  expect(await stored(datasetId)).toEqual(await stored(await imported(rows, { zone: BERLIN })));
+  await expect(setZone(datasetId)).rejects.toThrow('rows in that hour: 2');
+  await setZone(datasetId, '+01:00');
+  expect(await stored(datasetId)).toEqual(await stored(await imported(rows, { zone: '+01:00' })));
 });
 
 test('marks another column of times without a zone, and converts only that column', async () => {
