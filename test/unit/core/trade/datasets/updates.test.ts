@@ -149,7 +149,7 @@ describe('adding readings', () => {
     await previewImport(openHome, { path, columns: null, update }, {});
     expect([foldersInHome(), await datasets(openHome)]).toMatchObject([[id.slice(2)], [{ datasetId: id }]]);
     await add(id, path).finally(() => spy.mockRestore());
-    expect([...seen.keys()].filter((path) => /\.inputs.\d$/.test(path))).not.toEqual([]);
+    expect([...seen.keys()].filter((path) => /\.inputs.table$/.test(path))).not.toEqual([]);
     expect([...seen.values()].filter((bytes) => bytes.includes('Geheim'))).toEqual([]);
   });
 
