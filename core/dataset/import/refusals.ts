@@ -39,6 +39,10 @@ export function damagedFile(format: Sentence, cause: unknown): AppError {
   return refusal('DATASET_FILE_DAMAGED', what, 'Open the file with the program that wrote it and save it again.', { cause });
 }
 
+export function notATable(what: LocalizedText, remedy: LocalizedText): AppError {
+  return refusal('DATASET_NOT_TEXT', what, remedy);
+}
+
 /** `limit` is given if the file goes on, but the row has reached that many characters. */
 export function unclosedQuote(line: number, limit?: number): AppError {
   const remedy = say`Close the quote or remove it. Or choose to skip damaged lines.`;
@@ -96,7 +100,6 @@ export const noRows = (): AppError =>
   refusal('DATASET_EMPTY', 'The file holds no rows of data.', 'Choose a file with at least one row besides the names of the columns.');
 export const groupTooLarge = (limit: number): AppError =>
   notATable(say`A row group of the Parquet file takes more than ${limit / 1e9} GB.`, 'Write the file again with smaller row groups.');
-export const notATable = (what: LocalizedText, remedy: LocalizedText): AppError => refusal('DATASET_NOT_TEXT', what, remedy);
 export const noPoint = (line: number): AppError =>
   refusal('DATASET_CSV_MALFORMED', say`Line ${line} of the file is not a valid InfluxDB data line with values and a time.`, saveAgain);
 export const intervalInvalid = (line: number): AppError =>

@@ -10,12 +10,10 @@ import { unitInCell, unitInName } from '../../units/titles.ts';
 import { type CellClass, classOf, timeName } from '../columns/cell-class.ts';
 import { ALIGNED } from '../formats/records.ts';
 import type { Row } from '../plan.ts';
-import { namesLabel, propertyLabel, unitsLabel } from './property-rows.ts';
+import { namesLabel, propertyLabel, qualifier, unitsLabel } from './property-rows.ts';
 import { recorderHeader } from './recorder-header.ts';
 
 const HEADER_ROWS_MAX = 10;
-/** Words that say how a value was made, and do not name a sensor. */
-const qualifier = /^(raw|roh|clean(ed)?|filtered|measured|actual|ist|pv|mean|avg|average|median|sum|first|last|inst|smp)$/i;
 const endsWithMark = (above: readonly Row[]) => /^[^\w,]*(?:begin|start)?[ _]?dat(?:a|en)[^\w,]*$/i.test(above.at(-1)?.cells.join() ?? '');
 const holds = ({ cells }: Row, kind: CellClass) => cells.some((cell) => classOf(cell) === kind);
 const distinctCount = ({ cells }: Row) => new Set(cells.filter(Boolean)).size;
@@ -42,12 +40,10 @@ function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Ro
     const upper = candidates.find((row) => row.line === line - 1)?.cells ?? [];
     return timeName.test(upper[time] ?? '') && upper.some((cell, column) => cell === '' && cells[column]);
   };
-  // A row such as `timestamp,avg` yields to a row with a label such as `Tag`, although it names the time column.
-  const qualifierPenalty = candidates.some(({ cells }) => namesLabel.test(cells[0] ?? '')) ? 0.6 : 0.4;
   const score = ({ cells, line }: Row) =>
     new Set(cells.filter((cell, column) => cell !== '' && classes[column] !== 'empty')).size -
     (cells.some((cell) => /^-?\d/.test(cell)) ? 0.25 : 0) -
-    (cells.length > 1 && cells.slice(1).every((cell) => qualifier.test(cell)) ? qualifierPenalty : 0) +
+    (cells.length > 1 && cells.slice(1).every((cell) => qualifier.test(cell)) ? 0.4 : 0) +
     // Prefer a row that names the time column.
     // If the data has only elapsed times, a line such as `Time, 09:00:00` gets no bonus, because it gives the start time of the recording.
     (timeName.test(cells[Math.max(0, time)] ?? '') && (time >= 0 || cells.every((cell) => classOf(cell) !== 'time')) ? 0.5 : 0) +

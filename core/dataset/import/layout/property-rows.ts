@@ -7,6 +7,8 @@ import type { Row } from '../plan.ts';
 
 export const unitsLabel = /^#?\s*(eng\w*\.? )?(units?|einheit(en)?|uom|unités?|unidad(es)?|単位|单位|單位|단위)\s*:?$/i;
 export const namesLabel = /^#?\s*((channel|signal|tag|variable|column|kanal).?)?(names?|channels?|signals?|tags?|kanal)\s*:?$/i;
+/** Words that say how a value was made, and do not name a sensor. */
+export const qualifier = /^(raw|roh|clean(ed)?|filtered|measured|actual|ist|pv|mean|avg|average|median|sum|first|last|inst|smp)$/i;
 /** A row with such a label does not hold the names of the columns. */
 export const propertyLabel =
   /^(min|max|minimum|maximum|mean|average|id|port)\b|gain|offset|scal|factor|faktor|type|typ$|range|bereich|sampl|rate|descri|beschreib|comment|kommentar|add?ress|serial|index|symbol|size|limit|resolution|calib/i;

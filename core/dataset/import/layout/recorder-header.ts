@@ -2,11 +2,12 @@
  * Reads the multi-row header that industrial data recorders write. Its last row (`foot`) names the time columns, and the rows above it
  * describe the measuring channels. Each of those rows has a label, such as `Tag` or `Unit`, above one of the time columns.
  */
+
 import { isUnit } from '../../units/spelling.ts';
 import { unitInCell } from '../../units/titles.ts';
 import { type CellClass, classOf, timeName } from '../columns/cell-class.ts';
 import type { Row } from '../plan.ts';
-import { namesLabel, propertyLabel, unitsLabel } from './property-rows.ts';
+import { namesLabel, propertyLabel, qualifier, unitsLabel } from './property-rows.ts';
 
 /**
  * Returns the names and units of a recorder's header, or null for any other header. It also returns null if `found` already names all
@@ -17,6 +18,7 @@ export function recorderHeader(above: readonly Row[], classes: readonly CellClas
   const foot = above.at(-1);
   if (foot === undefined || !timeName.test(foot.cells[0] ?? '') || foot.cells.some((cell) => classOf(cell) === 'time')) return null;
   const leadingColumns = countLeadingColumns(above, foot, classes);
+  if (leadingColumns >= classes.length) return null;
   const ofChannels = ({ cells }: Row) => cells.slice(leadingColumns).filter(Boolean);
   const labelOf = ({ cells }: Row) => cells.slice(0, leadingColumns).filter(Boolean).join(' ');
   const isUnits = (row: Row) =>
@@ -26,17 +28,17 @@ export function recorderHeader(above: readonly Row[], classes: readonly CellClas
     row.cells.slice(0, leadingColumns).filter(Boolean).length <= 1 &&
     row.cells.every((cell) => classOf(cell) !== 'time');
   const distinct = (row: Row) => new Set(ofChannels(row)).size;
-  const namesAll = !isUnits(foot) && distinct(foot) > 0 && distinct(foot) === ofChannels(foot).length;
-  if (leadingColumns >= classes.length || namesAll) return null;
   const block = above.slice(above.slice(0, -1).findLastIndex((row) => !describes(row)) + 1, -1).filter((row) => labelOf(row) !== '');
   const hasText = (row: Row) => ofChannels(row).some((cell) => classOf(cell) === 'text');
   const worded = block.filter((row) => !isUnits(row) && !propertyLabel.test(labelOf(row)) && hasText(row));
   const isChannelRow = found !== null && worded.includes(found);
   if (isChannelRow && classes.slice(0, leadingColumns).every((kind) => kind === 'time')) return null;
-  if (found === foot && ofChannels(foot).length > 0) return null;
-  const isTags = (row: Row) => namesLabel.test(labelOf(row)) && !/^(channels?|kanal)\W*$/i.test(labelOf(row));
+  const tags = worded.findLast((row) => namesLabel.test(labelOf(row)) && !/^(channels?|kanal)\W*$/i.test(labelOf(row)));
+  // Below a row of tags, words such as `avg` are no names.
+  const own = tags !== undefined && ofChannels(foot).every((cell) => qualifier.test(cell)) ? [] : ofChannels(foot);
+  if (own.length > 0 && (found === foot || (!isUnits(foot) && distinct(foot) === own.length))) return null;
   const fullest = worded.toSorted((left, right) => distinct(right) - distinct(left) || right.line - left.line)[0];
-  const names = isChannelRow ? found : (worded.findLast(isTags) ?? fullest);
+  const names = isChannelRow ? found : (tags ?? fullest);
   if (names === undefined) return null;
   // A channel without a tag keeps its number.
   const nameOf = (column: number) => (column < leadingColumns ? foot.cells[column] : names.cells[column] || fullest?.cells[column]);
