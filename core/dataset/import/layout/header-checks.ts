@@ -1,6 +1,6 @@
 /**
  * Checks that the header of an imported file fits its data, and that no skipped row changes the meaning of the numbers.
- * Each finding becomes a question. The assumed answer always leaves the names, the units and the numbers as they are.
+ * Each finding becomes a question. The suggested answer never changes a unit or a number.
  */
 import { say, verbatim } from '../../../base/sentence.ts';
 import { type Decimal, parseDecimal } from '../../decimal.ts';
@@ -11,6 +11,8 @@ import type { Topic } from '../topics.ts';
 import { propertyLabel, unitsLabel } from './property-rows.ts';
 
 const CELLS_SHOWN = 6;
+/** The minimum number of data rows needed to estimate the usual range of a column. */
+const ROWS_MIN = 4;
 const factorLabel =
   /divis|divid|teiler|del(?:er|are)|dzielnik|jakaja|multipl|moltipl|mnożnik|fa[ck]tor|facteur|fattore|scal(?:e|ing|a)|skal|[ée]chelle|\bgain|verstärkung|slope|coeff|koeff|\bratio\b|wandler|делитель|множитель|коэфф|倍率|[系係]数|배율/i;
 
@@ -114,4 +116,26 @@ export function widthQuestions({ sample, hasNames }: Layout, written: readonly s
   const isShift = assumed.slice(guess).join() === written.join();
   const answers = [isShift ? { shiftNames: guess } : {}, ...shifts.map((shiftNames) => ({ shiftNames })), { headerLine: 0 }];
   return [ask(topic, about, choices, answers)];
+}
+
+/** Whether the first row is probably a header of numbers, such as depths or channel ids, because they do not fit the columns below. */
+export function isNumericHeader([first = [], ...rest]: readonly (readonly string[])[]): boolean {
+  // If all numbers in the first row are equal, the row is treated as data. Some loggers write such a row of placeholders at startup.
+  if (rest.length < ROWS_MIN || new Set(first.filter((cell) => classOf(cell) === 'number')).size < 2) return false;
+  if (first.some((cell) => classOf(cell) === 'time')) return false;
+  const [corner, below] = [first, rest[0] ?? []].map((cells) => classOf(cells[0] ?? ''));
+  const hasOtherCorner = corner !== below && rest.every((cells) => classOf(cells[0] ?? '') === below);
+  if (hasOtherCorner && (corner === 'text' || below === 'time')) return true;
+  const numberIn = (cell: string) => (cell === '' ? Number.NaN : Number(cell.replace(',', '.')));
+  const values = first.map(numberIn);
+  const rises = values.filter(Number.isFinite).every((value, index, all) => index === 0 || value > (all[index - 1] as number));
+  const misfits = values.map((value, column) => {
+    const others = rest.map((cells) => numberIn(cells[column] ?? '')).filter(Number.isFinite);
+    if (others.length < ROWS_MIN) return false;
+    const least = Math.min(...others);
+    const greatest = Math.max(...others);
+    const isFar = Math.max(least - value, value - greatest) > greatest - least;
+    return isFar || (rises && /^\d+$/.test(first[column] ?? '') && rest.every((cells) => /[.,]/.test(cells[column] ?? '')));
+  });
+  return (hasOtherCorner || misfits[0] === true) && misfits.filter(Boolean).length >= Math.max(2, first.length / 3);
 }

@@ -11,8 +11,7 @@ import type { ImportOptions } from '../options.ts';
 import type { Layout, Row, RowSource } from '../plan.ts';
 import { noColumn, noLine, noRows, noTableAtTop } from '../refusals.ts';
 import { headerOf, isAmongSettings, namesOf, shifted, unitOf } from './header.ts';
-import { alignUnit, factorQuestions, findFactorRow, widthQuestions } from './header-checks.ts';
-import { isNumericHeader } from './numeric-header.ts';
+import { alignUnit, factorQuestions, findFactorRow, isNumericHeader, widthQuestions } from './header-checks.ts';
 import { afterProperties, timeUnitBelow } from './property-rows.ts';
 import { stackedNames } from './stacked-names.ts';
 import { titleUnitsOf } from './title-units.ts';
@@ -43,12 +42,7 @@ export function columnNamed({ names }: Layout, name: string): number {
 export const isTyped = (cell: string): boolean => /^(number|time)$/.test(classOf(cell));
 
 /** Splits a sample of the file into rows. */
-export function rowsOf(
-  text: string,
-  delimiter: string,
-  maxRows = SAMPLE_ROWS,
-  repair = (cells: readonly string[]) => cells,
-): readonly Row[] {
+export function rowsOf(text: string, delimiter: string, maxRows = SAMPLE_ROWS, repair = (cells: readonly string[]) => cells): Row[] {
   const rows: Row[] = [];
   const addRow: RowSink = (cells, line) => {
     if (rows.length < maxRows) rows.push({ line, cells: repair(cells).map((cell) => cell.trim()) });

@@ -142,13 +142,8 @@ function isWord(cell: string): boolean {
   return cell === '' || code > NINE || code === HASH;
 }
 
-function filled({ cells }: Row): readonly string[] {
-  return cells.filter((cell) => cell !== '');
-}
-
-function isText(row: Row, cells: number): boolean {
-  return filled(row).length >= cells && filled(row).every((cell) => classOf(cell) === 'text');
-}
+const filled = ({ cells }: Row) => cells.filter(Boolean);
+const isText = (row: Row, cells: number) => filled(row).length >= cells && filled(row).every((cell) => classOf(cell) === 'text');
 
 /** Returns the rows that name the columns or give their units. `width` is the number of filled cells in a row of data. */
 function headerIn(rows: readonly Row[], width: number): readonly Row[] {

@@ -40,7 +40,7 @@ export async function chosenTables(source: RowSource, options: ImportOptions, fo
   const dated = withTitleDates(source, tables);
   const pieces = table === undefined || table === 'all' ? await piecesOf(dated.source, dated.tables, options) : null;
   const isAlike = tables.every(({ header }) => header === tables[0]?.header);
-  const choice = table ?? suggestion(tables, pieces !== null, isAlike, options);
+  const choice = table ?? suggestion(tables, pieces !== null, isAlike, options.headerLine);
   const listed = tables.slice(0, LISTED_MAX).map(({ top, bottom, rows }) => ({ top, bottom, rows }));
   const describeChoice = (each: typeof choice): LocalizedText => {
     if (typeof each === 'number') return say`table ${each} (lines ${tables[each - 1]?.top ?? 0} to ${tables[each - 1]?.bottom ?? 0})`;
@@ -71,7 +71,7 @@ export async function chosenTables(source: RowSource, options: ImportOptions, fo
  * Suggests what to read. Tables that continue each other are read as one. Otherwise a header line that the user has chosen selects its
  * table, and tables with times are joined, which drops no reading. Of tables that cannot be joined, the largest is read.
  */
-function suggestion(tables: readonly FoundTable[], canJoin: boolean, isAlike: boolean, { headerLine = 0 }: ImportOptions): Choice {
+function suggestion(tables: readonly FoundTable[], canJoin: boolean, isAlike: boolean, headerLine = 0): Choice {
   const hasTitles = tables.slice(1).some(({ titles }) => titles.length > 0);
   const restarts = tables.some(({ overlaps, firstRow }, at) => overlaps && (hasTitles || firstRow[0] === tables[at - 1]?.firstRow[0]));
   // If a text column names the sensor of each row, repeated times do no harm.

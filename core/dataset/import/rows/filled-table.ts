@@ -37,15 +37,13 @@ export interface TableFacts {
   readonly rows: number;
 }
 
+type FilledTable = TableFacts & { readonly outliers: ColumnOutliers[] };
+
 /**
  * Converts the rows and passes them to `destination` in time order.
  * @throws AppError `DATASET_TOO_LARGE`, or any error from reading the file
  */
-export async function fillTable(
-  { recipe, rows }: Reading,
-  choices: TableChoices,
-  destination: TableDestination,
-): Promise<TableFacts & { readonly outliers: ColumnOutliers[] }> {
+export async function fillTable({ recipe, rows }: Reading, choices: TableChoices, destination: TableDestination): Promise<FilledTable> {
   const { plan } = recipe;
   if (rows > ROWS_MAX) throw tooManyRows(rows, ROWS_MAX);
   const isLongFormat = recipe.series.size > 0 && plan.series !== null;

@@ -67,11 +67,8 @@ interface Part extends NamedSource {
  * Concatenates the files in time order. If reading a file fails, the error message starts with the name of that file.
  * @throws AppError `DATASET_COLUMNS_DIFFER`
  */
-export function joinedRows(
-  files: readonly NamedSource[],
-  options: ImportOptions,
-  plans: readonly Plan[] = files.map((file) => ownPlan(file, options)),
-): JoinedSource {
+export function joinedRows(files: readonly NamedSource[], options: ImportOptions, known?: readonly Plan[]): JoinedSource {
+  const plans = known ?? files.map((file) => ownPlan(file, options));
   const timeName = sharedTimeName(plans, options);
   const sharesTime = timeName !== null;
   const { parts, names, units, unitError } = partsOf(files, plans, timeName);

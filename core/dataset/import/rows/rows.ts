@@ -52,8 +52,9 @@ export function planOf(source: RowSource, given: ImportOptions): Plan {
   const layout = withMatches(layoutOf(source, options), options);
   const marks = marksOf(notationsOf(layout.sample), source, options.decimalMark);
   const { mark } = marks;
+  const style = { mark, delimiter: source.delimiter };
   const { dateOrder, offsetColumn, shortRows } = options;
-  const main = timePlanOf(layout, mark, source.delimiter, options);
+  const main = timePlanOf(layout, style, options);
   const zoneHint = options.zone === undefined && zoneInTitles(layout) !== null ? null : zoneHintOf(layout, main);
   const named = options.zone === undefined ? zoneInTitles(layout) : Zone.named(options.zone);
   const assumed = zoneHint?.zones[0] ?? (options.defaultsToUtc ? 'UTC' : null);
@@ -63,9 +64,9 @@ export function planOf(source: RowSource, given: ImportOptions): Plan {
   const isZoneKnown = named !== null || (zoneHint?.zones.length === 1 && !zoneHint.isPartial);
   const time =
     main && (isZoneKnown && offsetColumn === undefined ? ordered(main) : withOffsetColumn(layout, ordered(main), mark, offsetColumn));
-  const dates = options.time?.length === 0 ? [] : datesBeside(layout, time, mark, source.delimiter).map(ordered);
+  const dates = options.time?.length === 0 ? [] : datesBeside(layout, time, style).map(ordered);
   const hasRivals = time !== null && !source.isUnfolded;
-  const rivals = hasRivals ? findOtherTimeColumns(layout, [time, ...dates], mark, source.delimiter, options).map(ordered) : [];
+  const rivals = hasRivals ? findOtherTimeColumns(layout, [time, ...dates], style, options).map(ordered) : [];
   const isWorkbook = source.sheets !== undefined;
   const durations = durationsOf(layout, time, mark, isWorkbook, options);
   const times = { time, dates, rivals, zone, zoneHint: time?.offsetColumn === undefined ? zoneHint : null, singleHours: new Map() };

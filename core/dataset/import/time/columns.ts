@@ -70,27 +70,22 @@ export function inZone(time: TimePlan, zone: Zone | null): TimePlan {
   return { ...time, offset: zone.offsetOf(time.start.seconds) / 60, isFromZone: true };
 }
 
+const isEuropean = ({ mark, delimiter }: Style) => mark === ',' || delimiter === ';';
 const filledCells = (layout: Layout): Columns => Array.from({ length: layout.width }, (_, column) => filledIn(layout, column));
 
 /** Finds date columns other than the main time column, such as a column that says when each row was written. */
-export function datesBeside(layout: Layout, main: TimePlan | null, mark: DecimalMark, delimiter: string): readonly TimePlan[] {
+export function datesBeside(layout: Layout, main: TimePlan | null, style: Style): readonly TimePlan[] {
   const cells = filledCells(layout);
   return cells.flatMap((column, position) => {
     const name = layout.names[position] ?? '';
     if (isTimeColumn(main, position) || !isDates(column, name)) return [];
     const plan = planOf({ date: position }, { offset: offsetInText(name) });
-    return { ...plan, ...orderOf(plan.parts, cells, mark === ',' || delimiter === ';') };
+    return { ...plan, ...orderOf(plan.parts, cells, isEuropean(style)) };
   });
 }
 
 /** Finds the other columns that could give the time of a row. `known` has the main time, followed by the other date columns. */
-export function findOtherTimeColumns(
-  layout: Layout,
-  known: readonly TimePlan[],
-  mark: DecimalMark,
-  delimiter: string,
-  options: ImportOptions,
-): TimePlan[] {
+export function findOtherTimeColumns(layout: Layout, known: readonly TimePlan[], style: Style, options: ImportOptions): TimePlan[] {
   const { time: _, ...others } = options;
   const [main] = known as [TimePlan];
   const taken = new Set(main.parts.map(({ column }) => column));
@@ -107,7 +102,7 @@ export function findOtherTimeColumns(
     const width = !taken.has(left + 1) && known.every(({ parts }) => parts[0]?.column !== left + 1) ? 2 : 1;
     const some = <Item>(items: readonly Item[]) => items.slice(left, left + width);
     const part = { ...layout, width, names: some(layout.names), units: some(layout.units), sample: layout.sample.map(some) };
-    const found = detectPlan(part, mark, delimiter, others);
+    const found = detectPlan(part, style, others);
     if (found === null || found.parts[0]?.column !== 0 || isElapsed(found) !== isElapsed(main)) return [];
     const parts = found.parts.map((each) => ({ ...each, column: each.column + left }));
     for (const { column } of parts) taken.add(column);
@@ -119,9 +114,9 @@ export function findOtherTimeColumns(
  * Detects how to read the time of each row. Returns null if the table has no times.
  * @throws AppError `DATASET_NO_COLUMN`, `DATASET_ANSWER_UNFIT`
  */
-export function timePlanOf(layout: Layout, mark: DecimalMark, delimiter: string, options: ImportOptions): TimePlan | null {
+export function timePlanOf(layout: Layout, style: Style, options: ImportOptions): TimePlan | null {
   if (options.time?.length === 0) return null;
-  const plan = detectPlan(layout, mark, delimiter, options);
+  const plan = detectPlan(layout, style, options);
   if (plan === null && options.start !== undefined) throw noElapsedTimeColumn();
   const unix = plan === null ? findUnixColumn(layout) : undefined;
   return unix === undefined ? plan : planOf({ epoch: unix.column }, { decimals: unix.decimals, order: 'year-first', isGuessed: true });
@@ -133,10 +128,10 @@ export function mayBeTime(cell: string): boolean {
   return Number(cell) >= 6e8 || (!/^\d+\.\d+$/.test(cell) && scanner.time(cell));
 }
 
-function detectPlan(layout: Layout, mark: DecimalMark, delimiter: string, options: ImportOptions): TimePlan | null {
+function detectPlan(layout: Layout, style: Style, options: ImportOptions): TimePlan | null {
   const cells = filledCells(layout);
-  const isEuropean = mark === ',' || delimiter === ';';
-  const start = startOf(layout, options, isEuropean) ?? (options.time === undefined ? null : likelyStartOf(layout, options, isEuropean));
+  const start =
+    startOf(layout, options, isEuropean(style)) ?? (options.time === undefined ? null : likelyStartOf(layout, options, isEuropean(style)));
   const find: Finder = (named, columns) => {
     const isChosen = options.start !== undefined || options.time !== undefined;
     let fallback: TimePlan | null = null;
@@ -148,7 +143,7 @@ function detectPlan(layout: Layout, mark: DecimalMark, delimiter: string, option
       if (varies && timeNamePenalty(named.names[found.parts[0]?.column ?? 0] ?? '') < 2) return found;
       fallback ??= found;
     }
-    return (start && findElapsedTime(named, columns, mark, start, isChosen)) ?? fallback;
+    return (start && findElapsedTime(named, columns, style.mark, start, isChosen)) ?? fallback;
   };
   const plan = options.time === undefined ? find(layout, cells) : chosenPlan(layout, cells, options.time, find);
   if (plan === null) return null;
@@ -156,7 +151,7 @@ function detectPlan(layout: Layout, mark: DecimalMark, delimiter: string, option
     offsetInText(`${layout.names[column]} ${layout.units[column] ?? ''}`) ?? offsetInLegend(legendOf(layout, column) ?? '');
   const ownStart = plan.start === start ? start : null;
   const offset = plan.parts.flatMap(({ column }) => offsetOf(column) ?? [])[0] ?? ownStart?.offset ?? null;
-  const { order, otherOrder, unlikelyOrder = null, example } = orderOf(plan.parts, cells, isEuropean);
+  const { order, otherOrder, unlikelyOrder = null, example } = orderOf(plan.parts, cells, isEuropean(style));
   const ordering = ownStart?.ambiguity ?? { order, otherOrder: otherOrder ?? unlikelyOrder, example };
   return { ...plan, ...ordering, offset, hasTightSpans: hasTightSpans(cells[plan.parts[0]?.column ?? 0] ?? []) };
 }
@@ -171,6 +166,7 @@ function hasTightSpans(dates: readonly string[]): boolean {
   return ends > 2 || (ends === starts && (ends > 1 || spans.some(([, , end = '']) => !/^(0\d|1[01]):00$/.test(end))));
 }
 
+type Style = { readonly mark: DecimalMark; readonly delimiter: string };
 type Columns = readonly (readonly string[])[];
 /** The column of each part of a time, in the order in which the parts are read. */
 type Parts = { readonly [Part in TimePart]?: number };
@@ -407,7 +403,8 @@ function countsUp(cells: readonly string[], mark: DecimalMark): boolean {
  * - The column's name implies seconds.
  * - The user chose the time column or entered a start time.
  */
-function findElapsedTime({ names, units }: Layout, cells: Columns, mark: DecimalMark, start: Moment, isChosen: boolean): TimePlan | null {
+function findElapsedTime(layout: Layout, cells: Columns, mark: DecimalMark, start: Moment, isChosen: boolean): TimePlan | null {
+  const { names, units } = layout;
   const isFirst = (position: number) => Number(position <= 1 && elapsedName.test(names[position] ?? ''));
   for (const [position, name] of [...names.entries()].toSorted(([left], [right]) => isFirst(right) - isFirst(left))) {
     const hasElapsedName = elapsedName.test(name) && (position <= 1 || isChosen);

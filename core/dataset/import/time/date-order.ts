@@ -37,9 +37,8 @@ export function orderOf(
   // Another column may repeat the time as a Unix time or an Excel date, which Siemens WinCC multiplies by a million.
   const numbers = cells.map(([cell = '']) => Number(cell.replace(',', '.')));
   const days = numbers.flatMap((number) => [number - 25_569, number / 1e6 - 25_569, number / 86_400, number / DAY_MS]);
-  const confirmed = open.filter(
-    ({ order }) => scanner.date(example, order) && days.some((day) => day > 0 && Math.abs(day - scanner.days - 0.5) < 1),
-  );
+  const isRepeated = (own: number) => days.some((day) => day > 0 && Math.abs(day - own - 0.5) < 1);
+  const confirmed = open.filter(({ order }) => scanner.date(example, order) && isRepeated(scanner.days));
   if (confirmed[0] !== undefined && confirmed.length === 1) return { order: confirmed[0].order, otherOrder: null, example };
   // Dates with dots, such as 01.02.2024, never start with the month.
   if (/^\D*\d+\./.test(example) && open.some(({ order }) => order === 'day-first'))

@@ -81,7 +81,7 @@ export function missedTimeQuestions({ plan, source }: Recipe, options: ImportOpt
   const own = time?.parts.map(({ column }) => column) ?? [];
   const planWith = (...columns: number[]): TimePlan | null => {
     try {
-      return timePlanOf(layout, mark, source.delimiter, { ...options, ...optionFor([...own, ...columns]) });
+      return timePlanOf(layout, { mark, delimiter: source.delimiter }, { ...options, ...optionFor([...own, ...columns]) });
     } catch (error) {
       if (isAppError(error, 'DATASET_ANSWER_UNFIT')) return null;
       throw error;
