@@ -54,22 +54,22 @@ const OWNER_KEY = /^(?:(?:device|dev|sensor|machine|asset|station|meter|node|tag
 const ENTRY_KEY = /^(?:id|name|key|channel)$/i;
 const VERBATIM_KEY = /(?:^|_)(?:id|mac|fw|ver)$|[a-z]I[dD]$|^I[dD]$|[vV]ersion|[fF]irmware|[sS]erial/;
 
+/** The first pattern that matches a name gives its role. */
+type Patterns<Role extends string> = Partial<Record<Role, RegExp>>;
+
 const CLOCK = `(?:time|times|stamps?|date|ts|tst|tstamp|tm|dt|dts|epoch|unix|posix|utc|gmt|iso|8601|rfc3339|clock|rtc|when|at|on|in|of|local
   string|str|[mun]?s|secs?|seconds|millis|milli|micros|nanos?|zeit|uhrzeit|stempel|punkt|datum)`;
 const clockOf = (events: string) => anyOf(`${CLOCK}{0,3}(?:${events})${CLOCK}{0,4}`);
 const CLOCK_WORD = /time|stamp|date|epoch|zeit|datum|unix|utc|clock|\b(?:ts|tst|tm|dt|dts|at|rtc|when)\b|ed\b/;
-const timeRoles: readonly (readonly [TimeRole, RegExp])[] = [
-  [
-    'measured',
+const timeRoles: Patterns<TimeRole> = {
+  measured:
     clockOf(`${CLOCK} meas(?:ured?|urement|uring)? mess sampl(?:ed?|ing) source src origin acq(?:uired|uisition)? read(?:ing|out)? event
       obs(?:erved|ervation)? phenomenon collect(?:ed|ion)? captured? log(?:ged)? record(?:ed)? taken occurred poll(?:ed)? scan value data`),
-  ],
-  ['updated', clockOf('(?:last)?(?:updated?|report(?:ed)?|seen) device dev sensor meter plc generated result')],
-  [
-    'sent',
-    clockOf('creat(?:ed?|ion) sen[dt] publish(?:ed)? received? recv rx server gateway gw message msg upload(?:ed)? sys(?:tem)? current'),
-  ],
-];
+  updated: clockOf('(?:last)?(?:updated?|report(?:ed)?|seen) device dev sensor meter plc generated result'),
+  sent: clockOf(
+    'creat(?:ed?|ion) sen[dt] publish(?:ed)? received? recv rx server gateway gw message msg upload(?:ed)? sys(?:tem)? current',
+  ),
+};
 const OTHER_EVENT =
   anyOf(`last next prev previous first start(?:ed|up)? begin stop since until due boot(?:ed)? up uptime re(?:boot|set|start)
   expir.* install.* calib.* maint.* service buil[dt] manufact.* production firmware fw version sunrise sunset target planned schedule.*
@@ -90,20 +90,18 @@ const EVENT = `message msg seq(?:uence)? packet frame telegram event request req
 const STATE = `state status mode alarm alert warning error fault event action reason cause trigger trend direction level severity priority
   condition result message msg text comment note version firmware fw ip token hash crc checksum signature nonce seq sequence count counter
   batch lot order job recipe program product shift operator user step raw hex formatted display zustand`;
-const labelRoles: readonly (readonly [LabelRole, RegExp])[] = [
-  ['bare-id', anyOf('id uid uuid guid identifier index no nr number')],
-  ['id', anyOf(`(?:${THING}|dataset|end|source)?${THING}${ID} slave eui imei`)],
-  ['name', anyOf(`(?:dataset)?${THING}(?:name|alias|label|path|addr|address)`)],
-  ['device', anyOf(DEVICE)],
-  ['part', anyOf(PART)],
-  ['quantity', anyOf(`(?:${QUANTITY} sensor)(?:id|name|type|key|code|alias|path)?`)],
-  [
-    'place',
+const labelRoles: Patterns<LabelRole> = {
+  'bare-id': anyOf('id uid uuid guid identifier index no nr number'),
+  id: anyOf(`(?:${THING}|dataset|end|source)?${THING}${ID} slave eui imei`),
+  name: anyOf(`(?:dataset)?${THING}(?:name|alias|label|path|addr|address)`),
+  device: anyOf(DEVICE),
+  part: anyOf(PART),
+  quantity: anyOf(`(?:${QUANTITY} sensor)(?:id|name|type|key|code|alias|path)?`),
+  place:
     anyOf(`(?:location loc room zone area site plant building floor line cell host gateway gw client source src sender origin model group
       raum ort standort anlage)(?:name)? sn serial(?:no|nr|num|number)? seriennummer mac(?:addr|address)? (?:friendly|display)name`),
-  ],
-  ['never', anyOf(`(?:${EVENT})(?:${ID}|name|type) (?:data|value|content)type`)],
-];
+  never: anyOf(`(?:${EVENT})(?:${ID}|name|type) (?:data|value|content)type`),
+};
 const STATE_WORD = anyOf(STATE);
 const EVENT_WORD = anyOf(EVENT);
 const THING_WORD = anyOf(THING);
@@ -111,19 +109,18 @@ const ID_WORD = anyOf('id uid uuid guid eui identifier serial sn');
 const NUMBER_WORD = anyOf('no nr number name');
 
 const OF_VALUE = '(?:data|value|val|opc|opcua|ua|tag|point|item|read|reading|measurement|sensor|comm)?';
-const qualityRoles: readonly (readonly [QualityRole, RegExp])[] = [
-  [
-    'quality',
-    anyOf(`${OF_VALUE}(?:quality|qualities|qual|qlty|qualit(?:ä|ae)t|q|qc|qf|qds|reliability)(?:code|flags?|status|text|string|id)?`),
-  ],
-  ['status', anyOf(`${OF_VALUE}(?:status|stat|sts|health)(?:code|flags?|text|string)? (?:result|return)code`)],
-  ['state', anyOf(`${OF_VALUE}state result`)],
-  ['code', anyOf('code')],
-  ['valid', anyOf(`(?:is)?${OF_VALUE}(?:valid|validity|reliable|g(?:ü|ue)ltig) (?:is)?(?:goodquality|qualitygood|qualityok|sensorok)`)],
-  ['invalid', anyOf(`(?:is)?${OF_VALUE}(?:invalid|unreliable|stale|uncertain|badquality) (?:sensor|read|comm)(?:error|fault|failure)`)],
-  ['ok', anyOf('(?:is)?(?:ok|good|success|successful|succeeded) s')],
-  ['error', anyOf('(?:is|has)?(?:bad|err|errors?|faulty?|failed|fehler)(?:code|flag|message|msg|text)?')],
-];
+const qualityRoles: Patterns<QualityRole> = {
+  quality: anyOf(
+    `${OF_VALUE}(?:quality|qualities|qual|qlty|qualit(?:ä|ae)t|q|qc|qf|qds|reliability)(?:code|flags?|status|text|string|id)?`,
+  ),
+  status: anyOf(`${OF_VALUE}(?:status|stat|sts|health)(?:code|flags?|text|string)? (?:result|return)code`),
+  state: anyOf(`${OF_VALUE}state result`),
+  code: anyOf('code'),
+  valid: anyOf(`(?:is)?${OF_VALUE}(?:valid|validity|reliable|g(?:ü|ue)ltig) (?:is)?(?:goodquality|qualitygood|qualityok|sensorok)`),
+  invalid: anyOf(`(?:is)?${OF_VALUE}(?:invalid|unreliable|stale|uncertain|badquality) (?:sensor|read|comm)(?:error|fault|failure)`),
+  ok: anyOf('(?:is)?(?:ok|good|success|successful|succeeded) s'),
+  error: anyOf('(?:is|has)?(?:bad|err|errors?|faulty?|failed|fehler)(?:code|flag|message|msg|text)?'),
+};
 
 const VALUE = anyOf(`v val wert messwert reading
   (?:measure(?:ment|d)?|present|current|actual|process|sensor|tag|data|raw|scaled|double|float|int(?:eger)?|num(?:eric|ber)?|n)?value`);
@@ -169,8 +166,8 @@ function classify(text: string): Key {
   };
 }
 
-function roleOf<Role>(roles: readonly (readonly [Role, RegExp])[], word: string): Role | null {
-  return roles.find(([, pattern]) => pattern.test(word))?.[0] ?? null;
+function roleOf<Role extends string>(roles: Patterns<Role>, word: string): Role | null {
+  return (Object.keys(roles) as Role[]).find((role) => roles[role]?.test(word)) ?? null;
 }
 
 function timeRoleOf(text: string, words: readonly string[]): TimeRole | null {

@@ -8,6 +8,7 @@ import { readUnit } from '../units/spelling.ts';
 import { withoutFraction } from '../units/titles.ts';
 import type { Level } from './placeholders.ts';
 
+const SHARE_NAME = /humid|humed|umid|luftfeucht|rel.*feucht|^feuchte|state.of.charge|(?<![a-z])(?:r\.?[hf]|hum|soc)(?![a-z])/i;
 const from = (least: number, greatest = Number.POSITIVE_INFINITY): Level => ({ least, greatest });
 /**
  * The possible values of each unit. `about` must match the series' name or the unit's spelling.
@@ -19,11 +20,7 @@ const ranges: readonly { readonly units: readonly string[]; readonly about?: Reg
   { units: ['K'], about: /temp|^t\d*[ _/([]/i, range: from(0) },
   // Under another name, kelvins may be differences, which can be negative.
   { units: ['K'], range: from(-273) },
-  {
-    units: ['%'],
-    about: /humid|humed|umid|luftfeucht|rel.*feucht|^feuchte|state.of.charge|(?<![a-z])(?:r\.?[hf]|hum|soc)(?![a-z])/i,
-    range: from(-5, 110),
-  },
+  { units: ['%'], about: SHARE_NAME, range: from(-5, 110) },
   { units: ['[pH]'], range: from(-2, 16) },
   { units: [''], about: /^ph(?:[ _-]?(?:value|wert))? $/i, range: from(-2, 16) },
   { units: ['barg'], range: from(-1.2) },

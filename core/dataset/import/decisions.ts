@@ -44,6 +44,10 @@ export function sentinelQuestion(value: number | string, asMissing: ImportOption
   return assume(['sentinel', String(value)], about, [say`missing`, say`a reading`], [asMissing, { readings: [String(value)] }]);
 }
 
+export function tableDecisions(plan: Plan, notes: RowNotes): Sentence[] {
+  return [...layoutDecisions(plan.layout), ...rowDecisions(notes), ...seriesDecisions(plan)];
+}
+
 export function layoutDecisions(layout: Layout): Sentence[] {
   const { hasNames, headerLine, unitsLine, titles, skipped, dataLine, properties = [], nameLines = [] } = layout;
   if (hasNames && headerLine === null) return [];
@@ -131,7 +135,7 @@ export function numberQuestions({ mark, openNumber, openMixed, mixedMarks }: Pla
 }
 
 /** Reports the sensor column and the value column, if the table has one row per sensor and time. */
-export function seriesDecisions({ layout, series }: Plan): Sentence[] {
+function seriesDecisions({ layout, series }: Plan): Sentence[] {
   if (series?.isUnfolded || series?.keys.length === 0) return [];
   if (series !== null) {
     const keys = series.keys.map((column) => nameOf(layout, column)).join(', ');

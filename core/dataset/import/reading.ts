@@ -24,17 +24,7 @@ import { ColumnSummary, type NumberTest } from './columns/summary.ts';
 import { textQuestions } from './columns/text-questions.ts';
 import { unitChangeQuestion, withUnitColumns } from './columns/unit-columns.ts';
 import { reviseUnits, settleUnits } from './columns/units.ts';
-import {
-  describeClock,
-  describeTime,
-  layoutDecisions,
-  layoutQuestions,
-  markDecisions,
-  nameOf,
-  numberQuestions,
-  rowDecisions,
-  seriesDecisions,
-} from './decisions.ts';
+import { describeClock, describeTime, layoutQuestions, markDecisions, nameOf, numberQuestions, tableDecisions } from './decisions.ts';
 import { ownText } from './formats/records.ts';
 import { missingInTitles } from './layout/titles.ts';
 import { type ImportOptions, withOptions } from './options.ts';
@@ -238,8 +228,12 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
   const isSettled = redated === 0 && (settledBy !== null || isSame);
   const time = plan.time !== null && isSettled ? { ...plan.time, otherOrder: null, example: settledBy ?? '' } : plan.time;
   const { times, offset } = pass;
-  const decisions = [...source.decisions, ...layoutDecisions(layout), ...rowDecisions(pass.notes), ...seriesDecisions(plan)];
-  decisions.push(...gapDecisions(plan, pass.notes.codes), ...markDecisions(plan));
+  const decisions = [
+    ...source.decisions,
+    ...tableDecisions(plan, pass.notes),
+    ...gapDecisions(plan, pass.notes.codes),
+    ...markDecisions(plan),
+  ];
   const questions = [...(source.questions ?? []), ...layoutQuestions(layout), ...splitQuestions(plan, source)];
   const recipes = withUnitColumns(pass.columns.map((_, position) => buildColumnRecipe(plan, pass, position, fileContext, decisions)));
   const filled = recipes.filter(

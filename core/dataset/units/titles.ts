@@ -108,20 +108,12 @@ function isUnitInBrackets(name: string, { 0: whole, 1: inner = '', index }: RegE
   return standsApart || /^[%°VWm]$/.test(unit) || (unit === 'g' && /acc|vib|mass|weigh/i.test(name));
 }
 
-const longUnits: ReadonlyMap<string, string> = new Map([
-  ['degrees celsius', '°C'],
-  ['percents', '%'],
-  ['percent', '%'],
-  ['hour', 'h'],
-  ['hours', 'h'],
-  ['minutes', 'min'],
-  ['seconds', 's'],
-]);
+const longUnits = { '°C': /^degrees celsius$/i, '%': /^percents?$/i, h: /^hours?$/i, min: /^minutes$/i, s: /^seconds$/i };
 
 /** Returns the unit at the end of a description such as `Temperature (in 0.1 degrees Celsius)`. */
 export function unitInLegend(text: string): string | null {
   const unit = [...text.matchAll(/\(in ([^)]{1,30})\)/g)].at(-1)?.[1];
   if (unit === undefined) return null;
   const [, factor = '', name = ''] = /^(0\.0*1 )?(.*)$/.exec(unit) ?? [];
-  return factor + (longUnits.get(name.toLowerCase()) ?? name);
+  return factor + (Object.entries(longUnits).find(([, pattern]) => pattern.test(name))?.[0] ?? name);
 }

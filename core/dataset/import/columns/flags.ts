@@ -31,19 +31,6 @@ interface Tally extends Level {
   others: number;
 }
 
-/**
- * A series whose zeros may be placeholders.
- * `rests` says whether its quantity is really 0 while the machine is off: false if it is not, and null if that is unknown.
- */
-interface Target {
-  /** The sensor whose rows hold the series, or null if the series is a whole column. */
-  readonly sensor: string | null;
-  readonly position: number;
-  readonly rests: false | null;
-  /** For each candidate flag column, the tally of each of its codes. */
-  readonly tallies: readonly Map<string, Tally>[];
-}
-
 /** Returns the flag columns. It reads the file again only if a series has suspicious zeros, and another column has few distinct codes. */
 export async function flagsOf(source: RowSource, plan: Plan, pass: Pass, options: ImportOptions): Promise<QualityColumn[]> {
   const flags = plan.time === null || options.quality !== undefined ? [] : possibleFlags(plan, pass);
@@ -102,7 +89,11 @@ function possibleFlags({ layout, time, series }: Plan, { columns }: Pass): numbe
     .slice(0, FLAGS_MAX);
 }
 
-function targetsOf(plan: Plan, { columns, series }: Pass, flags: readonly number[]): Target[] {
+/**
+ * Lists the series whose zeros may be placeholders. `sensor` is null for a whole column, and `tallies` has the codes of each flag.
+ * `rests` is false if the quantity is not 0 while the machine is off, and null if that is unknown.
+ */
+function targetsOf(plan: Plan, { columns, series }: Pass, flags: readonly number[]) {
   const { names, units } = plan.layout;
   const sensors = sensorNames(plan, [...series.keys()]);
   const isSplit = plan.series?.values !== undefined;
@@ -114,7 +105,7 @@ function targetsOf(plan: Plan, { columns, series }: Pass, flags: readonly number
     .filter(({ position, values: { zeros, numbers } }) => zeros > 0 && zeros * 2 <= numbers.count && !flags.includes(position))
     .flatMap(({ sensor, position, name = '', units: [unit] }) => {
       const rests = restsAtZero(name, unit ?? units[position] ?? null);
-      return rests ? [] : { sensor, position, rests, tallies: flags.map(() => new Map()) };
+      return rests ? [] : { sensor, position, rests, tallies: flags.map(() => new Map<string, Tally>()) };
     })
     .slice(0, TARGETS_MAX);
 }
