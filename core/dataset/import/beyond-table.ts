@@ -68,29 +68,16 @@ export function beyondSentences({ files = [], sheets, columns, lines, isExcerpt,
   ];
 }
 
-/** These options and decisions may change values, but neither the titles nor the times of a table. */
-const aboutValues = new Set<string>([
-  'units',
-  'kinds',
-  'outliers',
-  'readings',
-  'missing',
-  'decimalMark',
-  'otherMarkIn',
-  'thousandsIn',
-  'cellValues',
-  'factors',
-  'defaultsToUtc',
-  'codes',
-  'columns',
-  'explicit',
-]);
+/** These options may change values, but neither the titles nor the times of a table. */
+const aboutValues = ['units', 'kinds', 'outliers', 'readings', 'missing', 'decimalMark', 'cellValues', 'factors', 'codes'];
+/** These are only checked against the file, or repeat a default. */
+const aboutChecks = ['otherMarkIn', 'thousandsIn', 'columns', 'overruledZone', 'explicit', 'defaultsToUtc'];
 
 /**
  * Returns a key for comparing two imports of one file. Imports with the same key have the same column titles and times.
  * Different keys let an exclusive sale bind both. So raise `rules` if a change of the import gives a file other titles or times.
  */
 export function readingKey({ decided, ...chosen }: ImportOptions): string {
-  const decisive = Object.entries({ rules: 3, ...decided, ...chosen }).filter(([name]) => !aboutValues.has(name));
+  const decisive = Object.entries({ rules: 3, ...decided, ...chosen }).filter(([name]) => ![...aboutValues, ...aboutChecks].includes(name));
   return JSON.stringify(decisive.sort(([left], [right]) => (left < right ? -1 : 1)));
 }

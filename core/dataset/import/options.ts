@@ -104,6 +104,8 @@ export const decidedShape = decidableOptions.extend({
   /** The columns that use the other decimal mark, and those that separate thousands. */
   otherMarkIn: z.array(z.string()).readonly().exactOptional(),
   thousandsIn: z.array(z.string()).readonly().exactOptional(),
+  /** The zone in the file's titles, if the owner has chosen another one. */
+  overruledZone: z.string().exactOptional(),
   /** The columns or sensors, without the times. A unit has the code that a table records. An empty column has no kind. */
   columns: z
     .array(z.strictObject({ title: z.string(), unit: z.string(), kind: z.enum(['number', 'text']).exactOptional() }))

@@ -3,6 +3,7 @@
  * Invariant: a decision is never forced on a file that contradicts it. Such a file is read as it is written, and each difference that
  * changes a name, a unit, a number or a time becomes a question with the topic `misfit`.
  */
+
 import { isAppError } from '../../base/app-error.ts';
 import { type LocalizedText, type Sentence, say, verbatim } from '../../base/sentence.ts';
 import { titleList } from '../table/cut-plan.ts';
@@ -14,7 +15,7 @@ import { choosableOf, isAmong } from './columns/renaming.ts';
 import { fileUnitOf } from './columns/units.ts';
 import { type Decided, type ImportOptions, withOptions } from './options.ts';
 import { ask, type Question } from './plan.ts';
-import { type DecidedColumn, describeColumns, isNearReadings, numberColumnsOf, orderedDate } from './preset-options.ts';
+import { type DecidedColumn, describeColumns, isNearReadings, numberColumnsOf, orderedDate, overruledZoneOf } from './preset-options.ts';
 import type { ColumnRecipe, Reading } from './recipe.ts';
 import { orderOf } from './time/date-order.ts';
 
@@ -40,13 +41,16 @@ export async function readFitting(options: ImportOptions, read: (options: Import
   }
   const contradicted = contradictedIn(reading, decided);
   const texts = textsWithNumbers(reading, decided);
-  if (contradicted.length > 0 || texts.length > 0) {
+  const stated = overruledZoneOf(reading.recipe);
+  const zone = stated === stored.overruledZone || options.explicit?.includes('zone') ? undefined : stated;
+  if (contradicted.length > 0 || texts.length > 0 || zone !== undefined) {
     decided = without(decided, contradicted);
     const kinds = Object.fromEntries(texts.map((id) => [id, 'text' as const]));
-    reading = await read(withDecisions(withOptions({ kinds }, options), decided));
+    reading = await read(withDecisions(withOptions({ kinds }, { ...options, ...(zone && { zone }) }), decided));
   }
   reading = { ...reading, decided };
   const misfits = [
+    ...(zone ? [misfit(['zone', zone], say`The file gives the time zone ${zone}, but the earlier files had another one.`, { zone })] : []),
     ...notationMisfits(reading, expected),
     ...markMisfits(reading, expected, options),
     ...columnMisfits(reading, expected, options),
@@ -70,7 +74,14 @@ function overriddenBy({ codes: _codes, missing: _missing, ...options }: ImportOp
 
 function withDecisions(options: ImportOptions, decided: Decided): ImportOptions {
   // The encoding holds only for a file that is not Unicode, so the reader of texts takes it from `decided`.
-  const { encoding: _encoding, otherMarkIn: _other, thousandsIn: _thousands, columns: _columns, ...settings } = decided;
+  const {
+    encoding: _encoding,
+    otherMarkIn: _other,
+    thousandsIn: _thousands,
+    columns: _columns,
+    overruledZone: _zone,
+    ...settings
+  } = decided;
   return withOptions(settings, { ...options, decided });
 }
 
@@ -175,7 +186,9 @@ function columnMisfits(reading: Reading, decided: Decided, options: ImportOption
     ...(hasSameSensors ? [] : absent),
   ];
   const names = titleList([...(reading.time?.columns ?? []), ...found.map(({ title }) => title)]);
-  const about = say`The earlier files had ${titleList(lacking)}, but this file has the columns ${names}.`;
+  const about = lacking.every((name) => time?.includes(name) && reading.header.includes(name))
+    ? say`The times in ${titleList(lacking)} are not written as in the earlier files. Check the order of day and month.`
+    : say`The earlier files had ${titleList(lacking)}, but this file has the columns ${names}.`;
   const isChosen = (chosen: object = {}, { recipe }: FoundColumn) =>
     isAmong(Object.keys(chosen), recipe) || String(recipe.position + 1) in chosen;
   const changes = pairs.flatMap(({ column, same }) => {

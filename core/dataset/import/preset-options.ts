@@ -9,6 +9,7 @@ import { markOf, otherThan } from './columns/decimal-marks.ts';
 import { choosableOf, isAmong } from './columns/renaming.ts';
 import { fileUnitOf } from './columns/units.ts';
 import { optionName } from './decisions.ts';
+import { zoneInTitles } from './layout/titles.ts';
 import { type Decided, decidedShape, type ImportOptions, withOptions } from './options.ts';
 import type { Plan } from './plan.ts';
 import type { ColumnRecipe, Reading, Recipe } from './recipe.ts';
@@ -44,6 +45,7 @@ export function decisionsOf(reading: Reading, given: ImportOptions): Decided {
     ...(given.decimalMark === undefined && numberNotationOf(recipe)),
     ...Object.fromEntries(askedOptions.map((name) => [name, suggested[name]])),
     encoding: recipe.source.encoding,
+    overruledZone: overruledZoneOf(recipe),
     dateOrder: orderedDate(recipe.plan) === undefined ? undefined : recipe.plan.time?.order,
     // A later file may be too short to show that its times need the same correction.
     clock: recipe.plan.repair?.kind,
@@ -83,6 +85,13 @@ function layoutOf({ recipe }: Reading, given: ImportOptions): Shown {
     split: series?.values === undefined ? undefined : keys,
     quality: qualities.length > 0 && isQualityCertain ? qualities.map(({ column }) => nameOf(column)) : undefined,
   };
+}
+
+/** Returns the zone that the file's titles name, if the times are read in a zone with other offsets. */
+export function overruledZoneOf({ plan: { layout, zone }, times }: Recipe): string | undefined {
+  const stated = zoneInTitles(layout);
+  const differs = (time: typeof times.earliest) => time !== null && stated?.offsetAt(time.seconds) !== zone?.offsetAt(time.seconds);
+  return [times.earliest, times.latest].some(differs) ? stated?.name : undefined;
 }
 
 /** Returns a date whose meaning depends on the order of day and month, such as `04/03/2026`. `2026-03-04` and `03/03/2026` do not. */

@@ -74,28 +74,18 @@ export function durationsOf(layout: Layout, time: TimePlan | null, mark: Decimal
 
 export function durationQuestions(plan: Plan, columns: readonly ColumnRecipe[], { units }: ImportOptions): Question[] {
   if (plan.series !== null) return [];
-  const questions = columns.flatMap((column) => {
-    if (plan.durations.get(column.position)?.isAsked) return kindQuestion(column);
-    const isAnswered = (units?.[column.id] ?? units?.[column.name]) !== undefined;
-    return !isAnswered && mayCountDays(plan, column) ? daysQuestion(column) : [];
+  const questions = columns.flatMap(({ id, name, kind, unit, numbers, position }) => {
+    if (plan.durations.get(position)?.isAsked) {
+      const choices = [say`yes, read them in seconds`, say`no, keep the column as text`];
+      const answers = (['number', 'text'] as const).map((each) => ({ kinds: { [id]: each } }));
+      return assume(['durations', name], say`Does the column "${name}" hold durations?`, choices, answers, kind === 'number' ? 0 : 1);
+    }
+    // pandas writes durations into a workbook as days, such as 0.0104166666666667 for 15 minutes.
+    const mayCountDays = plan.isWorkbook && kind === 'number' && unit === null && numbers.decimals > 3;
+    if (!mayCountDays || !isDurationName(name, plan.layout.names) || (units?.[id] ?? units?.[name]) !== undefined) return [];
+    const about = say`Are the numbers in "${name}" days? Workbooks store durations in days, and this column gives no unit.`;
+    const answers = ['d', ''].map((each) => ({ units: { [id]: { unit: each, insteadOf: '' } } }));
+    return assume(['durations', name], about, [say`yes`, say`no unit`], answers, 1);
   });
   return questions.slice(0, QUESTIONS_MAX);
-}
-
-function kindQuestion({ id, name, kind }: ColumnRecipe): Question {
-  const choices = [say`yes, read them in seconds`, say`no, keep the column as text`] as const;
-  const about = say`Does the column "${name}" hold durations?`;
-  const answers = (['number', 'text'] as const).map((each) => ({ kinds: { [id]: each } }));
-  return assume(['durations', name], about, choices, answers, kind === 'number' ? 0 : 1);
-}
-
-/** Whether a workbook's column may hold durations as days. pandas writes them that way, such as 0.0104166666666667 for 15 minutes. */
-function mayCountDays({ isWorkbook, layout }: Plan, { name, kind, unit, numbers }: ColumnRecipe): boolean {
-  return isWorkbook && kind === 'number' && unit === null && numbers.decimals > 3 && isDurationName(name, layout.names);
-}
-
-function daysQuestion({ id, name }: ColumnRecipe): Question {
-  const about = say`Are the numbers in "${name}" days? Workbooks store durations in days, and this column gives no unit.`;
-  const answers = ['d', ''].map((unit) => ({ units: { [id]: { unit, insteadOf: '' } } }));
-  return assume(['durations', name], about, [say`yes`, say`no unit`], answers, 1);
 }

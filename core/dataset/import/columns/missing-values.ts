@@ -1,6 +1,8 @@
 /** Reports the words and the marks such as -999 that count as missing in an imported file, and asks about the doubtful ones. */
 
 import { type LocalizedText, say } from '../../../base/sentence.ts';
+import { unitInSi } from '../../table/units.ts';
+import { isSameUnit, readUnit } from '../../units/spelling.ts';
 import { sentinelQuestion } from '../decisions.ts';
 import type { ImportOptions } from '../options.ts';
 import { ask, assume, type Question } from '../plan.ts';
@@ -23,9 +25,14 @@ export function describeMissing(
 ): void {
   const isOpen = (text: string) => !options.missing?.includes(text);
   const aboutWord = (word: string) => say`Does "${word}" stand for a missing number?`;
-  for (const { value, cells } of tally(recipes, 'words')) {
+  for (const { value, cells, columns } of tally(recipes, 'words')) {
     decisions.push(say`"${value}" counts as missing (cells: ${cells}).`);
-    if (isOpen(value)) questions.push(assume(['missing-number', value], aboutWord(value), missingOrText, answersFor(value)));
+    if (!isOpen(value)) continue;
+    const changed = columns.filter((column) => isOtherUnit(value, column));
+    const about = say`"${value}" stands among the numbers, so the rows below it may have this unit. How should it be read?`;
+    if (changed.length > 0)
+      questions.push(aboutColumns(ask(['unit-among-numbers', value], about, missingOrText, answersFor(value)), changed));
+    else questions.push(assume(['missing-number', value], aboutWord(value), missingOrText, answersFor(value)));
   }
   for (const { value, cells } of tally(recipes, 'doubtfulMarks')) {
     const about = say`Does "${value}" stand for a missing value in a column of texts (cells: ${cells})?`;
@@ -58,4 +65,10 @@ function tally(recipes: readonly ColumnRecipe[], field: 'words' | 'doubtfulMarks
     cells: sum(some.map((each) => each.column.summary.cellsWith(each.value))),
     columns: some.map(({ column }) => column),
   }));
+}
+
+/** Whether a word is another unit of the column's quantity. Bare capitals, such as `M` for "missing", do not count. */
+function isOtherUnit(word: string, { name, unit }: ColumnRecipe): boolean {
+  const [own = '', other = ''] = [unit ?? '', word].map((spelling) => readUnit(spelling, name).recorded);
+  return !/^[A-Z]+$/.test(word) && unitInSi(own).si === unitInSi(other).si && !isSameUnit(own, other);
 }

@@ -160,11 +160,8 @@ export class NumberSummary {
   #addToBand(value: number, count: number): void {
     float[0] = value;
     const index = (floatBits[0] as number) >>> 23;
+    this.#bands[index] ??= { near: value, far: value, count: 0 };
     const band = this.#bands[index];
-    if (band === undefined) {
-      this.#bands[index] = { near: value, far: value, count };
-      return;
-    }
     band.count += count;
     if (Math.abs(value) < Math.abs(band.near)) band.near = value;
     else if (Math.abs(value) > Math.abs(band.far)) band.far = value;

@@ -29,7 +29,8 @@ const RARE_FRACTION = 0.05;
 const READINGS_PER_FAULT_MIN = 4;
 /** No thermometer shows more. Kelvins also measure the colour of light. */
 const degreesMax: Readonly<Record<string, number>> = { Cel: 6000, '[degF]': 6000, K: 100_000 };
-const BYTE_EDGES = [255, 127, -128];
+/** The ends of registers with 8 and 12 bits, and of the thermocouple converters MAX6675 and MAX31855. */
+const SMALL_EDGES = [255, 127, -128, 4095, 1023.75, 2047.75];
 /** The thermometer DS18B20 reports this after it has lost power. */
 const POWER_ON_CELSIUS = 85;
 /** Any pattern of bits is a real value in such a column. */
@@ -143,7 +144,7 @@ function suspectsBySign(column: ColumnRecipe, readings: ReadonlySet<number>): Su
   const wrap = rests !== false && counterName.test(name) ? null : wrapIn(column, rests);
   const isWrapped = (value: number) => wrap !== null && value > wrap.end / 2;
   // Among whole degrees, 85 is too often real.
-  const marks = recorded === 'Cel' && numbers.decimals > 0 ? [...BYTE_EDGES, POWER_ON_CELSIUS] : BYTE_EDGES;
+  const marks = recorded === 'Cel' && numbers.decimals > 0 ? [...SMALL_EDGES, POWER_ON_CELSIUS] : SMALL_EDGES;
 
   const ends = [...bands.flatMap(({ near, far }) => [near, far]), ...sketch.ranges.flatMap((part) => part ?? [])].filter(Number.isFinite);
   const usual = ends.filter((value) => !isImpossible(value, range) && !isWrapped(value) && !isAtEdge(value) && !marks.includes(value));
@@ -162,7 +163,10 @@ function suspectsBySign(column: ColumnRecipe, readings: ReadonlySet<number>): Su
   };
   if (wrap !== null && isWrapped(example)) {
     const about = say`Is ${shown} in "${name}" a reading? It looks like a value below zero that was written as an unsigned integer.`;
-    return found(about, rests === false || wrap.isSeamless || isAtEdge(example));
+    // Values that only rise, apart from one overflow, may also be those of a counter.
+    const starts = sketch.ranges.flatMap((part) => part?.[0] ?? []);
+    const mayCount = starts.filter((start, index) => start < (starts[index - 1] ?? start)).length < 2 && isWrapped(starts[0] ?? 0);
+    return found(about, rests === false || (!mayCount && (wrap.isSeamless || isAtEdge(example))));
   }
   if (range !== null && isImpossible(example, range)) {
     const faults = countIn(bands.filter(({ near }) => test(near)));
@@ -186,7 +190,9 @@ function wrapIn({ numbers: { bands, decimals } }: ColumnRecipe, rests: boolean |
   const scales = decimals > 3 ? [1, 10, 100] : [10 ** decimals];
   const ends = scales.flatMap((scale) => [2 ** 16 / scale, 2 ** 32 / scale]);
   if (decimals === 0) ends.push(2 ** 8);
-  const end = ends.find((each) => greatest < each && greatest > each / 2);
+  // Digital thermometers count in 12 bits, or in sixteenths of a degree.
+  if (rests === false) ends.push(2 ** 12 / 10, 2 ** 16 / 16);
+  const end = ends.toSorted((left, right) => left - right).find((each) => greatest < each && greatest > each / 2);
   if (end === undefined || bands.some(({ near }) => near < 0)) return null;
   const low = bands.filter(({ near }) => near <= end / 2);
   const least = low[0]?.near ?? 0;

@@ -70,7 +70,8 @@ export function withNames(reading: Reading, { names = {} }: ImportOptions): Read
     return title === undefined ? column : { ...column, title };
   };
   const series = new Map([...recipe.series].map(([key, column]) => [key, named(column)]));
-  return { ...reading, decisions, recipe: { ...recipe, columns: recipe.columns.map(named), series } };
+  const bareDates = recipe.bareDates.flatMap((name) => all.filter((_, index) => columns[index]?.name === name));
+  return { ...reading, decisions, recipe: { ...recipe, columns: recipe.columns.map(named), series, bareDates } };
 }
 
 /** Returns the options to save for later files, with each new name keyed by its column's id. */

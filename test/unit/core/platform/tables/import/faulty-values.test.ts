@@ -141,3 +141,21 @@ test('a doubt about a column that is left out does not stop the import', async (
   const stopsWith = (...chosen: number[]) => openDoubts(doubtsAbout(reading, chosen), {}).map(({ topic }) => topic[0]);
   expect([stopsWith(1), stopsWith(1, 2), stopsWith(3)]).toEqual([[], ['partial-unit'], ['rounded-to-steps']]);
 });
+
+test.each([
+  ['the end of 12 bits', roomWith(4095), 2],
+  ['frost in 12 bits', series(30, (row) => (row < 25 ? 2.4 - row / 10 : 412 - row / 10).toFixed(1)), 5],
+  ['frost in sixteenths of a degree', series(30, (row) => (row < 25 ? 1.5 - row / 16 : 4097.5 - row / 16)), 5],
+])('a thermometer that reports %s gets gaps', async (_, rows, gaps) => {
+  expect(await read('Room (°C)', rows)).toMatchObject({ gaps: [gaps], stops: [] });
+});
+
+test('keeps and asks about values that rise through an overflow, because they may be a counter', async () => {
+  const rows = series(120, (row) => (65_000 + 11 * row) % 2 ** 16);
+  expect(await read('ch2', rows)).toMatchObject({ gaps: [0], stops: ['implausible'] });
+});
+
+test('stops at another unit among the numbers, but not at a letter that marks a gap', async () => {
+  expect(await read('Room (°C)', roomWith('°F'))).toMatchObject({ stops: ['unit-among-numbers'] });
+  expect(await read('Rain (mm)', roomWith('M'))).toMatchObject({ gaps: [2], stops: [] });
+});

@@ -84,3 +84,24 @@ test('two imports of a file have the same key only if they read its times in the
   expect(await keyOf({ decided: { dateOrder: 'day-first' } })).toBe(await keyOf({ dateOrder: 'day-first' }));
   expect(await keyOf({ decided: { dateOrder: 'day-first' } })).not.toBe(await keyOf({ decided: { dateOrder: 'month-first' } }));
 });
+
+test("stops at a zone in the titles that differs from the preset's, unless the owner has overruled that zone", async () => {
+  const berlin = { zone: 'Europe/Berlin' };
+  const titled = `Time zone: America/New_York\n${iso('flow [l/min]', '1', '2')}`;
+  expect(await readAfter(first, titled, berlin)).toEqual({
+    shown: '2026-03-04T08:10:00-05:00, flow [l/min] 2',
+    doubts: ['The file gives the time zone America/New_York, but the earlier files had another one.'],
+  });
+  const overruled = await read(titled, optionsForPreset(await read(titled, berlin), berlin));
+  expect([overruled.recipe.zone, openDoubts(overruled, {})]).toEqual(['Europe/Berlin', []]);
+});
+
+test('says so if the chosen order of day and month cannot read the times', async () => {
+  const { doubts } = await readAfter(first, table('time;flow [l/min]', '13/03/2026', '1', '2'), { dateOrder: 'month-first' });
+  expect(doubts).toContain('The times in "time" are not written as in the earlier files. Check the order of day and month.');
+});
+
+test('a renamed column of dates still lacks its zone', async () => {
+  const { recipe } = await read(iso('due;n', '2026-05-01 10:00;1', '2026-05-02 10:00;2'), { names: { due: 'deadline' } });
+  expect(recipe.bareDates).toEqual(['deadline']);
+});
