@@ -361,7 +361,7 @@ export interface RowNotes {
   /** The number of rows whose time is invalid in the chosen order of day and month, but valid in the other order. */
   redated: number;
   /**
-   * The first date in the file that proves the chosen date order, because the date is invalid in the other order.
+   * The first date in the file that proves the chosen date order by being invalid in the other one, or by steady steps across midnight.
    * Set only if the sample allowed both orders.
    */
   settledBy: string | null;

@@ -17,7 +17,7 @@ import { valueIn } from './decimal-marks.ts';
 import { sum } from './numbers.ts';
 import { answersIn, codeIn, markIn } from './quality.ts';
 import { sensorFinder, sensorNames } from './series.ts';
-import { type ColumnSummary } from './summary.ts';
+import type { ColumnSummary } from './summary.ts';
 
 const CODES_MAX = 20;
 const FLAGS_MAX = 20;

@@ -19,7 +19,7 @@ import { columnsNamed } from './header-index.ts';
 import { sum, toNumber } from './numbers.ts';
 import { exact, needsRounding } from './precision.ts';
 import { KEY_SEPARATOR, sensorNames, unitName } from './series.ts';
-import { type ColumnSummary } from './summary.ts';
+import type { ColumnSummary } from './summary.ts';
 import { areBareLetters } from './unit-columns.ts';
 
 const ODD_TEXTS_MAX = 3;

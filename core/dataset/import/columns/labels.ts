@@ -18,7 +18,7 @@ import { type Candidate, hasRegularInterval, separatesInterleavedSeries, type Ti
 import { sum } from './numbers.ts';
 import { markIn } from './quality.ts';
 import { isValueName, labelIn } from './series.ts';
-import { type ColumnSummary } from './summary.ts';
+import type { ColumnSummary } from './summary.ts';
 
 type Cells = readonly string[];
 

@@ -3,7 +3,7 @@
  * Values and sums are exact decimals. In this file, a value's "size" is its absolute value.
  */
 import { compareDecimals, DECIMAL_ZERO, type Decimal, type DecimalMark, parseDecimal } from '../../decimal.ts';
-import { type Level } from '../../fields/placeholders.ts';
+import type { Level } from '../../fields/placeholders.ts';
 import { decimalText } from '../../table/facts.ts';
 import { powerOfTen } from '../../table/integers.ts';
 import { isUnit } from '../../units/spelling.ts';

@@ -9,7 +9,7 @@ import { columnId, nameOf } from '../decisions.ts';
 import { ownText } from '../formats/records.ts';
 import { columnNamed } from '../layout/layout.ts';
 import type { ImportOptions } from '../options.ts';
-import type { Layout, Plan, SeriesColumns, TimePlan } from '../plan.ts';
+import { type Layout, type Plan, type SeriesColumns, type TimePlan, timeColumnsOf } from '../plan.ts';
 import { notLongFormat } from '../refusals.ts';
 import { classOf } from './cell-class.ts';
 import { columnsNamed } from './header-index.ts';
@@ -74,7 +74,8 @@ export function unfoldedSeries(layout: Layout, fileKeys: readonly number[] = [])
 }
 
 function keysOf({ names, width, sample }: Layout, time: TimePlan | null): readonly number[] {
-  const columnsWithName = (test: (name: string) => boolean) => names.flatMap((name, column) => (test(name.trim()) ? [column] : []));
+  const free = [...names.keys()].filter((column) => !timeColumnsOf(time).includes(column));
+  const columnsWithName = (test: (name: string) => boolean) => free.filter((column) => test(names[column]?.trim() ?? ''));
   if (names.includes('_field')) return [names.indexOf('_field'), ...columnsWithName((name) => name !== '_field' && !influxName.test(name))];
   if (time === null || width > WIDTH_MAX) return [];
   const distinct = (...columns: number[]) => countDistinct(sample, columns);
@@ -82,7 +83,7 @@ function keysOf({ names, width, sample }: Layout, time: TimePlan | null): readon
     .filter((column) => sample.some((cells) => /[^\d.,-]/.test(cells[column] ?? '')))
     .toSorted((left, right) => distinct(right) - distinct(left));
   for (const column of columnsWithName((name) => sensorName.test(name) || vagueName.test(name))) {
-    const known = [...time.parts.map((part) => part.column), ...keys];
+    const known = [...timeColumnsOf(time), ...keys];
     if (distinct(column) * 2 <= sample.length && distinct(...known, column) >= 1.5 * distinct(...known)) keys.push(column);
   }
   return keys;

@@ -4,7 +4,7 @@
  * the range of the other values is known.
  */
 
-import { type Decimal, type DecimalMark } from '../../decimal.ts';
+import type { Decimal, DecimalMark } from '../../decimal.ts';
 import { isFarFrom, isNear, OVERFLOW, SENTINELS } from '../../fields/placeholders.ts';
 import { type CleanBlock, NOT_PLAIN } from '../formats/clean-block.ts';
 import { ownText } from '../formats/records.ts';

@@ -159,3 +159,8 @@ test('stops at another unit among the numbers, but not at a letter that marks a 
   expect(await read('Room (°C)', roomWith('°F'))).toMatchObject({ stops: ['unit-among-numbers'] });
   expect(await read('Rain (mm)', roomWith('M'))).toMatchObject({ gaps: [2], stops: [] });
 });
+
+test('does not take the column of times for that of the sensors', async () => {
+  const { reading } = await readText('tag,value\n2026-02-16 06:00,1\n2026-02-16 06:01,2\n2026-02-16 06:02,3\n');
+  expect(reading).toMatchObject({ series: [], time: { columns: ['tag'] } });
+});
