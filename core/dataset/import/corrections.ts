@@ -16,7 +16,7 @@ import { optionNotApplicable } from './refusals.ts';
 import { type RowFunction, reported, rewritten, withHeader } from './rows/rewritten.ts';
 import { isHeader } from './rows/rows.ts';
 import { ShortRows } from './rows/short-rows.ts';
-import { compactTimesIn, isCompact } from './time/compact-times.ts';
+import { compactTimesIn, hasCompact } from './time/compact-times.ts';
 import { intervalOf, patternReader, UNIX_PATTERN } from './time/patterns.ts';
 
 const LINES_NAMED = 10;
@@ -33,13 +33,13 @@ export async function corrected(source: RowSource, options: ImportOptions): Prom
 /** Applies the suggested pattern to times such as `2602160600`, unless the owner has said how to get the times. */
 function withCompactTimes(source: RowSource, options: ImportOptions): RowSource {
   const isChosen = (options.timePattern ?? options.start ?? options.interval) !== undefined;
-  if (isChosen || !source.first.some(({ cells }) => cells.some(isCompact))) return source;
+  if (isChosen || !source.first.some(({ cells }) => hasCompact(cells))) return source;
   const found = compactTimesIn(layoutOf(source, options), options);
   if (found === null) return source;
   return withTimePattern(reported(source, [], [found.question]), {
     ...options,
     timePattern: found.pattern,
-    time: [columnId(found.column)],
+    time: found.columns.map(columnId),
   });
 }
 

@@ -12,7 +12,7 @@ import { ask, type Layout, type Plan, type Question, type TimePlan } from '../pl
 import { isoTime } from './times.ts';
 
 const EARLIEST = Date.UTC(2005, 0) / 1000;
-/** Times from here on count as the future. The import does not use the clock, so a file is read in the same way on every day. */
+/** No times from here on are guessed. The limit is fixed, so that a file's columns are found in the same way on every day. */
 export const FUTURE = Date.UTC(2036, 0) / 1000;
 const counterName =
   /seri[ae]|count|total|meter|energ|z(?:ä|ae)hler|compteur|contador|number|nummer|order|auftrag|batch|code|byte|octet|puls|cycle|freq|volum|(?:run|up|operating).?time|elapsed|(?:lauf|betriebs)zeit|(?<![a-z])(?:id|no|nr|s\/?n|seq|lot|part|[km]?wh|hz)(?![a-z])/i;

@@ -10,8 +10,9 @@ import type { Zone } from './zones.ts';
 export type RepeatedHour = 'summer' | 'standard';
 
 interface Sensor {
-  /** The local time of the previous row. */
+  /** The time of the previous row, local and in UTC. */
   clock: number;
+  utc: number;
   /** The most recent non-zero difference between consecutive times, in seconds. */
   step: number;
   /** How many rows in a row have had the time `clock`. */
@@ -37,6 +38,8 @@ export class ZoneClock {
   isDescending = false;
   /** The number of rows whose local time does not exist, because clocks skip that hour when summer time begins. */
   skipped = 0;
+  /** The offset without summer time, if such rows contradict the zone. A lone 02:00 does not: it may end an interval at the change. */
+  standardOffset: number | undefined;
   readonly #zone: Zone;
   readonly #settled: ReadonlyMap<string, RepeatedHour>;
   readonly #sensors = new Map<string, Sensor>();
@@ -74,11 +77,16 @@ export class ZoneClock {
   /** Returns the UTC offset of a row's local time, in seconds. Call this method for each row in order, with the fraction of its second. */
   offsetOf(clock: number, name: string): number {
     const { 0: summer, 1: standard } = this.#zone.offsetsOf(clock);
-    const sensor = this.#sensors.get(name) ?? this.#sensors.getOrInsert(name, { clock, step: 0, run: 0, hour: null });
+    const sensor = this.#sensors.get(name) ?? this.#sensors.getOrInsert(name, { clock, utc: 0, step: 0, run: 0, hour: null });
     const step = clock - sensor.clock;
     let offset = summer;
     if (summer === undefined || standard === undefined) sensor.hour = null;
     else if (!this.#isSummer(sensor, clock, `${this.#zone.changeNear(clock)} ${name}`, summer - standard)) offset = standard;
+    const utc = clock - (offset ?? this.#zone.offsetOf(clock));
+    const isMoved = offset === undefined && utc !== this.#zone.changeNear(clock);
+    if (isMoved || (step !== 0 && utc === sensor.utc))
+      this.standardOffset = this.#zone.offsetOf(isMoved ? clock : Math.min(clock, sensor.clock));
+    sensor.utc = utc;
     sensor.clock = clock;
     sensor.run = step === 0 ? sensor.run + 1 : 1;
     if (step !== 0) sensor.step = step;

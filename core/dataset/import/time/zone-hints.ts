@@ -5,9 +5,10 @@
  */
 
 import { type LocalizedText, say } from '../../../base/sentence.ts';
-import { zoneName, zoneTexts } from '../layout/titles.ts';
+import { zoneInTitles, zoneName, zoneTexts } from '../layout/titles.ts';
 import type { ImportOptions } from '../options.ts';
 import { ask, type Layout, type Plan, type Question, type RowNotes, type TimePlan, type ZoneHint } from '../plan.ts';
+import { overruledZoneQuestion, skippedHourQuestion } from './doubtful-zone.ts';
 import { statedOffsets } from './offsets.ts';
 import { isoOffset } from './times.ts';
 import { type ZoneMeaning, zoneMeanings } from './zone-abbreviations.ts';
@@ -83,8 +84,20 @@ export function meaningsIn(zone: Zone | null): ReadonlyMap<string, number> {
   return new Map(fitting.filter((entry): entry is [string, number] => entry[1] !== undefined));
 }
 
+/** Asks if the rows or the titles contradict the zone. preset-fit.ts compares the titles with a preset's zone. */
+function contradictions({ layout, zone }: Plan, { clock }: RowNotes, { explicit }: ImportOptions): Question[] {
+  if (zone === null || !clock?.isUsed) return [];
+  const stated = explicit?.includes('zone') ? zoneInTitles(layout) : null;
+  // One offset of the stated place fits, because a logger may have no summer time.
+  const differs = stated !== null && offsetsOf(zone).some((offset) => !offsetsOf(stated).includes(offset));
+  const skipped = clock.standardOffset === undefined ? [] : [skippedHourQuestion(zone, clock.skipped, clock.standardOffset)];
+  return differs ? [overruledZoneQuestion(zone, stated.name), ...skipped] : skipped;
+}
+
 /** Adds to `decisions` how the file's zone names were read, and to `questions` the names that the owner must clarify. */
-export function describeZones(plan: Plan, notes: RowNotes, { zone }: ImportOptions, decisions: LocalizedText[], questions: Question[]) {
+export function describeZones(plan: Plan, notes: RowNotes, options: ImportOptions, decisions: LocalizedText[], questions: Question[]) {
+  const { zone } = options;
+  questions.push(...contradictions(plan, notes, options));
   const askZone = (text: string, zones: readonly string[], choices: readonly LocalizedText[]) => {
     const about = say`The file gives its time zone as "${text}". Which zone is meant?`;
     const answers = zones.map((each) => ({ zone: each }));

@@ -17,6 +17,7 @@ import { headerOf, readFiles, withoutIdle } from '../../../dataset/import/read-f
 import type { Reading } from '../../../dataset/import/recipe.ts';
 import { inFile, noRows, notForFormat, nulBytes, tooManyFiles, unreadable } from '../../../dataset/import/refusals.ts';
 import { withFileNameInErrors } from '../../../dataset/import/rows/joined-rows.ts';
+import type { DatedOptions } from '../../../dataset/import/time/clock-resets.ts';
 import { checkOptionsUsed } from '../../../dataset/import/unused-options.ts';
 import { requireRecordable, widthOf } from '../../../dataset/import/width.ts';
 import { titleList } from '../../../dataset/table/cut-plan.ts';
@@ -49,7 +50,8 @@ export async function inspectTable(inputs: Inputs, options: InspectOptions = {},
   const reading = await readFitting(importOptions, (given) =>
     withSources(inputs, options, given, async (files, notes, packedBeside) => {
       if (options.recordsAll) requireRecordable(files[0].source, given);
-      const read = await readFiles(files, given, (work) => withScratchFile(work, options.signal));
+      const dated: DatedOptions = { ...given, nowSeconds: Date.now() / 1000 };
+      const read = await readFiles(files, dated, (work) => withScratchFile(work, options.signal));
       const unused = checkOptionsUsed(files, read, given);
       return withNames({ ...read, packedBeside, decisions: [...notes, ...read.decisions, ...unused] }, given);
     }),

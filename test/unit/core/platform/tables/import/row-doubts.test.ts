@@ -127,13 +127,29 @@ describe('a wrong clock', () => {
     expect((await read(log([early, 20], [start, rows], [late, 20]))).time).toMatchObject({ first: at(0), last: at(19, late) });
   });
 
-  test('that was never set needs an answer', async () => {
-    expect(await read(log(['1970-01-01T00:00', 20]))).toMatchObject({ stops: ['clock-reset'], time: null });
+  test.each([
+    ['was never set', log(['1970-01-01T00:00', 20])],
+    ['starts with the year 2000', log(['2000-01-01T00:00', 20])],
+    ['is years ahead', log([`${new Date().getUTCFullYear() + 3}-05-04T08:00`, 20])],
+    ['counts seconds from 2000', ['time,level', ...range(20, (row) => `${824_536_800 + 600 * row},2.5`)]],
+  ])('that %s needs an answer', async (_, lines) => {
+    expect(await read(lines)).toMatchObject({ stops: ['clock-reset'], time: null });
+    expect(await read(lines, { outliers: { time: 'reading' } })).toMatchObject({ stops: [], time: { duplicates: 0 } });
+  });
+
+  test.each(['2026-01-01T00:00', '2025-11-03T14:22'])('that fills a hole with times from %s gives no time', async (start) => {
+    const { time } = await read(log([early, 20], [start, 6], [at(26), 20]));
+    expect(time).toMatchObject({ first: at(0), last: at(45) });
   });
 
   test.each([
     ['an earlier campaign', log(['2009-05-04T08:00', 1], [early, 40]), '2009-05-04T08:00:00'],
-    ['a log of the year 2000', log(['2000-01-01T00:00', 40]), '2000-01-01T00:00:00'],
+    [
+      'hourly figures of the year 2000',
+      ['time,level', ...range(40, (row) => `${at(6 * row, '2000-01-01T00:00')},2.5`)],
+      '2000-01-01T00:00:00',
+    ],
+    ['days that are joined out of order', log([early, 144], ['2026-02-10T06:00', 144], ['2026-02-18T06:00', 144]), '2026-02-10T06:00:00'],
     ['yearly figures', ['date,level', '1970-01-01,1.5', ...range(20, (row) => `${1975 + row}-01-01,2.5`)], '1970-01-01T00:00:00'],
   ])('is not seen in %s', async (_, lines, first) => {
     expect(await read(lines)).toMatchObject({ stops: [], time: { first } });
@@ -171,6 +187,36 @@ test.each([
   ['begins with the first minute of an earlier year', (row: number) => at(row, row < 15 ? '2016-01-01T00:00' : '2026-02-16T06:00')],
 ])('asks about a clock that %s', async (_, time) => {
   expect((await read(['time,temp', ...range(100, (row) => `${time(row)},60`)])).stops).toEqual(['clock-reset']);
+});
+
+test.each([
+  [['01:30', '02:00', '02:30', '03:00'], ['skipped-hour']],
+  [['01:00', '02:00', '03:00', '04:00'], ['skipped-hour']],
+  [['04:00', '03:00', '02:00', '01:00'], ['skipped-hour']],
+  [['01:30', '01:45', '02:00', '03:15'], []],
+])('the times %j on the day that clocks skip an hour stop for %j', async (clocks, stops) => {
+  const { open } = await read(['time,level', ...clocks.map((clock) => `2026-03-29 ${clock},2.5`)], { zone: 'Europe/Berlin' });
+  expect(open).toMatchObject(stops.map((kind) => ({ topic: [kind, 'Europe/Berlin'], answers: [{ zone: '+01:00' }, {}] })));
+});
+
+test.each([
+  ['Europe/Berlin', ['overruled-zone']],
+  ['America/Toronto', []],
+  ['-05:00', []],
+])('the chosen zone %s under a title that names New York stops for %j', async (zone, stops) => {
+  const lines = ['Time zone: America/New_York', 'time,level', ...range(9, (row) => `${at(row)},2.5`)];
+  expect((await read(lines, { zone, explicit: ['zone'] })).stops).toEqual(stops);
+});
+
+test.each([
+  ['time', ' '],
+  ['time', '_'],
+  ['date,time', ','],
+])('asks for the pattern of six digits each under "%s", with "%s" between them', async (names, separator) => {
+  const lines = [`${names},level`, ...range(9, (row) => `260216${separator}0${row}0000,2.5`)];
+  const { stops, open } = await read(lines);
+  expect(stops).toEqual(['compact-time']);
+  expect(await read(lines, open[0]?.answers[0])).toMatchObject({ stops: [], time: { last: '2026-02-16T08:00:00' } });
 });
 
 test('names a single column by its tag, and not by the kind of its values', async () => {
