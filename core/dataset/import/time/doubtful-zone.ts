@@ -7,7 +7,7 @@ import { type Sentence, say, verbatim } from '../../../base/sentence.ts';
 import { UNKNOWN_ZONE } from '../../table/exported.ts';
 import { readZone } from '../../typed/zones.ts';
 import { ask, type Question } from '../plan.ts';
-import { offsetText, Zone } from './zones.ts';
+import { Zone } from './zones.ts';
 
 /** Returns the zones that the name could stand for. The first is the one that applies. Returns none if the name has one meaning. */
 function meaningsOf(name: string): string[] {
@@ -28,19 +28,6 @@ export function zoneQuestions({ name }: Zone): Question[] {
 
 export function skippedHourNote(rows: number): Sentence {
   return say`Clocks skip an hour when summer time begins. Number of rows in that hour: ${rows}. If the logger does not use summer time, choose an offset such as +01:00.`;
-}
-
-/** `standardOffset` is in seconds. */
-export function skippedHourQuestion({ name }: Zone, rows: number, standardOffset: number): Question {
-  const zone = offsetText(standardOffset);
-  const choices = [say`${`UTC${zone}`} all year`, say`local time in ${name}, with these rows moved to the next hour`];
-  return ask(['skipped-hour', name], skippedHourNote(rows), choices, [{ zone }, {}], -1);
-}
-
-/** Asks before a chosen zone replaces the one that the file's titles state. */
-export function overruledZoneQuestion({ name }: Zone, stated: string): Question {
-  const about = say`The file gives the time zone ${stated}, but ${name} is chosen. In which zone are the times?`;
-  return ask(['overruled-zone', stated, name], about, [stated, name].map(verbatim), [{ zone: stated }, {}], -1);
 }
 
 /** Says how the times of a dataset were read, if its zone is unknown, or if the zone's name has several meanings. */

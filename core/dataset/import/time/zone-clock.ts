@@ -90,9 +90,8 @@ export class ZoneClock {
     sensor.clock = clock;
     sensor.run = step === 0 ? sensor.run + 1 : 1;
     if (step !== 0) sensor.step = step;
-    if (offset !== undefined) return offset;
-    this.skipped++;
-    return this.#zone.offsetOf(clock);
+    if (offset === undefined) this.skipped++;
+    return offset ?? this.#zone.offsetOf(clock);
   }
 
   /** `length` is the time by which the clocks are set back. */

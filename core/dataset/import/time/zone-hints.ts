@@ -8,7 +8,7 @@ import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { zoneInTitles, zoneName, zoneTexts } from '../layout/titles.ts';
 import type { ImportOptions } from '../options.ts';
 import { ask, type Layout, type Plan, type Question, type RowNotes, type TimePlan, type ZoneHint } from '../plan.ts';
-import { overruledZoneQuestion, skippedHourQuestion } from './doubtful-zone.ts';
+import { skippedHourNote } from './doubtful-zone.ts';
 import { statedOffsets } from './offsets.ts';
 import { isoOffset } from './times.ts';
 import { type ZoneMeaning, zoneMeanings } from './zone-abbreviations.ts';
@@ -85,19 +85,24 @@ export function meaningsIn(zone: Zone | null): ReadonlyMap<string, number> {
 }
 
 /** Asks if the rows or the titles contradict the zone. preset-fit.ts compares the titles with a preset's zone. */
-function contradictions({ layout, zone }: Plan, { clock }: RowNotes, { explicit }: ImportOptions): Question[] {
-  if (zone === null || !clock?.isUsed) return [];
+function checkZone({ layout, zone }: Plan, { clock }: RowNotes, { explicit }: ImportOptions, questions: Question[]): void {
+  if (zone === null || !clock?.isUsed) return;
   const stated = explicit?.includes('zone') ? zoneInTitles(layout) : null;
   // One offset of the stated place fits, because a logger may have no summer time.
-  const differs = stated !== null && offsetsOf(zone).some((offset) => !offsetsOf(stated).includes(offset));
-  const skipped = clock.standardOffset === undefined ? [] : [skippedHourQuestion(zone, clock.skipped, clock.standardOffset)];
-  return differs ? [overruledZoneQuestion(zone, stated.name), ...skipped] : skipped;
+  if (stated !== null && offsetsOf(zone).some((offset) => !offsetsOf(stated).includes(offset))) {
+    const about = say`The file gives the time zone ${stated.name}, but ${zone.name} is chosen. In which zone are the times?`;
+    questions.push(ask(['overruled-zone', stated.name, zone.name], about, [stated.name, zone.name], [{ zone: stated.name }, {}], -1));
+  }
+  if (clock.standardOffset === undefined) return;
+  const fixed = isoOffset(Math.round(clock.standardOffset / 60));
+  const choices = [say`${`UTC${fixed}`} all year`, say`local time in ${zone.name}, with these rows moved to the next hour`];
+  questions.push(ask(['skipped-hour', zone.name], skippedHourNote(clock.skipped), choices, [{ zone: fixed }, {}], -1));
 }
 
 /** Adds to `decisions` how the file's zone names were read, and to `questions` the names that the owner must clarify. */
 export function describeZones(plan: Plan, notes: RowNotes, options: ImportOptions, decisions: LocalizedText[], questions: Question[]) {
   const { zone } = options;
-  questions.push(...contradictions(plan, notes, options));
+  checkZone(plan, notes, options, questions);
   const askZone = (text: string, zones: readonly string[], choices: readonly LocalizedText[]) => {
     const about = say`The file gives its time zone as "${text}". Which zone is meant?`;
     const answers = zones.map((each) => ({ zone: each }));
