@@ -117,12 +117,15 @@ test('imports each burst alone', async () => {
     expect(await does('dataset', 'import', path, '--burst', burst)).toContain('3 rows\ncolumn 1 "time": time\n');
 });
 
-test('an import prints its decisions and assumptions', async () => {
+test('a script is stopped by a doubt, and an import that takes the suggestion prints its decisions', async () => {
   const path = file('two.csv', 'a,b\n1,2\n3,4\n\nwhen,depth\n03/04/2026 10:00,1.5\n03/04/2026 11:00,2.5\n');
-  const output = await does('dataset', 'import', path, '--table', '2', '--zone', 'Europe/Berlin');
+  const command = ['dataset', 'import', path, '--table', '2', '--zone', 'Europe/Berlin'];
+  const { errors } = await vouchsafe([...command, '--home', home], { passphrase });
+  for (const text of ['IMPORT_NEEDS_OWNER', '"03/04/2026 10:00"', '--dates day-first']) expect(errors).toContain(text);
+  const output = await does(...command, '--accept-assumed');
   expect(output).toContain('column 2 "depth": number');
   expect(output).toContain('- The file holds 2 tables. Only table 2 (lines 5 to 7) is read.');
-  expect(output).toContain('assumed: month first');
+  expect(output).toContain('Assumed: month first.');
 });
 
 test('shows a dataset, and pauses it', async () => {

@@ -55,7 +55,18 @@ beforeAll(async () => {
 });
 afterAll(() => homes.end());
 
-test('the commands show the same data as in 0.3.0', () => homes.expectSameResults(homes.contents.commands));
+/** The import of 0.3.0 has removed readings of this dataset. */
+const oldImportId = '0x00772b19459fb35dc7489068a282839a77adfbb4bb7b2d1456ffb4db273a8787';
+const oldImportNotice = [expect.stringContaining('imported by an old version')];
+
+test('the commands show the same data as in 0.3.0, and warn about its import', () =>
+  homes.expectSameResults(
+    homes.contents.commands.map((shown) =>
+      shown.command.join(' ') === `dataset show ${oldImportId}`
+        ? { ...shown, result: { ...shown.result, warnings: oldImportNotice } }
+        : shown,
+    ),
+  ));
 
 test('an archived delivery shows its protection, passes its checks, has evidence, and says what 0.3.0 did not record', async () => {
   const purchases: { offerId: string }[] = await homes.json('maker', 'purchase', 'received');
@@ -71,11 +82,10 @@ test('an archived delivery shows its protection, passes its checks, has evidence
 });
 
 test('a dataset whose import removed readings has a notice, until its owner confirms it', async () => {
-  const datasetId = '0x00772b19459fb35dc7489068a282839a77adfbb4bb7b2d1456ffb4db273a8787';
-  const { removedReadings } = await homes.json('plant', 'dataset', 'show', datasetId);
-  expect(removedReadings).toEqual([expect.stringContaining('imported by an old version')]);
-  await homes.run('plant', 'dataset', 'confirm-gaps', datasetId);
-  expect(await homes.json('plant', 'dataset', 'show', datasetId)).toMatchObject({ warnings: [], removedReadings: [] });
+  const { removedReadings } = await homes.json('plant', 'dataset', 'show', oldImportId);
+  expect(removedReadings).toEqual(oldImportNotice);
+  await homes.run('plant', 'dataset', 'confirm-gaps', oldImportId);
+  expect(await homes.json('plant', 'dataset', 'show', oldImportId)).toMatchObject({ warnings: [], removedReadings: [] });
 });
 
 test("the backups restore the shares, the fleet and the buyer's archive", async () => {
