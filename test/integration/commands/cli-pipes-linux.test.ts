@@ -1,4 +1,4 @@
-/** Tests commands that read data from a shell's pipes. */
+/** Tests commands that read data from a shell's pipes, or answers from a terminal. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync, watch, writeFileSync } from 'node:fs';
@@ -8,6 +8,8 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
+import { atTerminal } from '../../kit/commands/terminal-dialogue.ts';
+import { lock } from '../../kit/feeds/share-scene.ts';
 import { createStoryNetwork } from '../../kit/networks/story-network.ts';
 import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
 
@@ -25,6 +27,19 @@ beforeAll(async () => {
   await makeOpeningCheap(home, passphrase);
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+test('at a terminal, an import asks for the order of dates and the zone, and stores nothing without an answer', async () => {
+  const alone = { home: join(folder, 'alone') };
+  const file = join(folder, 'dates.csv');
+  writeFileSync(file, 'time,level (m)\n03/04/2026 10:00,1.5\n03/04/2026 11:00,2.5\n');
+  await vouchsafe(['init', '--home', alone.home], lock);
+  await makeOpeningCheap(alone.home, lock.passphrase);
+  expect(await atTerminal(alone, ['dataset', 'import', file], [''])).toMatchObject({ code: 1 });
+  const { screen, code } = await atTerminal(alone, ['dataset', 'import', file], ['2', 'Europe/Berlin']);
+  expect(code, screen).toBe(0);
+  expect(screen).toMatch(/are read with the day first.*are read as Europe\/Berlin/s);
+  expect(JSON.parse((await vouchsafe(['dataset', 'list', '--json', '--home', alone.home], lock)).output)).toHaveLength(1);
+});
 
 describe('standard input', () => {
   test('leaves no temporary copy if the user presses Ctrl-C while the command waits for data', async () => {

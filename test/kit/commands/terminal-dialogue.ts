@@ -7,7 +7,7 @@ import { shellWord } from '../../../core/cli/output/command-hints.ts';
 import { lock, type Person } from '../feeds/share-scene.ts';
 
 /** Runs a command in a person's home, and types the next answer at each question. It must ask for them all. */
-export async function atTerminal({ home }: Person, command: readonly string[], answers: readonly string[]) {
+export async function atTerminal({ home }: Pick<Person, 'home'>, command: readonly string[], answers: readonly string[]) {
   writeFileSync(`${home}.passphrase`, lock.passphrase, { mode: 0o600 });
   const args = [process.execPath, 'build/cli/main.js', ...command, '--home', home, '--passphrase-file', `${home}.passphrase`];
   const terminal = spawn('script', ['--quiet', '--return', '--command', args.map(shellWord).join(' '), '/dev/null']);
