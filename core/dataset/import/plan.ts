@@ -327,6 +327,8 @@ export interface Plan {
   readonly levels?: ReadonlyMap<string, Level>;
   readonly isWorkbook: boolean;
   readonly shortRows?: ImportOptions['shortRows'];
+  /** Whether the answers may have been given for an earlier file. */
+  readonly isByPreset?: boolean;
   /** The columns that may hold durations such as `1:30:00`, by index. Unless `isInSeconds`, such a column stays text. */
   readonly durations: ReadonlyMap<number, { readonly isInSeconds: boolean; readonly isAsked: boolean }>;
   readonly zoneHint: ZoneHint | null;

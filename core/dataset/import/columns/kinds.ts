@@ -35,10 +35,10 @@ const outageWords =
   shutdown ptcreated scanoff intfshut (?:comm|calc|equip)fail(?:ed|ure)? notconnect(?:ed)? outofserv(?:ice)? (?:over|under)range configure
   arcoffline keinedaten keinwert`);
 
-/** Finds words such as `MM` or `ERR` that appear in place of numbers in numeric columns. These words are treated as missing values. */
+/** Finds words such as `ERR` or `Power failure` that appear in place of numbers in numeric columns. They count as missing values. */
 function missingWords(columns: readonly ColumnSummary[]): ReadonlySet<string> {
   const found = columns.filter(({ numbers, texts, words }) => texts > 0 && texts * 4 <= numbers.count && words.size <= 3);
-  const rare = found.flatMap(({ words }) => [...words.keys()].filter((word) => /^[^\d]{1,12}$/.test(word)));
+  const rare = found.flatMap(({ words }) => [...words.keys()].filter((word) => /^[^\d]{1,40}$/.test(word)));
   const besideNumbers = columns.flatMap(({ numbers, words }) => (numbers.count > 0 ? [...words.keys()] : []));
   return new Set([...rare, ...besideNumbers.filter((word) => outageWords.test(keyOf(word).word))]);
 }

@@ -31,12 +31,19 @@ const READINGS_PER_FAULT_MIN = 4;
 const degreesMax: Readonly<Record<string, number>> = { Cel: 6000, '[degF]': 6000, K: 100_000 };
 /** The ends of registers with 8 and 12 bits, and of the thermocouple converters MAX6675 and MAX31855. */
 const SMALL_EDGES = [255, 127, -128, 4095, 1023.75, 2047.75];
+/** A display full of one digit, such as 777.7 or 1111. */
+const oneDigit = /^-?(\d)\1\1\.?\1+\.?\1*$/;
+/** A surge or a dimmer may reach a small mark by chance. So it must be this many times as large as the readings. */
+const SURGE_RATIO = 10;
 /** The thermometer DS18B20 reports this after it has lost power. */
 const POWER_ON_CELSIUS = 85;
 /** Any pattern of bits is a real value in such a column. */
 const codeName = /status|state|flags?\b|mask|word|wort|code|alarm|crc|checksum|(?<![a-z])(?:id|bits|port)(?![a-z])/i;
 /** A counter really runs up to the edge of its integer, and starts again at 0. */
 const counterName = /count|z(?:ä|ae)hl|seq|record|index|pulse|tick|total|energ|(?<![a-z])(?:meter|cnt|no|nr)(?![a-z])/i;
+/** Power and current flow both ways here. */
+const twoWayName = /batter|akku|grid|netz|reactive|blind/i;
+const coldName = /freez|fridge|refrig|frost|gefrier|tiefk|outdoor|outside|au(?:ß|ss)en/i;
 
 /** The doubtful numbers of a column. `isMissing` is the suggestion. */
 interface Suspects extends Pick<Question, 'topic' | 'about' | 'needsAnswer'> {
@@ -134,24 +141,26 @@ function suspectsByDistance({ name, numbers }: ColumnRecipe, readings: ReadonlyS
  */
 function suspectsBySign(column: ColumnRecipe, readings: ReadonlySet<number>): Suspects | null {
   const { name, unit, numbers, sketch } = column;
-  if (unit === null && codeName.test(name)) return null;
   const { bands } = numbers;
+  if (unit === null && codeName.test(name)) return null;
   const { places, unit: bare } = withoutFraction(unit ?? '');
   const { recorded } = readUnit(bare, name);
   const possible = possibleRange(name, unit);
   const range = possible && { ...possible, greatest: Math.min(possible.greatest, (degreesMax[recorded] ?? Infinity) * 10 ** places) };
   const rests = restsAtZero(name, unit);
-  const wrap = rests !== false && counterName.test(name) ? null : wrapIn(column, rests);
-  const isWrapped = (value: number) => wrap !== null && value > wrap.end / 2;
+  const wrap = rests !== false && counterName.test(name) ? null : (wrapIn(column, rests) ?? overflowIn(column));
+  const isWrapped = (value: number) => wrap?.test(value) === true;
   // Among whole degrees, 85 is too often real.
   const marks = recorded === 'Cel' && numbers.decimals > 0 ? [...SMALL_EDGES, POWER_ON_CELSIUS] : SMALL_EDGES;
 
   const ends = [...bands.flatMap(({ near, far }) => [near, far]), ...sketch.ranges.flatMap((part) => part ?? [])].filter(Number.isFinite);
-  const usual = ends.filter((value) => !isImpossible(value, range) && !isWrapped(value) && !isAtEdge(value) && !marks.includes(value));
+  const isSmallMark = (value: number) => marks.includes(value) || oneDigit.test(String(value));
+  const usual = ends.filter((value) => !isImpossible(value, range) && !isWrapped(value) && !isAtEdge(value) && !isSmallMark(value));
   const level: Level | null = usual.length === 0 ? null : { least: Math.min(...usual), greatest: Math.max(...usual) };
   const peak = level === null ? 0 : Math.max(-level.least, level.greatest);
+  const isSteep = (value: number) => Math.abs(value) > SURGE_RATIO * peak || (rests === false && marks.includes(value));
   // A constant, such as a setpoint, may lie at an edge by chance, and a switch may be 0 or 255.
-  const isMark = (value: number) => (isAtEdge(value) ? level !== null || range !== null : marks.includes(value) && usual.some(Boolean));
+  const isMark = (value: number) => (isAtEdge(value) ? level !== null || range !== null : peak > 0 && isSmallMark(value) && isSteep(value));
   const test = (value: number) => isWrapped(value) || isImpossible(value, range) || (isAlone(value, peak) && isMark(value));
   const example = ends.find((value) => test(value) && !readings.has(value));
   if (example === undefined) return null;
@@ -162,11 +171,12 @@ function suspectsBySign(column: ColumnRecipe, readings: ReadonlySet<number>): Su
     return { test, example: shown, about, topic, isMissing, needsAnswer: !isMissing };
   };
   if (wrap !== null && isWrapped(example)) {
+    if (example < 0) return found(say`Is ${shown} in "${name}" a reading? It looks like the overflow of an integer.`, false);
     const about = say`Is ${shown} in "${name}" a reading? It looks like a value below zero that was written as an unsigned integer.`;
     // Values that only rise, apart from one overflow, may also be those of a counter.
     const starts = sketch.ranges.flatMap((part) => part?.[0] ?? []);
     const mayCount = starts.filter((start, index) => start < (starts[index - 1] ?? start)).length < 2 && isWrapped(starts[0] ?? 0);
-    return found(about, rests === false || (!mayCount && (wrap.isSeamless || isAtEdge(example))));
+    return found(about, level !== null && (rests === false || (!mayCount && (wrap.isSeamless || isAtEdge(example)))));
   }
   if (range !== null && isImpossible(example, range)) {
     const faults = countIn(bands.filter(({ near }) => test(near)));
@@ -174,31 +184,46 @@ function suspectsBySign(column: ColumnRecipe, readings: ReadonlySet<number>): Su
     const about = say`Is ${shown} in "${name}" a reading? It is physically impossible, unless the unit is wrong.`;
     return found(about, level !== null && (isRare || isFarFrom(example < range.least ? range.least : range.greatest, level)));
   }
-  // A motor that starts may reach a number as small as 255 by chance.
-  const isSure = peak > 0 && (!rests || isAtEdge(example));
+  // A number as small as 255 is possible for most quantities. But a temperature or a humidity does not jump there.
+  const isSure = peak > 0 && (rests === false || isAtEdge(example));
   const about = say`Is ${shown} in "${name}" a reading? It is far from the other values, and devices report faults with this number.`;
   return found(about, isSure);
 }
 
 /**
- * Finds the `end` of an unsigned integer, such as 6553.6 for 16 bits in tenths, if the column's values lie only just above 0 and just below
- * that end. Read as negative numbers, the high values must continue the low ones. `isSeamless` says that they leave hardly any gap.
+ * Finds the end of an unsigned integer, such as 6553.6 for 16 bits in tenths, if the column's values lie only just above 0 and just below
+ * that end, or just above its half, which is the sign bit. `isSeamless` says that, read as negative numbers, they continue the low ones.
  */
-function wrapIn({ numbers: { bands, decimals } }: ColumnRecipe, rests: boolean | null) {
+function wrapIn({ name, numbers: { bands, decimals } }: ColumnRecipe, rests: boolean | null) {
   const greatest = bands.at(-1)?.far ?? 0;
   // Many decimal places are the noise of floating point, and do not show the scale.
   const scales = decimals > 3 ? [1, 10, 100] : [10 ** decimals];
   const ends = scales.flatMap((scale) => [2 ** 16 / scale, 2 ** 32 / scale]);
   if (decimals === 0) ends.push(2 ** 8);
   // Digital thermometers count in 12 bits, or in sixteenths of a degree.
-  if (rests === false) ends.push(2 ** 12 / 10, 2 ** 16 / 16);
+  if (rests === false) ends.push(...[2 ** 12 / 10, 2 ** 16 / 16].filter((each) => greatest > 0.85 * each));
   const end = ends.toSorted((left, right) => left - right).find((each) => greatest < each && greatest > each / 2);
   if (end === undefined || bands.some(({ near }) => near < 0)) return null;
   const low = bands.filter(({ near }) => near <= end / 2);
   const least = low[0]?.near ?? 0;
   const peak = low.at(-1)?.far ?? 0;
-  const span = peak + end - (bands[low.length]?.near ?? 0);
+  const high = bands[low.length]?.near ?? 0;
+  const span = peak + end - high;
   const seam = least + end - greatest;
-  const isWrapped = peak > 0 && span < end / 4 && seam <= Math.max(span / 8, end / (rests === false ? 25 : 100));
-  return isWrapped ? { end, isSeamless: seam <= end / 1000 } : null;
+  const wrap = { test: (value: number) => value > end / 2, isSeamless: seam <= end / 1000 };
+  // Without low values, only the name tells a freezer at 637.36 °C from a furnace.
+  if (peak === 0) return rests === false && coldName.test(name) && end > 2 ** 8 && span < end / 8 ? wrap : null;
+  const hasSignBit = least + high - end / 2 <= end / 1000 && peak + greatest - end / 2 < end / 16;
+  // A battery jumps between two levels of about the same size. A machine's stand-by is much smaller.
+  const changesSign = end !== 2 ** 8 && ((span < end / 8 && high < greatest && end - high <= peak) || twoWayName.test(name));
+  const seamMax = Math.max(span / 8, end / (rests === null ? 100 : rests ? 1000 : 25));
+  return hasSignBit || (span < end / 4 && (changesSign || seam <= seamMax)) ? wrap : null;
+}
+
+/** Finds values that have risen past the end of a signed integer, such as 32767, and go on from its negative end. */
+function overflowIn({ numbers: { bands, decimals, level } }: ColumnRecipe) {
+  const isAtEnds = (end: number) => level && [level.greatest, -level.least].every((size) => size <= end && size > 0.98 * end);
+  const end = [2 ** 15, 2 ** 31].map((raw) => raw / 10 ** decimals).find(isAtEnds);
+  const isWrapped = end !== undefined && bands.every(({ near, far }) => near >= 0 || (near < -end / 2 && near !== far));
+  return isWrapped ? { test: (value: number) => value < 0, isSeamless: false } : null;
 }

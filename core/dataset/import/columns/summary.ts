@@ -6,6 +6,7 @@
 
 import type { Decimal, DecimalMark } from '../../decimal.ts';
 import { isFarFrom, isNear, OVERFLOW, SENTINELS } from '../../fields/placeholders.ts';
+import { isAlone } from '../../fields/plausibility.ts';
 import { type CleanBlock, NOT_PLAIN } from '../formats/clean-block.ts';
 import { ownText } from '../formats/records.ts';
 import { isMissingMark } from './cell-class.ts';
@@ -13,7 +14,6 @@ import { Notation } from './decimal-marks.ts';
 import { decimalFrom, type MeasuredNumber, NumberReader, NumberSummary, POWERS, type parseNumber, toNumber } from './numbers.ts';
 import { Sketch } from './sketch.ts';
 
-export { toNumber };
 export type NumberTest = (value: number) => boolean;
 
 /** A non-numeric text, the number of cells that contain the text, and the first line on which the text appears. */
@@ -146,10 +146,12 @@ export class ColumnSummary {
     return [...this.sentinels.keys()].filter((value) => this.#declaredMissing.has(value) || (mayCount(value) && this.#isOutside(value)));
   }
 
-  /** Whether a sentinel has about the size of the other values, so that it may be a reading. */
+  /** Whether a sentinel may be a reading: it is near the other values, they lead up to it, or it is a speed such as 999 beside 0. */
   isPlausible(value: number): boolean {
     const { level } = this.numbers;
-    return level !== null && !this.#declaredMissing.has(value) && isNear(value, level);
+    if (level === null || this.#declaredMissing.has(value)) return false;
+    if (level.least === 0 && level.greatest === 0) return /^\d{3,4}$/.test(String(value));
+    return isNear(value, level) || (value > 0 && !isFarFrom(value, level));
   }
 
   /** Whether a sentinel is far from the other values. One that repeats needs less: to be the only negative value, or large and not near. */
@@ -157,6 +159,10 @@ export class ColumnSummary {
     const { level } = this.numbers;
     const repeats = this.cellsWith(value) > 1;
     if (level === null) return repeats && /^(-|99|888[.8])/.test(String(value));
+    // Among whole numbers, 999 hPa continues 1000 hPa, and -99 dBm is as usual as -70 dBm.
+    const isNext = Math.max(level.least - value, value - level.greatest) <= 1;
+    const isUsual = value === -99 && level.greatest < 0 && !isAlone(value, -level.least);
+    if (this.numbers.decimals === 0 && Number.isInteger(value) && (isNext || isUsual)) return false;
     const standsApart = (value < 0 && level.least >= 0) || (Math.abs(value) > SMALL_SENTINEL_MAX && !isNear(value, level));
     return isFarFrom(value, level) || (repeats && standsApart);
   }

@@ -15,6 +15,10 @@ const CELLS_SHOWN = 6;
 const ROWS_MIN = 4;
 const factorLabel =
   /divis|divid|teiler|del(?:er|are)|dzielnik|jakaja|multipl|moltipl|mnożnik|fa[ck]tor|facteur|fattore|scal(?:e|ing|a)|skal|[ée]chelle|\bgain|verstärkung|slope|coeff|koeff|\bratio\b|wandler|делитель|множитель|коэфф|倍率|[系係]数|배율/i;
+const offsetLabel = /^\W*(?:(?:zero|cal\w*)\W*)?(?:offset|bias|intercept|nullpunkt|versatz|décalage)/i;
+const placesLabel = /^\W*(?:d[eé][cz]imal|nachkomma|kommastellen|exponent)/i;
+
+export const numberIn = (cell = '') => (cell.trim() === '' ? Number.NaN : Number(cell.replace(',', '.')));
 
 export function factorIn(cell = ''): Decimal | null {
   const text = cell
@@ -65,6 +69,19 @@ export function factorQuestions(row: Row | undefined, { factors }: ImportOptions
   const choices = [say`divide by the factors`, say`multiply by the factors`, say`leave the numbers as they are`];
   const answers = [{ factors: 'divide' }, { factors: 'multiply' }, { factors: 'ignore' }] as const;
   return [ask(['factors', labelOf(row.cells)], about, choices, answers, -1)];
+}
+
+/** Asks about rows such as `Offset,-40,0`, and such as `Decimals,1,2` above whole numbers. The import cannot apply them. */
+export function offsetQuestions(properties: readonly Row[], { sample }: Layout, { factors }: ImportOptions): Question[] {
+  const cellsIn = (column: number) => sample.map((cells) => cells[column] ?? '').filter((cell) => classOf(cell) === 'number');
+  const changes = (label: string, below: string[]) =>
+    below.length > 0 && (offsetLabel.test(label) || (placesLabel.test(label) && !below.some((cell) => /[.,]/.test(cell))));
+  return properties.flatMap(({ cells, line }) => {
+    if (factors === 'ignore' || !cells.some((cell, column) => factorIn(cell) && changes(labelOf(cells), cellsIn(column)))) return [];
+    const shown = cells.filter(Boolean).slice(0, CELLS_SHOWN).join(' ');
+    const about = say`Line ${line} ("${shown}") seems to give offsets or decimal places, which Vouchsafe cannot apply. If the numbers still need them, correct the file. Are the numbers right as they are?`;
+    return ask(['offsets', shown], about, [say`leave the numbers as they are`], [factors === undefined ? { factors: 'ignore' } : {}]);
+  });
 }
 
 /** Moves the unit of a title such as `Unit: kW` above the only column of numbers. Returns any other row unchanged. */
@@ -126,11 +143,10 @@ export function isNumericHeader([first = [], ...rest]: readonly (readonly string
   const [corner, below] = [first, rest[0] ?? []].map((cells) => classOf(cells[0] ?? ''));
   const hasOtherCorner = corner !== below && rest.every((cells) => classOf(cells[0] ?? '') === below);
   if (hasOtherCorner && (corner === 'text' || below === 'time')) return true;
-  const numberIn = (cell: string) => (cell === '' ? Number.NaN : Number(cell.replace(',', '.')));
   const values = first.map(numberIn);
   const rises = values.filter(Number.isFinite).every((value, index, all) => index === 0 || value > (all[index - 1] as number));
   const misfits = values.map((value, column) => {
-    const others = rest.map((cells) => numberIn(cells[column] ?? '')).filter(Number.isFinite);
+    const others = rest.map((cells) => numberIn(cells[column])).filter(Number.isFinite);
     if (others.length < ROWS_MIN) return false;
     const least = Math.min(...others);
     const greatest = Math.max(...others);

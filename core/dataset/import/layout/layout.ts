@@ -11,7 +11,7 @@ import type { ImportOptions } from '../options.ts';
 import type { Layout, Row, RowSource } from '../plan.ts';
 import { noColumn, noLine, noRows, noTableAtTop } from '../refusals.ts';
 import { headerOf, isAmongSettings, namesOf, shifted, unitOf } from './header.ts';
-import { alignUnit, factorQuestions, findFactorRow, isNumericHeader, widthQuestions } from './header-checks.ts';
+import { alignUnit, factorQuestions, findFactorRow, isNumericHeader, offsetQuestions, widthQuestions } from './header-checks.ts';
 import { afterProperties, timeUnitBelow } from './property-rows.ts';
 import { stackedNames } from './stacked-names.ts';
 import { titleUnitsOf } from './title-units.ts';
@@ -208,7 +208,7 @@ export function layoutOf(source: RowSource, options: ImportOptions): Layout {
   // The cells of a workbook have fixed places, so its names cannot slip.
   const maySlip = source.sheets === undefined && options.shiftNames === undefined;
   const aboutWidth = maySlip ? widthQuestions(layout, header.cells ?? header.names?.cells ?? [], names) : [];
-  return { ...layout, questions: [...factorQuestions(factorRow, options), ...aboutWidth] };
+  return { ...layout, questions: [...factorQuestions(factorRow, options), ...offsetQuestions(properties, layout, options), ...aboutWidth] };
 }
 
 function isBlankOrComment({ cells }: Row): boolean {

@@ -1,7 +1,6 @@
 /** Detects the unlabelled row of sums that spreadsheets often have below a table. */
 
-import { parseNumber } from '../columns/numbers.ts';
-import { toNumber } from '../columns/summary.ts';
+import { parseNumber, toNumber } from '../columns/numbers.ts';
 import type { Plan } from '../plan.ts';
 import { TimeReader } from '../time/reader.ts';
 

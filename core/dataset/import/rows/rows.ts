@@ -70,7 +70,8 @@ export function planOf(source: RowSource, given: ImportOptions): Plan {
   const isWorkbook = source.sheets !== undefined;
   const durations = durationsOf(layout, time, mark, isWorkbook, options);
   const times = { time, dates, rivals, zone, zoneHint: time?.offsetColumn === undefined ? zoneHint : null, singleHours: new Map() };
-  return withRoles(source, { layout, ...marks, ...times, shortRows, isWorkbook, durations }, options);
+  const isByPreset = options.decided !== undefined;
+  return withRoles(source, { layout, ...marks, ...times, shortRows, isByPreset, isWorkbook, durations }, options);
 }
 
 /** Returns the alternative date order. */
@@ -175,7 +176,8 @@ export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVis
   const isNoData = (cells: readonly string[]) => isTotal(cells) || isComment(cells) || isHeader(cells, layout) || isSum(cells);
   const addRow: RowSink = (cells, line) => {
     const found = reader?.read(cells) ?? 'empty';
-    if (found === 'other' || cells.length !== layout.width || (found === 'empty' && isNoData(cells))) {
+    const isOdd = cells.length !== layout.width || (shortRows.isPadded && cells.at(-1) === '');
+    if (found === 'other' || isOdd || (found === 'empty' && isNoData(cells))) {
       held.push({ cells, line });
       if (held.length > HELD_ROWS_MAX) flushHeldRows();
       return;
@@ -187,7 +189,7 @@ export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVis
     emit(cells, line, found === 'time');
   };
   const take: BlockSink['take'] = (block, line) => {
-    if (line < layout.dataLine || held.length > 0 || isOrderAmbiguous || reader === null) return false;
+    if (line < layout.dataLine || held.length > 0 || isOrderAmbiguous || reader === null || shortRows.isPadded) return false;
     const { times } = block.memory;
     rows += block.rows;
     visitBlock?.(block, line, (row) => {

@@ -1,19 +1,24 @@
 /**
  * Handles rows with too few cells in a text table. If a cell is missing in the middle of a row, the numbers after it land in the wrong
- * columns. Such rows are skipped until the owner says which cells they lack.
+ * columns. Such rows are skipped until the owner says which cells they lack. A later file's numbers must fit that answer.
  */
 import { type Sentence, say } from '../../../base/sentence.ts';
+import { isNear, type Level } from '../../fields/placeholders.ts';
+import { isAlone } from '../../fields/plausibility.ts';
 import { type CellClass, classOf } from '../columns/cell-class.ts';
 import { nameOf, optionName } from '../decisions.ts';
+import { numberIn } from '../layout/header-checks.ts';
 import { columnNamed } from '../layout/layout.ts';
 import { ask, type Plan, type Question, type Row, type RowSource } from '../plan.ts';
 import { TimeReader } from '../time/reader.ts';
 
 type Cells = readonly string[];
-type RowPlan = Pick<Plan, 'layout' | 'mark' | 'time' | 'rivals' | 'shortRows'>;
+type RowPlan = Pick<Plan, 'layout' | 'mark' | 'time' | 'rivals' | 'shortRows' | 'isByPreset'>;
 
 const CELLS_SHOWN = 12;
 const CHOICES_MAX = 20;
+
+const unpadded = (cells: Cells) => cells.slice(0, cells.findLastIndex((cell) => cell.trim() !== '') + 1);
 
 export class ShortRows {
   readonly #plan: RowPlan;
@@ -21,7 +26,10 @@ export class ShortRows {
   /** The number of cells in a full row, or 0 if cells have fixed places, as in a workbook. */
   readonly #width: number;
   #classes: readonly ReadonlySet<CellClass>[] | undefined;
+  #levels: readonly Level[] | undefined;
   #unanswered: Row | undefined;
+  /** Whether a spreadsheet has filled short rows up with empty cells. Their last number then mostly belongs to a later column. */
+  readonly isPadded: boolean;
   skipped = 0;
 
   constructor({ header, sheets, width }: RowSource, plan: RowPlan) {
@@ -31,21 +39,30 @@ export class ShortRows {
     // Columns that were added without a header have had their own check (added-columns.ts).
     const known = width === undefined ? names.length : names.findLastIndex(Boolean) + 1;
     const longest = sample.reduce((most, { length }) => Math.max(most, length), 0);
-    this.#width = header === undefined && sheets === undefined && plan.shortRows !== 'last' ? Math.min(known, longest) : 0;
+    this.#width = header === undefined && sheets === undefined ? Math.min(known, longest) : 0;
+    const padded = sample.flatMap((row) => (row.length === this.#width && row.at(-1) === '' ? [unpadded(row)] : []));
+    const shifted = padded.filter((cells) => this.#strays(cells, cells.length - 1, cells.length - 1));
+    this.isPadded = plan.shortRows !== 'last' && shifted.length * 2 > padded.length;
   }
 
   /** Whether a number of the row could belong to another column. */
-  isDoubtful(cells: Cells): boolean {
+  isDoubtful(row: Cells): boolean {
+    const cells = this.isPadded ? unpadded(row) : row;
+    const { shortRows, isByPreset } = this.#plan;
+    if (shortRows === 'last' && !(isByPreset && cells.some((_, index) => this.#strays(cells, index, index)))) return false;
     return cells.length < this.#width && !this.#gapsIn(cells).next().done;
   }
 
   /** Returns the row with its cells in their columns, or null if it is skipped. */
-  arrange(cells: Cells, line: number): Cells | null {
-    if (!this.isDoubtful(cells)) return cells;
-    const { layout, shortRows } = this.#plan;
+  arrange(row: Cells, line: number): Cells | null {
+    if (!this.isDoubtful(row)) return row;
+    const cells = this.isPadded ? unpadded(row) : row;
+    const { layout, shortRows, isByPreset } = this.#plan;
     if (typeof shortRows === 'object' && cells.length + shortRows.length === this.#width) {
       const missing = shortRows.map((name) => columnNamed(layout, name)).toSorted((left, right) => left - right);
-      return missing.reduce((row, column) => row.toSpliced(column, 0, ''), cells);
+      const places = [...layout.names.keys()].filter((column) => !missing.includes(column));
+      const fits = !isByPreset || !places.some((column, index) => this.#strays(cells, index, column));
+      if (fits) return missing.reduce((filled, column) => filled.toSpliced(column, 0, ''), cells);
     }
     if (shortRows !== 'skip') this.#unanswered ??= { cells, line };
     this.skipped++;
@@ -61,17 +78,35 @@ export class ShortRows {
     const { cells, line } = this.#unanswered;
     const { layout, shortRows } = this.#plan;
     const count = this.#width - cells.length;
-    const topic = ['short-rows', String(count)] as const;
+    const isMisfit = shortRows === 'last' || (typeof shortRows === 'object' && shortRows.length === count);
+    const topic = isMisfit ? (['misfit', 'short-rows'] as const) : (['short-rows', String(count)] as const);
     const shown = cells.slice(0, CELLS_SHOWN).join(' | ');
-    const about = say`Line ${line} has ${cells.length} cells instead of ${this.#width}: "${shown}". Which cells are missing in such rows?`;
+    const about = isMisfit
+      ? say`The numbers in line ${line} do not fit the answer about rows with too few cells: "${shown}". Which cells are missing here?`
+      : say`Line ${line} has ${cells.length} cells instead of ${this.#width}: "${shown}". Which cells are missing in such rows?`;
     // The owner's answer is about rows of another length, and a second answer would replace it.
-    if (shortRows !== undefined) return [ask(topic, about, [say`skip these rows`], [{}])];
+    if (shortRows !== undefined && !isMisfit) return [ask(topic, about, [say`skip these rows`], [{}])];
     const starts = [...this.#gapsIn(cells).take(CHOICES_MAX)].toReversed();
     const gaps = starts.map((start) => Array.from({ length: count }, (_, step) => start + step));
     const choices = gaps.map((gap) => say`those of "${gap.map((column) => nameOf(layout, column)).join(', ')}"`);
     const answers = gaps.map((gap) => ({ shortRows: gap.map((column) => optionName(layout, column)) }));
     const general = [say`skip these rows`, say`the last ones`];
     return [ask(topic, about, [...general, ...choices], [{ shortRows: 'skip' }, { shortRows: 'last' }, ...answers])];
+  }
+
+  /** Whether the number at `index` of a short row has quite another size than those of `column`, and fits another that it could be in. */
+  #strays(cells: Cells, index: number, column: number): boolean {
+    const value = numberIn(cells[index]);
+    if (!value || cells.length >= this.#width) return false;
+    const { names, sample } = this.#plan.layout;
+    this.#levels ??= names.map((_, each) => {
+      const full = sample.filter((row) => row.length >= this.#width && row.at(names.findLastIndex(Boolean)));
+      const values = full.map((row) => numberIn(row[each])).filter(Number.isFinite);
+      return { least: Math.min(...values), greatest: Math.max(...values) };
+    });
+    const { least = value, greatest = value } = this.#levels[column] ?? {};
+    const isApart = least <= greatest && (isAlone(value, Math.max(-least, greatest)) || Math.max(least, -greatest) > 2 * Math.abs(value));
+    return isApart && this.#levels.slice(index, index + this.#width - cells.length + 1).some((level) => isNear(value, level));
   }
 
   /** Yields, from the right, each column at which the missing cells could begin so that a number moves, and all later cells still fit. */

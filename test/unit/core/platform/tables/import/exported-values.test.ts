@@ -132,7 +132,7 @@ describe('values', () => {
     ['Line (bar)', 6, [655.35], 1],
     ['Oven (°C)', 120, [327.66], 1],
     ['Power (W)', 90, [3276.5], 1],
-    ['Power (W)', 90, [255], 0],
+    ['Power (W)', 9, [255], 0],
     ['Freezer (°C)', -350, [], 0],
   ])('asks about %s near %d with %j, and assumes %d gaps', async (name, level, odd, gaps) => {
     const rows = around(level, odd);
@@ -167,7 +167,7 @@ describe('values', () => {
   test.each([
     ['Air (hPa)', 1003, 999],
     ['Nitrogen (°C)', -196, -200],
-    ['Signal (dBm)', -90, -99],
+    ['Signal (dBm)', -90.5, -99],
   ])('assumes that %s near %d can be %d, unless the owner says otherwise', async (name, level, mark) => {
     const rows = around(level, [mark]);
     const first = await read(name, rows);

@@ -164,3 +164,63 @@ test('does not take the column of times for that of the sensors', async () => {
   const { reading } = await readText('tag,value\n2026-02-16 06:00,1\n2026-02-16 06:01,2\n2026-02-16 06:02,3\n');
   expect(reading).toMatchObject({ series: [], time: { columns: ['tag'] } });
 });
+
+const switching = (off: number, on: number) => series(40, (row) => (row % 10 < 5 ? off + row : on + 3 * row));
+
+test.each([
+  ['Brightness', series(30, (row) => [0, 64, 100, 255][row % 4] ?? 0)],
+  ['RSSI (dBm)', series(30, (row) => (row % 9 === 0 ? -99 : -70 - (row % 5)))],
+  ['Current (A)', series(30, (row) => (row === 4 ? 255 : 30 + (row % 4)))],
+  ['Pressure (hPa)', series(30, (row) => (row < 20 ? 999 : 1000))],
+  ['Power (W)', switching(150, 64_900)],
+])('keeps the possible readings of %s without a question', async (name, rows) => {
+  expect(await read(name, rows)).toMatchObject({ gaps: [0], stops: [] });
+});
+
+test.each([
+  ['Speed (rpm)', series(30, (row) => (row < 20 ? 0 : 999)), 'plausible-sentinel'],
+  ['Feed (rpm)', series(30, (row) => [0, 300, 600, 999][row % 4] ?? 0), 'plausible-sentinel'],
+  ['Power (W)', switching(2400, 63_700), 'implausible'],
+  ['Battery (W)', switching(150, 64_900), 'implausible'],
+  ['Freezer (°C)', series(30, (row) => (637 + row / 100).toFixed(2)), 'implausible'],
+  ['Spindle (rpm)', series(30, (row) => ((31_000 + 130 * row) << 16) >> 16), 'implausible'],
+])('keeps the doubtful numbers of %s, and asks', async (name, rows, topic) => {
+  expect(await read(name, rows)).toMatchObject({ gaps: [0], stops: [topic] });
+});
+
+test.each([
+  ['one repeated digit', roomWith(777.7)],
+  ['a sign bit', [1.2, 0.8, 0.4, 0.1, 3276.9, 3277.3, 0.2]],
+  ['a remark', roomWith('Power failure')],
+])('leaves gaps for %s among temperatures', async (_, rows) => {
+  expect(await read('Room (°C)', rows)).toMatchObject({ gaps: [2], stops: [] });
+});
+
+test.each([
+  ['Offset,-40,0', '600', ['offsets']],
+  ['Decimals,1,2', '600', ['offsets']],
+  ['Offset,0,0', '600', []],
+  ['Decimals,1,0', '60.5', []],
+])('asks about the row %s above %s only if it could change a number', async (row, value, stops) => {
+  const content = `time,T,p\n${row}\n${series(9, (hour) => `2026-02-16T0${hour}:00:00Z,${value},400`).join('\n')}\n`;
+  expect((await readText(content)).stops).toEqual(stops);
+  expect((await readText(content, { factors: 'ignore' })).stops).toEqual([]);
+});
+
+describe('a short row never puts a number into a column of another size', () => {
+  const header = 'T (°C),p (bar),flow (l/min)';
+  const endingIn = (short: string) => series(20, (row) => (row < 15 ? `60.1,4.1,${300 + row}` : short));
+
+  test('by an answer that was given for an earlier file', async () => {
+    const options = { shortRows: ['p (bar)'], decided: {} };
+    expect(await read(header, endingIn('60.1,321'), options)).toMatchObject({ gaps: [0, 5, 0], stops: [] });
+    expect(await read(header, endingIn('60.1,4.1'), options)).toMatchObject({ stops: ['misfit'] });
+    expect(await read(header, endingIn('60.1,321'), { shortRows: 'last', decided: {} })).toMatchObject({ stops: ['misfit'] });
+  });
+
+  test('because a spreadsheet has padded it', async () => {
+    expect(await read(header, endingIn('60.1,321,'))).toMatchObject({ stops: ['short-rows'] });
+    expect(await read(header, endingIn('60.1,321,'), { shortRows: ['p (bar)'] })).toMatchObject({ gaps: [0, 5, 0], stops: [] });
+    expect(await read(header, endingIn('60.1,4.2,'))).toMatchObject({ gaps: [0, 0, 5], stops: [] });
+  });
+});
