@@ -34,7 +34,18 @@ const flags: Record<LayoutFile, readonly string[]> = {
   'day-numbers.csv': ['--time', 'Rilevazione', '--split', 'Serial'],
   'label-before-names.csv': ['--shift-names', '-1'],
   'header-changes.csv': ['--table', 'all'],
-  'unit-row-with-settings.csv': ['--header-line', '1', '--units-line', '2', '--start', '2026-04-14T08:00:00', '--interval', '1ms'],
+  'unit-row-with-settings.csv': [
+    '--units-line',
+    '2',
+    '--shift-names',
+    '0',
+    '--header-line',
+    '1',
+    '--start',
+    '2026-04-14T08:00:00',
+    '--interval',
+    '1ms',
+  ],
   'units-in-names.csv': ['--unit', 'Belt_2_Avg_m/s=m/s', 'Oil Temp. Deg C=°C', 'Blade wear [min]=min'],
   'zeros-after-power-cut.csv': ['--skip-damaged'],
 };
@@ -63,7 +74,7 @@ test('further readings are added with the stored options', async () => {
   expect(await run('ada', 'dataset', 'add', datasetId, write(14))).toMatchObject({ rows: 8 });
 });
 
-test('a dataset that was read by the rules of 0.6.0 keeps its units when readings are added, even with a newer preset', async () => {
+test("a preset file of 0.6.0 reads by today's rules, and added readings never take a dataset's units away", async () => {
   const write = (day: number) => {
     const path = join(folder, `pump-${day}.csv`);
     writeFileSync(path, `Test,Limit (bar)\nTime,In,Out\n${[1, 2, 3].map((row) => `2026-04-${day}T08:0${row}:00Z,${row},7\n`).join('')}`);
@@ -73,11 +84,12 @@ test('a dataset that was read by the rules of 0.6.0 keeps its units when reading
   const old = { format: 'vouchsafe-preset', version: 1, name: 'old', header: ['Time', 'In', 'Out'], answers: {}, units: {}, columns: null };
   writeFileSync(join(folder, 'old.json'), JSON.stringify({ ...old, accepted: ['["checked"]'] }));
   await run('ada', 'dataset', 'preset', 'load', join(folder, 'old.json'));
-  const { datasetId } = await run('ada', 'dataset', 'import', write(13), '--preset', 'old');
-  expect(unitsOf(await run('ada', 'dataset', 'import', write(20), '--save-preset', 'new'))).toEqual(['', '']);
+  expect(unitsOf(await run('ada', 'dataset', 'import', write(20), '--preset', 'old'))).toEqual(['', '']);
 
+  const { datasetId } = await run('ada', 'dataset', 'import', write(13), '--unit', 'In=bar', 'Out=bar');
   expect(unitsOf(await run('ada', 'dataset', 'add', datasetId, write(14)))).toEqual(['bar', 'bar']);
-  expect(unitsOf(await run('ada', 'dataset', 'add', datasetId, write(15), '--preset', 'new'))).toEqual(['bar', 'bar']);
+  const { errors } = await tries('ada', 'dataset', 'add', datasetId, write(15), '--preset', 'old');
+  expect(errors).toContain('DATASET_COLUMNS_DIFFER');
 });
 
 describe('a preset file', () => {
