@@ -121,7 +121,10 @@ export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVis
   const passesMidnight = createMidnightTest();
   const emit = (cells: readonly string[], line: number, hasTime: boolean): void => {
     rows++;
-    if (!hasTime || reader === null) return visit(cells, line, null);
+    if (!hasTime || reader === null) {
+      visit(cells, line, null);
+      return;
+    }
     if (isOrderAmbiguous) {
       isOrderAmbiguous = otherReader?.read(cells) === 'time' && !passesMidnight(reader.seconds, otherReader.seconds);
       if (!isOrderAmbiguous) notes.settledBy = (cells[timeColumn] ?? '').trim();
