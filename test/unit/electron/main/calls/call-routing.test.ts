@@ -130,7 +130,6 @@ test('the main process turns a file token into a path for the service, and retur
     time: null,
     decisions: [],
     losses: [],
-    topics: [],
     questions: [],
   };
   const { perform, asked, tasks } = routing({}, () => inspection);
