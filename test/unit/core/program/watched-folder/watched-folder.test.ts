@@ -138,10 +138,10 @@ test('a file waits if its dates would be read in another order than those of the
   const watched = await watching();
   await write('a.csv', '27/02/2026 08:00,1\n28/02/2026 08:00,2\n');
   await later(watched);
-  await write('b.csv', '04/03/2026 08:00,3\n04/04/2026 08:00,4\n');
+  await write('b.csv', '03/12/2026 08:00,3\n03/13/2026 08:00,4\n');
   expect(await later(watched)).toEqual(['b.csv waiting', 'a.csv imported']);
   expect(reasonOf(watched)).toContain('day and month seem to be in a different order');
-  await savePreset(documents, { ...preset, answers: { ...preset.answers, dateOrder: 'day-first' } });
+  await savePreset(documents, { ...preset, answers: { ...preset.answers, dateOrder: 'month-first' } });
   await later(watched);
   expect(published).toEqual(['a', 'b']);
 });

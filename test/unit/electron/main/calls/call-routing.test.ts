@@ -130,6 +130,7 @@ test('the main process turns a file token into a path for the service, and retur
     time: null,
     decisions: [],
     losses: [],
+    lacksZone: false,
     questions: [],
   };
   const { perform, asked, tasks } = routing({}, () => inspection);

@@ -61,18 +61,25 @@ describe('the order of dates', () => {
     await folder.add({ 'a.csv': `time;heat\n${days('27/02')}` });
     expect(await folder.add({ 'b.csv': `time;heat\n${days('04/03', '04/04')}` })).toMatchObject({
       count: 1,
-      error: waits('a different order'),
+      error: waits('month first or the day first'),
     });
     const read = await folder.savePreset(preset('heat', { dateOrder: 'day-first' }));
     expect(read).toMatchObject({ ...quiet, times: { heat: [day(2, 27), day(3, 4), day(4, 4)] } });
   });
 
-  test('stored rows are read again, with a warning, when later rows reveal the order of day and month', async () => {
+  test('a file that shows the other order of day and month waits', async () => {
     const folder = folderJournal([preset('heat', {})]);
-    await folder.add({ 'a.csv': `time;heat\n${days('04/03', '04/04')}` });
-    expect(await folder.add({ 'a.csv': days('14/04') })).toMatchObject({ count: 2, error: waits('14/04') });
+    await folder.add({ 'a.csv': `time;heat\n${days('27/02')}` });
+    const added = await folder.add({ 'b.csv': `time;heat\n${days('03/12', '03/13')}` });
+    expect(added).toMatchObject({ count: 1, error: waits('a different order') });
+  });
+
+  test('no row of a growing file is stored while its order of day and month is in doubt', async () => {
+    const folder = folderJournal([preset('heat', {})]);
+    expect(await folder.add({ 'a.csv': `time;heat\n${days('04/03', '04/04')}` })).toMatchObject({ count: 0, error: waits('04/03') });
+    expect(await folder.add({ 'a.csv': days('14/04') })).toMatchObject({ count: 0, error: waits('14/04') });
     const read = await folder.savePreset(preset('heat', { dateOrder: 'day-first', clock: 'as-written' }));
-    expect(read).toMatchObject({ open: [{ code: 'stored-dates' }], times: { heat: [day(3, 4), day(4, 3), day(4, 4), day(4, 14)] } });
+    expect(read).toMatchObject({ ...quiet, times: { heat: [day(3, 4), day(4, 4), day(4, 14)] } });
   });
 
   test('a file that contradicts the preset loses no row', async () => {
