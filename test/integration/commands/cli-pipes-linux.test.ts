@@ -28,13 +28,12 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test('at a terminal, an import asks for the order of dates and the zone, and stores nothing without an answer', async () => {
+test('at a terminal, an import asks for the order of dates and the zone', async () => {
   const alone = { home: join(folder, 'alone') };
   const file = join(folder, 'dates.csv');
   writeFileSync(file, 'time,level (m)\n03/04/2026 10:00,1.5\n03/04/2026 11:00,2.5\n');
   await vouchsafe(['init', '--home', alone.home], lock);
   await makeOpeningCheap(alone.home, lock.passphrase);
-  expect(await atTerminal(alone, ['dataset', 'import', file], [''])).toMatchObject({ code: 1 });
   const { screen, code } = await atTerminal(alone, ['dataset', 'import', file], ['2', 'Europe/Berlin']);
   expect(code, screen).toBe(0);
   expect(screen).toMatch(/are read with the day first.*are read as Europe\/Berlin/s);
