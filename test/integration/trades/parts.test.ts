@@ -455,7 +455,9 @@ describe('the commands', () => {
   const run = (...args: string[]) => vouchsafe(words(...args), { passphrase: net.lock.passphrase });
 
   beforeAll(async () => {
-    large = (await imported('large.csv', csv(300, 60_000), { original: false })).datasetId;
+    // So many hours reach years into the future, which the import would question.
+    const answers = { outliers: { time: 'reading' } };
+    large = (await imported('large.csv', csv(300, 60_000), { original: false, answers })).datasetId;
     small = (await imported('small.csv', csv(1000))).datasetId;
     requestId = await asked('flow', 2, 5);
     wide = await asked('flow', 0, 47);
