@@ -117,7 +117,9 @@ export async function clockResetsOf(
   const wrong = eras.filter(({ first }) => first <= realTimes[0] || first >= realTimes[1] || real.length === 0);
   if (wrong[0] === undefined) return none;
   const rows = wrong.reduce((sum, era) => sum + era.rows, 0);
-  const example = isoTime({ seconds: wrong[0].first, nanos: 0 }, pass.offset);
+  // Of a log that runs into the future, only the end shows the doubt.
+  const runsAhead = wrong[0].first <= nowSeconds + YEAR && wrong[0].last > nowSeconds + YEAR;
+  const example = isoTime({ seconds: runsAhead ? wrong[0].last : wrong[0].first, nanos: 0 }, pass.offset);
   const decisions: LocalizedText[] = [say`Times such as ${example} count as missing (rows: ${rows}).`];
   const about = say`Is ${example} in "${name}" a real time? The clock of the logger seems to have been wrong (rows like it: ${rows}).`;
   // Many rows without a time are a loss, and they may be an earlier campaign.
