@@ -132,8 +132,10 @@ async function findSharedData(call: Call, data: string, options: AddOptions): Pr
     return findSharedData(call, await idByPrefix(digits, 'dataset or feed', ids), options);
   }
   const datasetId = await currentId(call, `0x${digits}`, home);
-  await settleZone(call, datasetId, options);
+  if (!options.dryRun) await settleZone(call, datasetId, options);
   const dataset = await call('dataset.get', { datasetId });
+  if (options.dryRun && dataset.isZoneUnknown)
+    throw argumentInvalid('the time zone of this dataset is unknown, and --dry-run does not set it; leave out --dry-run, and add --zone');
   return {
     datasetId,
     columns: columns?.map((name) => findColumnPosition(dataset.columns, name, '--columns')),

@@ -49,6 +49,12 @@ test('every command that sends refuses the dataset, and leaves nothing behind', 
   expect(existsSync(scene.at('lab.vouchsafe-share'))).toBe(false);
 });
 
+test('a dry run sets no zone', async () => {
+  const dryRun = ['share', 'add', datasetId, '--with', 'Lab', '--dry-run', '--zone', 'UTC'];
+  expect(await ada.tries(...dryRun)).toMatchObject(failure('ARGUMENT_INVALID'));
+  expect(await ada.cli('dataset', 'show', datasetId)).toMatchObject({ isZoneUnknown: true });
+});
+
 test('--zone converts the times, and publishes the dataset under the same id', async () => {
   expect(await ada.cli('dataset', 'publish', datasetId, '--zone', 'Europe/Berlin')).toMatchObject({ datasetId, state: 'ready' });
   expect((await ada.run('listing', 'add', datasetId, '--zone', 'UTC')).errors).toContain('already has the time zone Europe/Berlin');
