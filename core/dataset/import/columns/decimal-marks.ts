@@ -12,6 +12,8 @@ import { NumberReader, POWERS, parseNumber, sum, toNumber } from './numbers.ts';
 const NUMBER_LIKE = /^[-+(]?[\d.,'’ \u00a0\u202f]+(?:[eE][-+]?\d+)?\D{0,12}$/u;
 /** Matches an ambiguous number such as `1,234`, whose point or comma may be a decimal mark or a thousands separator. */
 const AMBIGUOUS_NUMBER = /^[-+(]?([1-9]\d{0,2})[.,]\d{3}(?![\d.,]|[eE][-+]?\d)/;
+/** No region that writes its dates with dots separates thousands with a comma. */
+const DOTTED_DATE = /^\d\d\.\d\d\.\d{4}\b/;
 const NINE = 0x39;
 /** This many cells are enough to decide a column's mark, even among many whole numbers. */
 const ENOUGH_CELLS = 10;
@@ -150,7 +152,7 @@ export function decimalMarkOf(sample: readonly (readonly string[])[], delimiter:
 }
 
 /** Decides the marks of a file and its columns, from a sample or from all rows. `chosen` is the owner's answer. */
-export function marksOf(columns: readonly Notation[], source: Pick<RowSource, 'delimiter' | 'decimals'>, chosen?: ChosenMark): Marks {
+export function marksOf(columns: readonly Notation[], source: RowSource, chosen?: ChosenMark): Marks {
   const found = source.decimals ?? fileMarkOf(columns, source.delimiter);
   const mark = chosen === undefined || chosen === 'both' ? found.mark : chosen;
   const other = otherThan(mark);
@@ -159,7 +161,8 @@ export function marksOf(columns: readonly Notation[], source: Pick<RowSource, 'd
   // A cell such as `3,125` may count as thousands, far above the other values of its column.
   const isOdd = (column: Notation) => column.opens < column.cells && !areThousandsPlausible(column);
   const odd = columns.flatMap((column, index) => (isOdd(column) && column.open[otherThan(columnMarks.get(index) ?? mark)]) || [])[0];
-  return { mark, columnMarks, openNumber: chosen === undefined ? (found.open ?? odd ?? null) : null };
+  const isRegional = mark === ',' && found.open?.includes(',') && source.first.some(({ cells }) => DOTTED_DATE.test(cells[0] ?? ''));
+  return { mark, columnMarks, openNumber: chosen === undefined ? ((isRegional ? null : found.open) ?? odd ?? null) : null };
 }
 
 /** If the mark is ambiguous, `open` holds an ambiguous cell such as `1,234`. */

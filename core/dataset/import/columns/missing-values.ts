@@ -46,7 +46,7 @@ export function describeMissing(
     questions.push(sentinelQuestion(value, { outliers }));
   }
   for (const [value, found] of plausible) {
-    const about = say`Is ${value} a reading? It is close to the other values in its column, but often stands for a missing value.`;
+    const about = say`Is ${value} a reading? It could be one, but devices often write this number for a missing value.`;
     const columns = recipes.filter((recipe) => found.some(({ summary }) => summary === recipe.summary));
     questions.push(aboutColumns(ask(['plausible-sentinel', value], about, missingOrReading, answersFor(value), 1), columns));
   }

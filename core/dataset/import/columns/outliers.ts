@@ -176,7 +176,8 @@ function suspectsBySign(column: ColumnRecipe, readings: ReadonlySet<number>): Su
     // Values that only rise, apart from one overflow, may also be those of a counter.
     const starts = sketch.ranges.flatMap((part) => part?.[0] ?? []);
     const mayCount = starts.filter((start, index) => start < (starts[index - 1] ?? start)).length < 2 && isWrapped(starts[0] ?? 0);
-    return found(about, level !== null && (rests === false || (!mayCount && (wrap.isSeamless || isAtEdge(example)))));
+    const isSure = rests === false || (!mayCount && (wrap.isSeamless || isAtEdge(example)));
+    return found(about, level !== null && !wrap.mayBeReal && isSure);
   }
   if (range !== null && isImpossible(example, range)) {
     const faults = countIn(bands.filter(({ near }) => test(near)));
@@ -193,13 +194,14 @@ function suspectsBySign(column: ColumnRecipe, readings: ReadonlySet<number>): Su
 /**
  * Finds the end of an unsigned integer, such as 6553.6 for 16 bits in tenths, if the column's values lie only just above 0 and just below
  * that end, or just above its half, which is the sign bit. `isSeamless` says that, read as negative numbers, they continue the low ones.
+ * `mayBeReal` says that the high values are plausible too, so only the owner can decide.
  */
-function wrapIn({ name, numbers: { bands, decimals } }: ColumnRecipe, rests: boolean | null) {
+function wrapIn({ name, unit, numbers: { bands, decimals } }: ColumnRecipe, rests: boolean | null) {
   const greatest = bands.at(-1)?.far ?? 0;
   // Many decimal places are the noise of floating point, and do not show the scale.
   const scales = decimals > 3 ? [1, 10, 100] : [10 ** decimals];
   const ends = scales.flatMap((scale) => [2 ** 16 / scale, 2 ** 32 / scale]);
-  if (decimals === 0) ends.push(2 ** 8);
+  if (decimals <= 1) ends.push(2 ** 8 / 10 ** decimals);
   // Digital thermometers count in 12 bits, or in sixteenths of a degree.
   if (rests === false) ends.push(...[2 ** 12 / 10, 2 ** 16 / 16].filter((each) => greatest > 0.85 * each));
   const end = ends.toSorted((left, right) => left - right).find((each) => greatest < each && greatest > each / 2);
@@ -210,14 +212,18 @@ function wrapIn({ name, numbers: { bands, decimals } }: ColumnRecipe, rests: boo
   const high = bands[low.length]?.near ?? 0;
   const span = peak + end - high;
   const seam = least + end - greatest;
-  const wrap = { test: (value: number) => value > end / 2, isSeamless: seam <= end / 1000 };
+  const wrap = { test: (value: number) => value > end / 2, isSeamless: seam <= end / 1000, mayBeReal: end === 2 ** 8 / 10 };
+  // Real values rarely vary just below the end of a wide integer. The limit leaves out round settings such as 650 V.
+  const staysAtEnd = end > 2 ** 9 && greatest > 0.995 * end && span < end / 16 && high < greatest && !isAtEdge(high);
+  const doubt = staysAtEnd ? { ...wrap, mayBeReal: true } : null;
   // Without low values, only the name tells a freezer at 637.36 °C from a furnace.
-  if (peak === 0) return rests === false && coldName.test(name) && end > 2 ** 8 && span < end / 8 ? wrap : null;
+  if (peak === 0) return rests === false && coldName.test(name) && unit !== 'K' && !wrap.mayBeReal && span < end / 8 ? wrap : doubt;
   const hasSignBit = least + high - end / 2 <= end / 1000 && peak + greatest - end / 2 < end / 16;
   // A battery jumps between two levels of about the same size. A machine's stand-by is much smaller.
-  const changesSign = end !== 2 ** 8 && ((span < end / 8 && high < greatest && end - high <= peak) || twoWayName.test(name));
+  const changesSign =
+    end !== 2 ** 8 && !wrap.mayBeReal && ((span < end / 8 && high < greatest && end - high <= peak) || twoWayName.test(name));
   const seamMax = Math.max(span / 8, end / (rests === null ? 100 : rests ? 1000 : 25));
-  return hasSignBit || (span < end / 4 && (changesSign || seam <= seamMax)) ? wrap : null;
+  return hasSignBit || (span < end / 4 && (changesSign || seam <= seamMax)) ? wrap : doubt;
 }
 
 /** Finds values that have risen past the end of a signed integer, such as 32767, and go on from its negative end. */
@@ -225,5 +231,5 @@ function overflowIn({ numbers: { bands, decimals, level } }: ColumnRecipe) {
   const isAtEnds = (end: number) => level && [level.greatest, -level.least].every((size) => size <= end && size > 0.98 * end);
   const end = [2 ** 15, 2 ** 31].map((raw) => raw / 10 ** decimals).find(isAtEnds);
   const isWrapped = end !== undefined && bands.every(({ near, far }) => near >= 0 || (near < -end / 2 && near !== far));
-  return isWrapped ? { test: (value: number) => value < 0, isSeamless: false } : null;
+  return isWrapped ? { test: (value: number) => value < 0, isSeamless: false, mayBeReal: true } : null;
 }

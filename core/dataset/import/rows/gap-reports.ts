@@ -7,13 +7,15 @@
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { restsAtZero } from '../../fields/placeholders.ts';
 import { titleList } from '../../table/cut-plan.ts';
-import type { CodeCounts } from '../columns/quality.ts';
+import { type CodeCounts, codeIn } from '../columns/quality.ts';
 import { aboutColumns } from '../columns/renaming.ts';
 import { nameOf, optionName } from '../decisions.ts';
 import { ask, type CodeTally, type Plan, type Question } from '../plan.ts';
 import type { ColumnRecipe } from '../recipe.ts';
 
 const QUESTIONS_MAX = 12;
+/** A table with such a column has a row for each part that a machine has made. */
+const perPartName = /cycle.?time|zykluszeit|(?:shot|part|schuss|teile?).?(?:no|nr|number|nummer|id)\b/i;
 
 const columnsOf = (tallies: readonly CodeTally[]) => new Set(tallies.map(({ column }) => column));
 
@@ -48,6 +50,14 @@ function switchesIn({ qualities, layout }: Plan, tallies: readonly CodeTally[]):
   return new Set(switches.map(({ column }) => column));
 }
 
+/** Whether a code judges the part that was made. A failed sensor would repeat its last value, but here all values are new. */
+function judgesPart({ qualities, layout: { names, sample } }: Plan, { column, code, gaps }: CodeTally): boolean {
+  const mark = qualities.find((quality) => quality.column === column && quality.role === 'quality' && !quality.isBesideValue);
+  if (mark === undefined || gaps > 0 || !/^(bad|nok)$/i.test(code) || !names.some((name) => perPartName.test(name))) return false;
+  const isNew = (cells: readonly string[], row: number) => row > 0 && mark.targets.every((each) => cells[each] !== sample[row - 1]?.[each]);
+  return sample.some((cells, row) => codeIn(cells[column]) === code && isNew(cells, row));
+}
+
 /** Returns one question for each unclear code, up to a limit. The remaining codes are asked about once the first ones are answered. */
 export function codeQuestions(plan: Plan, tallies: readonly CodeTally[], recipes: readonly ColumnRecipe[]): Question[] {
   const switches = switchesIn(plan, tallies);
@@ -72,6 +82,6 @@ export function codeQuestions(plan: Plan, tallies: readonly CodeTally[], recipes
       : ask(['quality-code', code, 'good'], about, choices, answers, 1);
     const targets = new Set(some.flatMap(marksOf).flatMap(({ targets }) => targets));
     const described = recipes.filter(({ position }) => targets.has(position));
-    return aboutColumns({ ...question, needsAnswer: !some.every(isHarmless) }, described);
+    return aboutColumns({ ...question, needsAnswer: !some.every((tally) => isHarmless(tally) || judgesPart(plan, tally)) }, described);
   });
 }

@@ -1,9 +1,9 @@
 /**
- * Handles rows with too few cells in a text table. If a cell is missing in the middle of a row, the numbers after it land in the wrong
+ * Handles rows with too few cells in a table. If a cell is missing in the middle of a row, the numbers after it land in the wrong
  * columns. Such rows are skipped until the owner says which cells they lack. A later file's numbers must fit that answer.
  */
 import { type Sentence, say } from '../../../base/sentence.ts';
-import { isNear, type Level } from '../../fields/placeholders.ts';
+import { isFarFrom, isNear, type Level } from '../../fields/placeholders.ts';
 import { isAlone } from '../../fields/plausibility.ts';
 import { type CellClass, classOf } from '../columns/cell-class.ts';
 import { nameOf, optionName } from '../decisions.ts';
@@ -17,29 +17,31 @@ type RowPlan = Pick<Plan, 'layout' | 'mark' | 'time' | 'rivals' | 'shortRows' | 
 
 const CELLS_SHOWN = 12;
 const CHOICES_MAX = 20;
+/** It takes this many values to tell columns of similar size apart by their ranges. */
+const RANGE_VALUES_MIN = 5;
 
 const unpadded = (cells: Cells) => cells.slice(0, cells.findLastIndex((cell) => cell.trim() !== '') + 1);
 
 export class ShortRows {
   readonly #plan: RowPlan;
   readonly #reader: TimeReader | null;
-  /** The number of cells in a full row, or 0 if cells have fixed places, as in a workbook. */
+  /** The number of cells in a full row, or 0 if cells have names, as in JSON. */
   readonly #width: number;
   #classes: readonly ReadonlySet<CellClass>[] | undefined;
-  #levels: readonly Level[] | undefined;
+  #levels: readonly (Level & { readonly count: number })[] | undefined;
   #unanswered: Row | undefined;
   /** Whether a spreadsheet has filled short rows up with empty cells. Their last number then mostly belongs to a later column. */
   readonly isPadded: boolean;
   skipped = 0;
 
-  constructor({ header, sheets, width }: RowSource, plan: RowPlan) {
+  constructor({ header, width }: RowSource, plan: RowPlan) {
     const { sample, names } = plan.layout;
     this.#plan = plan;
     this.#reader = plan.time && new TimeReader(plan.time, plan.mark);
     // Columns that were added without a header have had their own check (added-columns.ts).
     const known = width === undefined ? names.length : names.findLastIndex(Boolean) + 1;
     const longest = sample.reduce((most, { length }) => Math.max(most, length), 0);
-    this.#width = header === undefined && sheets === undefined ? Math.min(known, longest) : 0;
+    this.#width = header === undefined ? Math.min(known, longest) : 0;
     const padded = sample.flatMap((row) => (row.length === this.#width && row.at(-1) === '' ? [unpadded(row)] : []));
     const shifted = padded.filter((cells) => this.#strays(cells, cells.length - 1, cells.length - 1));
     this.isPadded = plan.shortRows !== 'last' && shifted.length * 2 > padded.length;
@@ -88,13 +90,17 @@ export class ShortRows {
     if (shortRows !== undefined && !isMisfit) return [ask(topic, about, [say`skip these rows`], [{}])];
     const starts = [...this.#gapsIn(cells).take(CHOICES_MAX)].toReversed();
     const gaps = starts.map((start) => Array.from({ length: count }, (_, step) => start + step));
-    const choices = gaps.map((gap) => say`those of "${gap.map((column) => nameOf(layout, column)).join(', ')}"`);
-    const answers = gaps.map((gap) => ({ shortRows: gap.map((column) => optionName(layout, column)) }));
-    const general = [say`skip these rows`, say`the last ones`];
-    return [ask(topic, about, [...general, ...choices], [{ shortRows: 'skip' }, { shortRows: 'last' }, ...answers])];
+    const unfit = typeof shortRows === 'object' ? shortRows.map((name) => columnNamed(layout, name)) : [];
+    const others = gaps.filter((gap) => !gap.every((column) => unfit.includes(column)));
+    const choices = others.map((gap) => say`those of "${gap.map((column) => nameOf(layout, column)).join(', ')}"`);
+    const general = (['skip', 'last'] as const).filter((answer) => answer !== shortRows);
+    const generalChoices = general.map((answer) => (answer === 'skip' ? say`skip these rows` : say`the last ones`));
+    const named = others.map((gap) => gap.map((column) => optionName(layout, column)));
+    const answers = [...general, ...named].map((answer) => ({ shortRows: answer }));
+    return [ask(topic, about, [...generalChoices, ...choices], answers)];
   }
 
-  /** Whether the number at `index` of a short row has quite another size than those of `column`, and fits another that it could be in. */
+  /** Whether the number at `index` of a short row lies apart from those of `column`, and fits another that it could be in. */
   #strays(cells: Cells, index: number, column: number): boolean {
     const value = numberIn(cells[index]);
     if (!value || cells.length >= this.#width) return false;
@@ -102,11 +108,16 @@ export class ShortRows {
     this.#levels ??= names.map((_, each) => {
       const full = sample.filter((row) => row.length >= this.#width && row.at(names.findLastIndex(Boolean)));
       const values = full.map((row) => numberIn(row[each])).filter(Number.isFinite);
-      return { least: Math.min(...values), greatest: Math.max(...values) };
+      return { least: Math.min(...values), greatest: Math.max(...values), count: values.length };
     });
-    const { least = value, greatest = value } = this.#levels[column] ?? {};
-    const isApart = least <= greatest && (isAlone(value, Math.max(-least, greatest)) || Math.max(least, -greatest) > 2 * Math.abs(value));
-    return isApart && this.#levels.slice(index, index + this.#width - cells.length + 1).some((level) => isNear(value, level));
+    const own = this.#levels[column];
+    if (own === undefined || own.count === 0) return false;
+    const rivals = this.#levels.slice(index, index + this.#width - cells.length + 1);
+    const hasOtherSize = isAlone(value, Math.max(-own.least, own.greatest)) || Math.max(own.least, -own.greatest) > 2 * Math.abs(value);
+    if (hasOtherSize) return rivals.some((level) => isNear(value, level));
+    const isInOtherRange = (level: Level) =>
+      !isFarFrom(value, level) && [value, level.least, level.greatest].every((each) => isFarFrom(each, own));
+    return own.count >= RANGE_VALUES_MIN && rivals.some(isInOtherRange);
   }
 
   /** Yields, from the right, each column at which the missing cells could begin so that a number moves, and all later cells still fit. */

@@ -136,6 +136,13 @@ test('an unknown quality code needs an answer only if it sets some values apart'
   expect((await read('Value,Status', [...rows, '150,E'])).stops).toEqual(['quality-code']);
 });
 
+test('a bad quality needs no answer if it judges a part, whose values are all new', async () => {
+  const rows = ['230,31.0,Good', '231,31.1,Good', '262,31.4,Bad', '230,31.2,Good'];
+  expect(await read('Melt (°C),Cycle time (s),Quality', rows)).toMatchObject({ gaps: [0, 0], asked: ['quality-code'], stops: [] });
+  expect((await read('Melt (°C),Cycle time (s),Quality', rows.with(2, '231,31.1,Bad'))).stops).toEqual(['quality-code']);
+  expect((await read('Melt (°C),Level (m),Quality', rows)).stops).toEqual(['quality-code']);
+});
+
 test('a doubt about a column that is left out does not stop the import', async () => {
   const { reading } = await read('Level,Humidity,Meter', ['1,0.45,0', '2,50 %,5000000123', '3,51 %,5000000124']);
   const stopsWith = (...chosen: number[]) => openDoubts(doubtsAbout(reading, chosen), {}).map(({ topic }) => topic[0]);
@@ -173,6 +180,9 @@ test.each([
   ['Current (A)', series(30, (row) => (row === 4 ? 255 : 30 + (row % 4)))],
   ['Pressure (hPa)', series(30, (row) => (row < 20 ? 999 : 1000))],
   ['Power (W)', switching(150, 64_900)],
+  ['PWM', [0, 1, 2, 40, 90, 130, 200, 254, 255, 0]],
+  ['Fridge (°C)', [2.1, 3.4, 2.2, 24.9, 25.3]],
+  ['Outdoor (K)', [251, 252, 254]],
 ])('keeps the possible readings of %s without a question', async (name, rows) => {
   expect(await read(name, rows)).toMatchObject({ gaps: [0], stops: [] });
 });
@@ -183,6 +193,11 @@ test.each([
   ['Power (W)', switching(2400, 63_700), 'implausible'],
   ['Battery (W)', switching(150, 64_900), 'implausible'],
   ['Freezer (°C)', series(30, (row) => (637 + row / 100).toFixed(2)), 'implausible'],
+  ['Freezer (°C)', [238, 237, 236], 'implausible'],
+  ['Room (°C)', [0.2, 0.1, 0, 25.5, 25.4], 'implausible'],
+  ['Power (W)', [5, 6, 65_400, 65_220, 4], 'implausible'],
+  ['Oven (°C)', [0, 0, 654.12, 653.85], 'implausible'],
+  ['ch1', [6535.1, 6535.4, 6534.2], 'implausible'],
   ['Spindle (rpm)', series(30, (row) => ((31_000 + 130 * row) << 16) >> 16), 'implausible'],
 ])('keeps the doubtful numbers of %s, and asks', async (name, rows, topic) => {
   expect(await read(name, rows)).toMatchObject({ gaps: [0], stops: [topic] });
@@ -207,7 +222,7 @@ test.each([
   expect((await readText(content, { factors: 'ignore' })).stops).toEqual([]);
 });
 
-describe('a short row never puts a number into a column of another size', () => {
+describe('a short row never puts a number into a column that it does not fit', () => {
   const header = 'T (°C),p (bar),flow (l/min)';
   const endingIn = (short: string) => series(20, (row) => (row < 15 ? `60.1,4.1,${300 + row}` : short));
 
@@ -216,6 +231,21 @@ describe('a short row never puts a number into a column of another size', () => 
     expect(await read(header, endingIn('60.1,321'), options)).toMatchObject({ gaps: [0, 5, 0], stops: [] });
     expect(await read(header, endingIn('60.1,4.1'), options)).toMatchObject({ stops: ['misfit'] });
     expect(await read(header, endingIn('60.1,321'), { shortRows: 'last', decided: {} })).toMatchObject({ stops: ['misfit'] });
+  });
+
+  test.each([
+    [['p (bar)'], '60.1,4.1', ['skip', 'last', ['T (°C)']]],
+    ['last' as const, '60.1,321', ['skip', ['T (°C)'], ['p (bar)']]],
+  ])('by offering the answer %s again', async (shortRows, row, offered) => {
+    const { reading } = await read(header, endingIn(row), { shortRows, decided: {} });
+    expect(reading.questions[0]?.answers.map((answer) => answer.shortRows)).toEqual(offered);
+  });
+
+  test('among columns of similar size', async () => {
+    const rowsWith = (short: string) => series(20, (row) => (row < 15 ? `60.${row % 3},65.${row % 3},70.${row % 3}` : short));
+    expect((await read('a,b,c', rowsWith('60.1,70.1,'))).stops).toEqual(['short-rows']);
+    expect((await read('a,b,c', rowsWith('60.1,70.1'), { shortRows: 'last', decided: {} })).stops).toEqual(['misfit']);
+    expect(await read('a,b,c', rowsWith('60.1,66.4,'))).toMatchObject({ gaps: [0, 0, 5], stops: [] });
   });
 
   test('because a spreadsheet has padded it', async () => {

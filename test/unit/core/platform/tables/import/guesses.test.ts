@@ -33,7 +33,7 @@ function marked(header: string, good: string, odd: Readonly<Record<number, strin
 }
 
 test.each([
-  ['late-decimal-comma.csv.gz', ['0..3.625'], ['decimal-mark 3,125']],
+  ['late-decimal-comma.csv.gz', ['0..3.625'], []],
   ['status-braces.csv', ['18..19.5 -2'], []],
   ['is-reliable.json', ['60..61.1 -1'], []],
   ['staggered-series.json', ['180..181.1', '6..7.1'], ['split metric.instance']],

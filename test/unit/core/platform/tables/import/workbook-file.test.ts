@@ -36,6 +36,18 @@ const text = (value: string) => `<c t="inlineStr"><is><t>${value}</t></is></c>`;
 const number = (value: number | string, style = 0) => `<c s="${style}"><v>${value}</v></c>`;
 const sheet = (...rows: string[]) => ({ Data: rows.map((cells) => `<row>${cells}</row>`).join('') });
 
+test('asks about short rows that a spreadsheet has taken over from a text file', async () => {
+  const rowsWith = (short: number[]) => {
+    const rows = [[60, 4, 300], [61, 4, 301], short, [62, 4, 302]];
+    const cells = rows.map((row, hour) => text(`2026-02-16T0${hour}:00:00Z`) + row.map((value) => number(value)).join(''));
+    return workbookOf(sheet(['time', 'temp', 'pressure', 'flow'].map(text).join(''), ...cells));
+  };
+  expect(await read(rowsWith([60, 303]))).toMatchObject({ rows: 3, questions: [{ topic: ['short-rows', '1'], needsAnswer: true }] });
+  const answered = await read(rowsWith([60, 303]), { shortRows: ['pressure'] });
+  expect(answered.columns.map(({ missing }) => missing)).toEqual([0, 0, 1, 0]);
+  expect(await read(rowsWith([60, 4]))).toMatchObject({ rows: 4, questions: [] });
+});
+
 describe('a workbook', () => {
   const texts = ['Electricity [kWh]', 'Date', 'Meter', 'Used', 'State', 'ok &amp; new'];
   const header =
