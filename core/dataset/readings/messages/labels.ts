@@ -22,7 +22,7 @@ export interface Label {
   readonly value: string;
   readonly strength: Strength;
   /** Set for a sure label that may also number consecutive samples or process phases, rather than sensors. */
-  readonly maySucceed?: true;
+  readonly maySucceed?: 'sample' | 'phase';
 }
 
 /**
@@ -40,8 +40,9 @@ const UUID = /^[\da-f]{8}-[\da-f]{4}-/i;
 const TYPE_OF_MESSAGE =
   anyOf(`u?int(?:eger)?\\d* float\\d* double number real long bool(?:ean)? string periodic cyclic changed? event update
   report telemetry heartbeat data`);
-/** Matches keys that may number samples or phases. `probe` is included because it is German for a sample. */
-const SAMPLE_OR_PHASE = anyOf('probe(?:nr|no|num|number|nummer) phase(?:id|nr|no|num|number|nummer|name)?');
+/** `Probe` is German for a sample. */
+const SAMPLE = anyOf('probe(?:nr|nummer)');
+const PHASE = anyOf('phase(?:id|nr|no|num|number|nummer|name)?');
 const ELECTRICAL_PHASE = /^(?:L[123]|[ABC])$/i;
 const LABEL_LENGTH_MAX = 80;
 /**
@@ -102,11 +103,16 @@ export function labelsIn(fields: Fields, path: string, placement: Placement, use
     const strength = strengthOf(key, fields, isPoint, placement);
     if (strength === null || (key.text === 'id' && hasReadingId(fields))) continue;
     const label = labelOf(path + key.text, value, strength);
-    const maySucceed =
-      strength === 'sure' && placement !== 'entry' && SAMPLE_OR_PHASE.test(key.word) && !ELECTRICAL_PHASE.test(label.value);
+    const maySucceed = strength === 'sure' && placement !== 'entry' && successionOf(key, label.value);
     labels.push(maySucceed ? { ...label, maySucceed } : label);
   }
   return labels;
+}
+
+/** Returns what a label may number instead of sensors. A probe with a small number, or with a name, is a sensor. */
+function successionOf({ word }: Key, value: string): Label['maySucceed'] {
+  if (SAMPLE.test(word) && Number(value.replaceAll(/\D/g, '')) > DEVICE_NUMBER_MAX) return 'sample';
+  return PHASE.test(word) && !ELECTRICAL_PHASE.test(value) ? 'phase' : undefined;
 }
 
 /**

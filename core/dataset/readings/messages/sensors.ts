@@ -128,7 +128,7 @@ export class Sensors {
     const own = seriesWithLabels(plain, null, labels.filter(isSure));
     const hasOwnSeries = first.value !== serial.value && this.#claimOn(own, sink) !== undefined;
     if (hasOwnSeries || this.#picks.has(own.name)) succession.namesSensors = true;
-    else succession.note(serial.value, when);
+    else succession.note(serial, when);
     const asFirst = labels.map((label) => (label === serial ? { ...serial, value: first.value } : label));
     if (!succession.namesSensors) return identityOf(asFirst, isChosen);
     if (succession.isMixed) sink.doubt?.('unclear-sensor', { series: plain.name, example: `${serial.path}: ${serial.value}` });

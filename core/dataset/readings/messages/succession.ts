@@ -4,6 +4,7 @@
  * the two from the order in which the field's values arrive (docs/spec/messages.md).
  */
 
+import type { Label } from './labels.ts';
 import { isTime, type Time, type When } from './times.ts';
 
 const HISTORY_LENGTH = 16;
@@ -22,16 +23,16 @@ export class Succession {
 
   /**
    * Records the field's value in a message.
-   * The field names sensors if two values share a time, or if a value returns after it lasted only one message.
+   * The field names sensors if two values share a time, if a sample returns, or if a phase returns after it lasted only one message.
    */
-  note(value: string, when: When): void {
+  note({ value, maySucceed }: Label, when: When): void {
     if (!isTime(when)) return;
     const history = this.#history;
     const step = this.#time === null ? 1 : when.ms - this.#time.ms || when.ns - this.#time.ns;
     const isOther = value !== history.at(-1);
     // A message that is late or repeated shows no order.
     if (step < 0 || (step === 0 && !isOther)) return;
-    this.namesSensors = isOther && (step === 0 || this.#hadOneMessage(value));
+    this.namesSensors = isOther && (step === 0 || (maySucceed === 'sample' ? history.includes(value) : this.#hadOneMessage(value)));
     if (this.namesSensors) return;
     this.#time = when;
     if (history.push(value) > HISTORY_LENGTH) history.shift();

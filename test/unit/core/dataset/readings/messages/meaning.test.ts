@@ -167,7 +167,7 @@ describe('sensors', () => {
   });
 
   test.each([
-    ['probeNr', [1, 2, 3, 4, 5, 6, 7, 8]],
+    ['probeNr', [41, 42, 43, 44, 45, 46, 47, 48]],
     ['probenNr', [1, 1, 2, 2, 3, 3, 4, 4]],
     ['phaseId', [1, 1, 2, 2, 1, 1, 2, 2]],
   ])('a %s that follows another is no new sensor, also after a restart', async (key, numbers) => {
@@ -188,9 +188,20 @@ describe('sensors', () => {
     expect(await journal.read()).toMatchObject({ values: { 'm.volts': [231, 231], 'm.volts 2': [232, 232] }, problems: [] });
   });
 
-  test('probes that report alternately get separate series, with a warning about their first readings', async () => {
-    const result = await stored(...[1, 2, 1, 2].map((probeNr, at) => ({ ts: S(at), probeNr, heat: probeNr + 0.5 })));
-    expect(result).toMatchObject({ values: { 'm.heat': [1.5, 2.5, 1.5], 'm.heat 2': [2.5] }, questions: ['unclear-sensor'] });
+  test.each([
+    ['probeNr', [1, 2, 3]],
+    ['probe_nummer', ['A', 'B', 'C']],
+    ['probeNo', [101, 102, 103]],
+    ['ProbeNumber', [1, 2, 3]],
+  ])('each %s of %j has its own series from its first message', async (key, probes) => {
+    const { values, problems } = await stored(...probes.map((probe, at) => ({ ts: S(at), [key]: probe, heat: at + 0.5 })));
+    expect(values).toMatchObject({ 'm.heat': [0.5], [`m.heat ${probes[1]}`]: [1.5], [`m.heat ${probes[2]}`]: [2.5] });
+    expect(problems).toEqual([]);
+  });
+
+  test('sample numbers that return get separate series, with a question about their first readings', async () => {
+    const result = await stored(...[41, 41, 42, 42, 41, 42].map((probeNr, at) => ({ ts: S(at), probeNr, heat: at + 0.5 })));
+    expect(result).toMatchObject({ values: { 'm.heat': { length: 5 }, 'm.heat 42': [5.5] }, questions: ['unclear-sensor'] });
   });
 });
 
