@@ -115,7 +115,8 @@ export function describeClock(zone: Zone, clock: ZoneClock, decisions: Localized
   const { unclear, skipped, isDescending } = clock;
   decisions.push(say`Times without a zone are read as ${zone.place}.`);
   questions.push(...zoneQuestions(zone));
-  if (skipped > 0) decisions.push(skippedHourNote(skipped));
+  // With a standard offset, zone-hints.ts asks about the skipped hour.
+  if (skipped > 0 && clock.standardOffset === undefined) decisions.push(skippedHourNote(skipped));
   if (unclear.length === 0) return;
   const about = say`One hour repeats when summer time ends, but the file has that hour only once (number of such hours: ${unclear.length}). Is that hour in summer time or standard time?`;
   const answers = [{ repeatedHour: 'summer' }, { repeatedHour: 'standard' }] as const;

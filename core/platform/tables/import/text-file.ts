@@ -160,11 +160,11 @@ async function* streamedText({ file, size, encoding }: TextFile, chunkBytes = CH
   yield decoder.decode();
 }
 
-/** Tells the user which encoding was used to read the file, unless it is UTF-8, and whether characters were lost. */
-export function encodingDecisions({ encoding, hasInvalid }: TextFile): readonly LocalizedText[] {
+/** Tells the user which encoding was used to read the file, unless it is UTF-8 or a question names it, and whether characters were lost. */
+export function encodingDecisions({ encoding, hasInvalid, questions }: TextFile): readonly LocalizedText[] {
   const name = encodingName(encoding);
   if (hasInvalid) return [say`The text is read as ${name}. Some characters are invalid and appear as "�".`];
-  return encoding === 'utf-8' ? [] : [say`The text is read as ${name}.`];
+  return encoding === 'utf-8' || questions.length > 0 ? [] : [say`The text is read as ${name}.`];
 }
 
 /**

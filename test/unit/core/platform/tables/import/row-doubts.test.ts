@@ -89,6 +89,21 @@ describe('times without separators', () => {
     },
   );
 
+  const days = (pattern: string) => range(30, (day) => `${written(pattern, 144 * day)},3.5`);
+
+  test.each([
+    ['date', days('YYMMDD'), [], '2026-02-16T00:00:00'],
+    ['date,time', days('YYMMDD,HH:mm'), [], '2026-02-16T06:00:00'],
+    ['time', days('YYYYMMDDHHmmss').map((row) => row.replace(',', '123,')), [], '2026-02-16T06:00:00.123000'],
+    ['time', days('YYMMDD'), ['compact-time'], '2026-02-16T00:00:00'],
+    ['x', days('YYYYMMDD'), ['compact-time'], '2026-02-16T00:00:00'],
+    ['x', days('YYMMDD'), [], undefined],
+    ['serial', days('YYYYMMDD'), [], undefined],
+  ])('of 6, 8 or 17 digits count only with a second sign: case %# under "%s"', async (names, rows, stops, first) => {
+    const reading = await read([`${names},temp`, ...rows]);
+    expect([reading.stops, reading.time?.first]).toEqual([stops, first]);
+  });
+
   test('need an answer if the year and the day could change places', async () => {
     const { open } = await read(log('YYMMDDHHmm', 30));
     expect(open.map(({ answers }) => answers)).toEqual([[{ timePattern: 'YYMMDDHHmm' }, { timePattern: 'DDMMYYHHmm' }]]);

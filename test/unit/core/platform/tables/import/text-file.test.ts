@@ -79,7 +79,8 @@ describe('encodings', () => {
   test('detects and reports Windows-1252', async () => {
     const reading = await read(Buffer.from('Zeit;T (°C)\n30.01.2024 08:00;1,5\n31.01.2024 08:00;2,5\n', 'latin1'));
     expect(columns(reading)).toBe('Zeit:time T (°C)[°C]:number=4');
-    expect(reading.decisions.map(english)).toContain('The text is read as Windows-1252.');
+    const said = [...reading.decisions, ...reading.questions.map(({ about }) => about)].map(english);
+    expect(said.filter((text) => text.includes('read as Windows-1252'))).toHaveLength(1);
   });
 });
 
