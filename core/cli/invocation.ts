@@ -20,6 +20,8 @@ export interface Terminal extends Pick<NodeJS.Process, 'exitCode'> {
 export interface ReportedView {
   readonly command: CommandName;
   readonly view: object;
+  /** Set if the view's times are those of a dataset whose zone is unknown, so they are printed as written. */
+  readonly isZoneUnknown?: boolean;
 }
 
 interface Invocation {

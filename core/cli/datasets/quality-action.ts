@@ -32,7 +32,7 @@ export async function quality(datasetId: string | undefined, options: HomeOption
   const { rows, columns, parts } = report;
   const limits = reportLimits.map(english);
   const faulty = columns.filter(hasFindings).length;
-  addResult('dataset quality', { ...report, hasFindings: faulty > 0, limits });
+  addResult('dataset quality', { ...report, hasFindings: faulty > 0, limits }, dataset?.isZoneUnknown);
 
   print(`Checked ${counted(columns.length, 'column')} of numbers in ${counted(rows, 'row')}. Columns with findings: ${faulty}.`, '');
   for (const column of columns) printColumn(column, iso);

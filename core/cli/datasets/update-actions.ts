@@ -62,7 +62,7 @@ export async function update(mode: UpdateMode, text: string, paths: readonly str
   const version = made?.versions.at(-1)?.number ?? null;
   const withdrawnOffers = made?.withdrawnOffers ?? [];
   const result = { datasetId: made?.datasetId ?? null, version, rows: changes.after.rows, isZoneUnknown };
-  addResult(`dataset ${mode}`, { ...result, changes, report, withdrawnOffers });
+  addResult(`dataset ${mode}`, { ...result, changes, report, withdrawnOffers }, isZoneUnknown);
   if (made !== undefined) print(`dataset ${made.datasetId}`);
   printChanges(changes, (ms) => (isZoneUnknown ? formatMs(ms).replace(' UTC', '') : formatMs(ms)));
   if (isZoneUnknown) print(zoneUnknownLine);

@@ -5,7 +5,7 @@
  */
 
 import { english } from '../../base/sentence.ts';
-import { coins, iso, isoTime } from '../output/formats.ts';
+import { coins, iso, isoAsWritten, isoTime } from '../output/formats.ts';
 
 const conversions = {
   coins,
@@ -33,15 +33,16 @@ export interface PlannedField {
 }
 
 /** Applies a plan to a value. An object keeps only the fields that the plan lists. */
-export function convert(value: unknown, plan: Plan): unknown {
+export function convert(value: unknown, plan: Plan, isZoneUnknown = false): unknown {
   if (plan === undefined || value === undefined || value === null) return value;
-  if (Array.isArray(value)) return value.map((entry) => convert(entry, plan));
-  return typeof plan === 'string' ? conversions[plan](value as never) : convertFields(value, plan);
+  if (Array.isArray(value)) return value.map((entry) => convert(entry, plan, isZoneUnknown));
+  if (plan === 'time' && isZoneUnknown) return isoAsWritten(value as number);
+  return typeof plan === 'string' ? conversions[plan](value as never) : convertFields(value, plan, isZoneUnknown);
 }
 
 /** Leaves out the fields that `view` lacks, so that a command can report its result in several steps. */
-export function convertFields(view: object, fields: readonly PlannedField[]): object {
-  const entries = fields.map((field) => [field.name, convert(readField(view, field), field.plan)]);
+export function convertFields(view: object, fields: readonly PlannedField[], isZoneUnknown = false): object {
+  const entries = fields.map((field) => [field.name, convert(readField(view, field), field.plan, isZoneUnknown)]);
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
 

@@ -111,8 +111,8 @@ type Some<Fields> = { readonly [Key in keyof Fields]?: Fields[Key] | undefined }
  * Adds the declared fields of `view` to the object that `--json` prints. `command` is this command, or another that prints these fields.
  * Add an id as soon as it is known, because a script needs the id even if the command fails later.
  */
-export function addResult<Name extends CommandName>(command: Name, view: Some<JsonInput<NoInfer<Name>>>): void {
-  invocation().results.push({ command, view });
+export function addResult<Name extends CommandName>(command: Name, view: Some<JsonInput<NoInfer<Name>>>, isZoneUnknown = false): void {
+  invocation().results.push({ command, view, isZoneUnknown });
 }
 
 /** An entry with an error has only the fields that are known without the service that failed. */
@@ -167,9 +167,9 @@ export async function finishOutput(): Promise<void> {
   if (!isJson || (stream !== undefined && error === undefined)) return;
 
   const { jsonPlans } = await import('../json/json-fields.ts');
-  const toJson = ({ command, view }: ReportedView) => {
+  const toJson = ({ command, view, isZoneUnknown }: ReportedView) => {
     const plan = jsonPlans[command];
-    const fields = plan === undefined ? view : convertFields(view, plan);
+    const fields = plan === undefined ? view : convertFields(view, plan, isZoneUnknown);
     return 'error' in view && view.error instanceof AppError ? { ...fields, error: errorFields(view.error) } : fields;
   };
 

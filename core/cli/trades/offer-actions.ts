@@ -45,12 +45,12 @@ function chosenColumns(text: string | undefined): number[] | null {
   return positions ?? null;
 }
 
-/** Reads the arguments, and checks the dataset against the request. */
-async function tryOffer(call: Call, request: string, dataset: string, options: OfferOptions) {
+/** Reads the arguments, and checks the dataset against the request. A mere check sets no zone, because it cannot be undone. */
+async function tryOffer(call: Call, request: string, dataset: string, options: OfferOptions, setsZone = false) {
   const { columns, whole, original, home } = options;
   const named = { requestId: id32(request, 'request'), datasetId: await currentId(call, dataset, home), columns: chosenColumns(columns) };
   const asked = { ...named, part: { whole, original } };
-  await settleZone(call, asked.datasetId, options);
+  if (setsZone) await settleZone(call, asked.datasetId, options);
   const dryRun = await call('offer.dryRun', asked);
   return { asked, dryRun, slots: triedSlots(dryRun) };
 }
@@ -103,7 +103,7 @@ export function check(requestId: string, datasetId: string, options: OfferOption
 export function make(requestId: string, datasetId: string, options: OfferOptions): Promise<void> {
   const { home, acceptUnits = false, acceptOverlap = false, preview } = options;
   return withMember({ ...options, willSign: true }, async (call) => {
-    const { asked, dryRun, slots } = await tryOffer(call, requestId, datasetId, options);
+    const { asked, dryRun, slots } = await tryOffer(call, requestId, datasetId, options, true);
     const holds = isMet(slots, acceptUnits);
     addResult('offer make', { holds, trial: trialFields(slots, acceptUnits) });
     if (!holds) {

@@ -21,13 +21,13 @@ export function offerCommand(): Command {
       .option('--columns <numbers>', 'your column for each requested one, such as 3,1 (default: those with the requested names)')
       .addOption(new Option('--only-asked', 'offer only the requested columns and period; this is the default').conflicts('whole'))
       .option('--whole', 'offer all columns and rows of the table')
-      .option('--original', 'add the original file, with all that it holds beyond the table; `offer check --original` lists that')
-      .addOption(zoneOption())
-      .addOption(repeatedHourOption());
+      .option('--original', 'add the original file, with all that it holds beyond the table; `offer check --original` lists that');
   answering('check', 'dry run: show which conditions of a request your data meets; nothing is sent')
     .addOption(previewOption('also show the preview that the buyer would see'))
     .action(offerActions.check);
   answering('make', 'offer the requested columns and period of a dataset, with a proof and a deposit')
+    .addOption(zoneOption())
+    .addOption(repeatedHourOption())
     .option(
       '--accept-overlap',
       'make the offer even if some of its readings may also be part of an exclusive trade, which allows only one buyer',

@@ -58,3 +58,8 @@ test.each([
 ])('flattens %j to %j', (view, expected) => {
   expect(printed(optional({ partner: flat(z.strictObject({ sinceMs: z.int() }).nullable()) }), view)).toStrictEqual(expected);
 });
+
+test('prints the times of a dataset whose zone is unknown as written', () => {
+  const plan = [{ name: 'spans', plan: [{ name: 'first', plan: 'time' }] }] as const;
+  expect(convert({ spans: [{ first: 0 }] }, plan, true)).toEqual({ spans: [{ first: '1970-01-01T00:00:00.000' }] });
+});
