@@ -20,6 +20,11 @@ const keptMs = 30 * DAY_MS;
 /** The lock forgets all chosen files, so a draft stores those whose tokens it contains. */
 const draftSchema = z.object({ name: z.string(), text: z.string(), version: z.string(), savedAtMs: z.int(), files: z.array(fileView) });
 
+/** Removes the options and answers from the import form, because another version has other ones. The form then asks again. */
+function withoutReading(text: string): string {
+  return JSON.stringify(JSON.parse(text), (key, value) => (key === 'reading' ? undefined : key === 'answered' ? [] : value));
+}
+
 interface DraftPorts {
   /** Returns the folder for a profile's drafts, or undefined if the profile does not exist. Null stands for an operator without a profile. */
   folderOf(profileId: string | null): string | undefined;
@@ -43,7 +48,7 @@ export class Drafts {
 
   /** Returns a profile's drafts by their names, and deletes those that are too old or unreadable. */
   list(profileId: string | null): Promise<Record<string, string>> {
-    const { folderOf, files, log } = this.#ports;
+    const { folderOf, files, log, version } = this.#ports;
     const key = this.#key();
     return this.#queue(async () => {
       const folder = folderOf(profileId);
@@ -61,7 +66,7 @@ export class Drafts {
           continue;
         }
         files.restore(draft.files);
-        texts[draft.name] = draft.text;
+        texts[draft.name] = draft.name === 'import' && draft.version !== version ? withoutReading(draft.text) : draft.text;
       }
       return texts;
     });

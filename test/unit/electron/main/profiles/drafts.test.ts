@@ -103,3 +103,15 @@ test('a disk that refuses every change is reported once', async () => {
   expect(errors).toMatchObject([{ code: 'DISK_NOT_WRITABLE' }]);
   expect(store.get('c')).toBe(1);
 });
+
+test("another version's import form keeps its files and entries, but not its options and answers", async () => {
+  const { start } = newInstallation();
+  const { store, saved } = await start();
+  const group = { files: [], reading: { options: { earlierRules: true } }, entries: { name: 'Boiler', answered: [{ chosen: 1 }] } };
+  store.set('import', { groups: [group] });
+  await saved();
+  expect((await start()).store.get('import')).toEqual({ groups: [group] });
+  expect((await start({ version: '2' })).store.get('import')).toEqual({
+    groups: [{ files: [], entries: { name: 'Boiler', answered: [] } }],
+  });
+});
