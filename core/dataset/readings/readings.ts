@@ -44,6 +44,8 @@ export interface SeriesReadings {
   readonly values: readonly ReadingValue[];
   /** The held values within the time range that was read, if there are any. The list is ascending and has no overlaps. */
   readonly held?: readonly Held[];
+  /** The number of readings that were left out because they may be wrong, if there are any. */
+  readonly leftOut?: number;
 }
 
 /** A position in a journal. Later arrivals have greater cursors, and 0 lies before everything. */
@@ -182,8 +184,8 @@ export function holdsFileBack(code: string): boolean {
   return code === 'same-stretch' || code === 'unclear-column' || code === 'changed-file';
 }
 
-/** Returns whether a reading that is stored with this problem may be wrong, so a feed must wait for the owner's answer. */
-export function holdsFeedBack(code: string): boolean {
+/** Returns whether a reading that is stored with this problem may be wrong, so feeds and imports wait for the owner's answer. */
+export function mayBeWrong(code: string): boolean {
   return ['interleaved', 'unclear-sensor', 'unclear-quality', 'new-unit', 'other-variable', 'stored-bad', 'stored-dates'].includes(code);
 }
 

@@ -9,9 +9,9 @@ import { DAY_MS } from '../../base/durations.ts';
 import { listed, say, sentenceOf } from '../../base/sentence.ts';
 import { PATIENCE_MS } from '../../dataset/readings/messages/ids.ts';
 import { listsAbove } from '../../dataset/readings/messages/lists.ts';
-import { holdsFeedBack, holdsFileBack, keepsMessage } from '../../dataset/readings/readings.ts';
+import { holdsFileBack, keepsMessage, mayBeWrong } from '../../dataset/readings/readings.ts';
 import { reasons } from '../../dataset/readings/set-aside.ts';
-import type { JournalContents } from './journal/journal-reader.ts';
+import type { Journal, JournalContents } from './journal/journal-reader.ts';
 import type { Problem } from './journal/problems.ts';
 import type { ProblemView } from './operations/sources.ts';
 import { type StoredSource, soldOf } from './stored-sources.ts';
@@ -35,23 +35,25 @@ export function problemsOf(source: StoredSource, contents: JournalContents, nowM
     // Hide the problem of a file or message that was held back and has since been read, because nothing was lost.
     .filter(({ code, isResolved, isStored }) => !(holdsFileBack(code) || keepsMessage(code)) || isStored || !isResolved)
     .map((problem) => {
-      const { isResolved, affects: _, ...shown } = problem;
+      const { isResolved, affects: _, firstMs: __, ...shown } = problem;
       const { why } = reasons[problem.code];
 
       const name = problem.series ?? '';
-      // Later readings do not heal a change of unit, because the earlier readings remain in doubt.
-      const isHealed =
-        problem.code !== 'new-unit' && !holdsFileBack(problem.code) && (newestMs.get(name) ?? 0) - problem.lastMs >= HEALED_MS;
+      const isHealed = !holdsFileBack(problem.code) && (newestMs.get(name) ?? 0) - problem.lastMs >= HEALED_MS;
       const isSold = (problem.affects ?? [name]).some((each) => sold.has(each));
-      // Only the owner ends a question about stored readings that a feed would send. The same holds for a folder, whose files may arrive
-      // days apart.
-      const isLasting = problem.isStored && (source.kind === 'folder' || (isSold && holdsFeedBack(problem.code)));
+      // Only the owner ends a question about stored readings that may be wrong. The same holds for a folder, whose files may arrive days
+      // apart.
+      const isLasting = problem.isStored && (source.kind === 'folder' || mayBeWrong(problem.code));
       const isStillKept = problem.code === 'unclear-id' && nowMs - problem.lastMs >= PATIENCE_MS;
       const isOver = isResolved || (!isLasting && !isStillKept && (isHealed || nowMs - problem.lastMs >= QUESTION_MS));
-      const isOpen = (isStillKept || isQuestion(problem, contents)) && !isOver && !isAnswered(source, problem);
+      const isOpen = (isStillKept || isQuestion(problem, contents)) && !isOver && answerTo(source, problem) === null;
 
       const { step, action } = remedyFor(source, problem, isSold, contents.origins.get(name));
       const feeds = affectedFeeds(source, problem);
+      if (isLeftOut(source, problem)) {
+        const step = say`Feeds and imports leave out the doubtful readings that arrived until ${new Date(problem.lastMs)}. If those readings are right, answer "keep" for this series.`;
+        return { ...shown, why, isOpen, isLeftOut: true, feeds, step, action };
+      }
       if (!isOpen || feeds.length === 0) return { ...shown, why, isOpen, feeds, step, action };
       const named = feeds.slice(0, FEEDS_NAMED).join(', ') + (feeds.length > FEEDS_NAMED ? ', …' : '');
       return { ...shown, why, isOpen, feeds, step: listed([sentenceOf(step), say`Affected feeds: ${named}.`], ' '), action };
@@ -77,11 +79,17 @@ function isQuestion({ code, lastMs }: Problem, { lastArrivalMs }: JournalContent
   return (code === 'bad-message' || code === 'unreadable') && lastMs - (lastArrivalMs ?? 0) >= UNREAD_MS;
 }
 
-function isAnswered({ answers = [], repairs = [] }: StoredSource, { code, series, lastMs, isStored }: Problem): boolean {
+/** Says whether the owner has accepted the problem, or has removed its cause since it last arose. */
+function answerTo({ answers = [], repairs = [] }: StoredSource, { code, series, lastMs, isStored }: Problem): 'kept' | 'repaired' | null {
   const answerFor = (name: string | null) => answers.find((each) => each.code === code && each.series === name);
-  if ((answerFor(series) ?? answerFor(null))?.answer === 'keep') return true;
-  if (code === 'same-stretch' && isStored && answerFor(series) !== undefined) return true;
-  return repairs.some((repair) => (repair.series === null || repair.series === series) && repair.atMs >= lastMs);
+  if ((answerFor(series) ?? answerFor(null))?.answer === 'keep') return 'kept';
+  if (code === 'same-stretch' && isStored && answerFor(series) !== undefined) return 'kept';
+  return repairs.some((repair) => (repair.series === null || repair.series === series) && repair.atMs >= lastMs) ? 'repaired' : null;
+}
+
+/** A repair confirms a doubt, and does not change the readings that were stored before it. */
+function isLeftOut(source: StoredSource, problem: Problem): boolean {
+  return problem.isStored && !problem.isResolved && mayBeWrong(problem.code) && answerTo(source, problem) === 'repaired';
 }
 
 type Remedy = Pick<ProblemView, 'step' | 'action'>;
@@ -126,20 +134,38 @@ export function questionError({ code, series, why, example, isStored, step }: Pr
   return new AppError('SOURCE_QUESTION', { what, consequence, remedy: step }, { data: { problem: code, series, example } });
 }
 
+/** The journal from which feeds and datasets are built. */
+export type SettledJournal = Pick<Journal, 'series' | 'arrivals' | 'read' | 'oldestArrivalMs'>;
+
 /**
- * Throws if a feed's period that begins at `fromMs` may have readings about which a question is open, because a period that was sent never
- * changes. A doubt that last arose before the period began does not concern it. @throws AppError `SOURCE_QUESTION`
+ * Returns a journal that gives no reading that may be wrong, because a period that was sent never changes. Its `read` leaves out the
+ * readings that a repair has shown to be wrong. It throws `SOURCE_QUESTION` while a question about the wanted series is open, unless that
+ * doubt last arose before the wanted time.
  */
-export function requireNoDoubt(source: StoredSource, problems: readonly ProblemView[], feed: string, fromMs: number): void {
-  const doubt = problems.find(
-    ({ code, isOpen, isStored, feeds, lastMs }) => isOpen && isStored && holdsFeedBack(code) && feeds.includes(feed) && lastMs >= fromMs,
-  );
-  if (doubt === undefined) return;
-  const { sentences, data } = questionError(doubt);
-  const what = say`The feed waits for your answer to a question of the source "${source.name}". ${sentenceOf(sentences.what)}`;
-  const consequence = 'The feed finishes no period until then. After your answer, it sends the readings as they are stored.';
-  throw new AppError('SOURCE_QUESTION', { what, consequence, remedy: doubt.step }, { data });
+export function settledJournal(source: StoredSource, journal: Journal, contents: JournalContents, nowMs: number): SettledJournal {
+  const affected = ({ series, affects }: Problem) => affects ?? [series];
+  const leftOut = contents.problems.filter((problem) => isLeftOut(source, problem));
+  // A quality code marks each reading. The other doubts are noticed only after the first wrong readings.
+  const startOf = ({ code, firstMs = 0 }: Problem) => (code === 'unclear-quality' ? firstMs : 0);
+  const isWrong = (name: string, arrivalMs: number) =>
+    leftOut.some((problem) => affected(problem).includes(name) && arrivalMs >= startOf(problem) && arrivalMs <= problem.lastMs);
+  return {
+    series: (...query) => journal.series(...query),
+    arrivals: (...query) => journal.arrivals(...query),
+    oldestArrivalMs: () => journal.oldestArrivalMs(),
+    async read(series, fromMs, toMs, until, since) {
+      const problems = contents.problems.filter((each) => each.lastMs >= fromMs && series.some((name) => affected(each).includes(name)));
+      const doubt = problemsOf(source, { ...contents, problems }, nowMs).find(isOpenDoubt);
+      if (doubt === undefined) return journal.read(series, fromMs, toMs, until, since, isWrong);
+      const { sentences, data } = questionError(doubt);
+      const what = say`The source "${source.name}" needs your answer. ${sentenceOf(sentences.what)}`;
+      const consequence = 'Until you answer, no feed sends these readings, and they cannot be imported.';
+      throw new AppError('SOURCE_QUESTION', { what, consequence, remedy: doubt.step }, { data });
+    },
+  };
 }
+
+export const isOpenDoubt = ({ code, isOpen, isStored }: ProblemView) => isOpen && isStored && mayBeWrong(code);
 
 /** Closes the open questions about these series. Null stands for all series. A problem that comes again is a new question. */
 export function withRepairs(source: StoredSource, names: readonly (string | null)[], atMs: number): StoredSource {

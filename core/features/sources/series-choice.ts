@@ -56,7 +56,7 @@ export function answersTo(problems: readonly ProblemView[], { series, code, answ
   const fitting = problems
     .filter((problem) => (series === undefined ? problem.isOpen : problem.series === series))
     .filter((problem) => code === undefined || problem.code === code)
-    .filter((problem) => (answer === 'keep' ? problem.isOpen : problem.action === 'answer'))
+    .filter((problem) => (answer === 'keep' ? problem.isOpen || problem.isLeftOut : problem.action === 'answer'))
     .filter((problem) => answer !== 'replace' || problem.code === 'same-stretch');
   const open = fitting.filter(({ isOpen }) => isOpen);
   if (fitting.length === 0)

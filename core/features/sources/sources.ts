@@ -28,7 +28,7 @@ import { type Demand, type SourceReport, sourceHealth } from './health-rules.ts'
 import { Journal, type JournalContents } from './journal/journal-reader.ts';
 import type { machineOperations } from './operations/machines.ts';
 import type { SourceView, sourceOperations } from './operations/sources.ts';
-import { problemsOf, questionError, requireNoDoubt, withRepairs } from './questions.ts';
+import { isOpenDoubt, problemsOf, questionError, type SettledJournal, settledJournal, withRepairs } from './questions.ts';
 import { answersTo, type SoldColumn, withAnswers, withContinuation, withReset, withUse } from './series-choice.ts';
 import { changedSource, newSource, newToken, type SourceChange } from './source-choice.ts';
 import { healthFactsOf, sourceView } from './source-views.ts';
@@ -134,10 +134,11 @@ export class Sources implements Feature<OperationNames> {
     return this.#renewReport(source, this.#journal(source).contents(), nowMs);
   }
 
-  /** Call this before a feed builds the period that begins at `fromMs`. @throws AppError `SOURCE_QUESTION`, `SOURCE_UNKNOWN` */
-  async requireNoDoubt(name: string, feed: string, fromMs: number): Promise<void> {
+  /** Returns the journal from which to build a feed's period or a dataset. @throws AppError `SOURCE_UNKNOWN` */
+  async settledJournalOf(name: string): Promise<SettledJournal> {
     const source = await requireSource(this.#documents, name);
-    requireNoDoubt(source, problemsOf(source, await this.#journal(source).contents(), this.#nowMs), feed, fromMs);
+    const journal = this.#journal(source);
+    return settledJournal(source, journal, await journal.contents(), this.#nowMs);
   }
 
   /**
@@ -243,7 +244,10 @@ export class Sources implements Feature<OperationNames> {
       if (source.machine === undefined) await this.#stop(source);
       const changed = await changedSource(this.#documents, source, change, this.#connections);
       await this.#stop(source);
-      const repaired = withRepairs(changed, [null], this.#nowMs);
+      // Only other rules can answer a question about stored readings. A new login, for example, does not.
+      const rulesOf = ({ rules, machine }: StoredSource) => JSON.stringify([rules ?? machine?.rules ?? [], machine?.pins]);
+      const hasDoubt = problemsOf(source, await this.#journal(source).contents(), this.#nowMs).some(isOpenDoubt);
+      const repaired = hasDoubt && rulesOf(changed) === rulesOf(source) ? changed : withRepairs(changed, [null], this.#nowMs);
       await this.#save(repaired);
       source = repaired;
       await this.#connections.endRivalsOf(source);

@@ -41,7 +41,7 @@ const background = once(() => import('./background.ts'));
 export interface MemberProgram {
   readonly member: MemberContext;
   readonly call: Call;
-  /** Opens the stored readings (the journal) of a source, which is a connection to a machine or folder. */
+  /** Opens the stored readings (the journal) of a source, without those that may be wrong. */
   journalOf(source: string): Promise<JournalReader>;
   /** Starts the background work. Without it, the program does only what its calls ask for. */
   begin(): Promise<void>;

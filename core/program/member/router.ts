@@ -171,7 +171,7 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
       ...route(['statement.'], statements),
       ...route(['reconciliation.'], reconciliation),
     },
-    journalOf: async (source: string) => (await sources()).journalOf(source),
+    journalOf: async (source: string) => (await sources()).settledJournalOf(source),
 
     /**
      * Loads every feature and starts its background work.

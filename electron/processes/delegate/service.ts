@@ -126,8 +126,8 @@ async function createHandlers(reopening: ReopeningProgram, call: Call, sample: S
       const { requireFitInMessage, tableOfStretch } = await import('../../../core/features/feeds/selling/source-import.ts');
       return reopening.use(async ({ call, journalOf }) => {
         const { kind } = await call('source.get', { name: request.name });
-        const { table, chosen } = await tableOfStretch(await journalOf(request.name), kind, request);
-        return { table: requireFitInMessage(table), chosen };
+        const stretch = await tableOfStretch(await journalOf(request.name), kind, request);
+        return { ...stretch, table: requireFitInMessage(stretch.table) };
       });
     },
     setUpSample: async (price: unknown, { signal }: CallContext) => {

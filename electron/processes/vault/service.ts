@@ -103,7 +103,7 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
       unsafePurchases: () => countUnsafePurchases(member),
       presets: () => importPresets(openHome.documents),
       addStretch: async (value: unknown, { signal }: CallContext) => {
-        const stretchShape = z.strictObject({ table: madeTable, chosen: z.array(columnChoice) });
+        const stretchShape = z.strictObject({ table: madeTable, chosen: z.array(columnChoice), leftOut: z.int() });
         const { request, stretch } = z.strictObject({ request: operations['source.import'].request, stretch: stretchShape }).parse(value);
         const { addStretch } = await import('../../../core/features/feeds/selling/source-import.ts');
         return addStretch(member, request, stretch, signal);

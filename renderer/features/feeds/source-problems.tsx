@@ -77,13 +77,13 @@ function Problems({ source, problems, onRepair }: ProblemsProps) {
   const [chosen, setChosen] = useState(0);
   const offset = Math.min(chosen, problems.length - 1);
   const problem = problems[offset] as ProblemView;
-  const { series, example, count, lastMs, isStored, isOpen, step, action } = problem;
+  const { series, example, count, lastMs, isStored, isOpen, isLeftOut, step, action } = problem;
   const repair = repairOf(problem);
   const isFile = problem.code === 'same-stretch';
   const isWaiting = holdsFileBack(problem.code) || keepsMessage(problem.code);
   return (
     <div className={styles.problem}>
-      {step !== null && (isOpen || action === null) && <p>{localize(step)}</p>}
+      {step !== null && (isOpen || isLeftOut || action === null) && <p>{localize(step)}</p>}
       <div>
         {series !== null && <Text strong>{series}</Text>}
         <Text size="small">
@@ -110,7 +110,7 @@ function Problems({ source, problems, onRepair }: ProblemsProps) {
             {t('replace')}
           </Button>
         )}
-        {isOpen && (
+        {(isOpen || isLeftOut) && (
           <Button size="small" kind="quiet" onPress={() => onRepair({ kind: 'keep', problem })}>
             {t('keep')}
           </Button>

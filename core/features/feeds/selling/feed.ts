@@ -7,6 +7,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { isAppError } from '../../../base/app-error.ts';
 import { DATE_WAIT_MS } from '../../../base/clock-jump.ts';
 import { DAY_MS } from '../../../base/durations.ts';
 import { steadyMs } from '../../../base/ports.ts';
@@ -318,14 +319,12 @@ export class Feed {
   }
 
   /** Runs a step that builds a period's table, and stores it as a dataset. Throws while the period's readings are in doubt. */
-  async #build<Result>(period: number, step: (context: RevisingContext) => Promise<Result>): Promise<Result> {
+  async #build<Result>(step: (context: RevisingContext) => Promise<Result>): Promise<Result> {
     const { member, sources, selling } = this.#ports;
-    const { source, name, cadence } = this.#stored;
-    await sources.requireNoDoubt(source, name, periodRange(cadence, period).fromMs);
     const context = {
       member,
       selling,
-      journal: await sources.journalOf(source),
+      journal: await sources.settledJournalOf(this.#stored.source),
       feed: this.#closingSettings,
       closed: this.closed,
       promised: this.promised,
@@ -335,20 +334,20 @@ export class Feed {
     };
     return step(context).catch((error: unknown) => {
       // The failed attempt may have left a dataset behind. Running the adoption again removes it.
-      this.#adoption = { atMs: 0, isComplete: false };
+      if (!isAppError(error, 'SOURCE_QUESTION')) this.#adoption = { atMs: 0, isComplete: false };
       throw error;
     });
   }
 
   async #revisePeriod(period: number): Promise<void> {
-    await this.#build(period, (context) => this.revisions.revise(context, period));
+    await this.#build((context) => this.revisions.revise(context, period));
     this.#announce();
   }
 
   async #closePeriod(period: number): Promise<void> {
     const { member, selling } = this.#ports;
     const feed = this.#stored;
-    const made = await this.#build(period, (context) => closePeriod(context, period));
+    const made = await this.#build((context) => closePeriod(context, period));
     if (made === 'incomplete') {
       this.open.awaitReadings(period);
       return member.changed('feeds');

@@ -89,7 +89,7 @@ export class OpenFeeds implements Feature<Operation> {
     'source.import': async (request, { signal }) => {
       const { member, sources } = this.#ports;
       const { kind } = await requireSource(member.openHome.documents, request.name);
-      return addStretch(member, request, await tableOfStretch(await sources.journalOf(request.name), kind, request), signal);
+      return addStretch(member, request, await tableOfStretch(await sources.settledJournalOf(request.name), kind, request), signal);
     },
   };
 

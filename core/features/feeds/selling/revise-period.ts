@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Listing } from '../../listings/rules/listing.ts';
 import { periodAt, periodRange } from '../../periods/rules/periods.ts';
-import type { Journal } from '../../sources/journal/journal-reader.ts';
+import type { SettledJournal } from '../../sources/questions.ts';
 import { REVISION_MAX } from '../rules/revisions.ts';
 import { type ClosingContext, withDataset } from './close-period.ts';
 import type { ClosedPeriods } from './closed-periods.ts';
@@ -17,7 +17,7 @@ import { revisionDatasets } from './period-versions.ts';
 import type { ClosedPeriod, FeedColumn, StoredFeed } from './records.ts';
 
 export interface RevisingContext extends ClosingContext {
-  readonly journal: Journal;
+  readonly journal: SettledJournal;
   /** The versions of the feed's listing, oldest first. */
   readonly versions: readonly Listing[];
   /** Whether the maker takes revisions. */
@@ -33,7 +33,7 @@ export type Reach = (closed: ClosedPeriod) => Promise<boolean>;
  * Finds out which periods can be built again. A journal that is younger than its feed has lost readings, because they have expired or
  * a backup was restored. The maker may then hold more of an earlier period than this home has ever seen.
  */
-export async function readReach(journal: Journal, { cadence, createdAtMs }: StoredFeed, closed: ClosedPeriods): Promise<Reach> {
+export async function readReach(journal: SettledJournal, { cadence, createdAtMs }: StoredFeed, closed: ClosedPeriods): Promise<Reach> {
   const arrivalMs = await journal.oldestArrivalMs();
   if (arrivalMs === null) return async () => false;
   const oldestMs = (await journal.series()).reduce((least, { firstMs }) => Math.min(least, firstMs), arrivalMs);

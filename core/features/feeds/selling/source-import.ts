@@ -27,11 +27,13 @@ interface Stretch {
   readonly table: MadeTable;
   /** The choice behind each column after the time. */
   readonly chosen: readonly ColumnChoice[];
+  /** The number of readings that were left out because they may be wrong. */
+  readonly leftOut: number;
 }
 
 /**
  * Builds a table from the readings between `fromMs` and `toMs`. Its columns get the default titles of a feed, because a listing publishes them.
- * @throws AppError `SOURCE_NO_READINGS`, `FEED_INVALID`, `READINGS_*`, `JOURNAL_*`
+ * @throws AppError `SOURCE_NO_READINGS`, `SOURCE_QUESTION`, `FEED_INVALID`, `READINGS_*`, `JOURNAL_*`
  */
 export async function tableOfStretch(
   journal: JournalReader,
@@ -46,13 +48,17 @@ export async function tableOfStretch(
   const names = seriesOf(columns);
   const readings = fromMs < toMs && within.length > 0 ? await journal.read(names, fromMs, toMs) : [];
   const table = tableOfReadings(columns, readings, { fromMs, every: every ?? null, zone: null });
-  if (table !== null) return { table, chosen };
+  const leftOut = readings.reduce((sum, each) => sum + (each.leftOut ?? 0), 0);
+  if (table !== null) return { table, chosen, leftOut };
   throw new AppError('SOURCE_NO_READINGS', {
     what: say`The source "${name}" has no readings of these series in this time.`,
     consequence: 'Nothing was imported.',
-    remedy: 'Look up the times of its first and last reading, and try again.',
+    remedy: leftOut > 0 ? leftOutNote(leftOut) : 'Look up the times of its first and last reading, and try again.',
   });
 }
+
+const leftOutNote = (count: number) =>
+  say`Readings that may be wrong are left out (readings: ${count}). The source's list of problems says why, and how to keep them.`;
 
 /** Returns `table` if it fits into one message. A cell counts as 8 bytes, and a character as 2. @throws AppError `READINGS_TOO_MANY` */
 export function requireFitInMessage(table: MadeTable): MadeTable {
@@ -69,7 +75,7 @@ export function requireFitInMessage(table: MadeTable): MadeTable {
 export async function addStretch(
   member: MemberContext,
   { name, fromMs, toMs, datasetName, pseudonymIndex, every }: RequestOf<'source.import'>,
-  { table, chosen }: Stretch,
+  { table, chosen, leftOut }: Stretch,
   signal: AbortSignal,
 ): Promise<ResponseOf<'source.import'>> {
   const { openHome } = member;
@@ -87,6 +93,7 @@ export async function addStretch(
   member.changed('datasets');
 
   const { warnings } = withRules(columns, every ?? null, rolesByName(columns));
+  if (leftOut > 0) warnings.push(leftOutNote(leftOut));
   const rounded = table.columns.filter((column) => column.rounded).map(({ title }) => title);
   return { ...(await describeDatasetById(member, datasetId)), warnings, rounded };
 }

@@ -210,7 +210,7 @@ export class Batch implements HoldSink {
   headAt(arrivalMs: number): FrameHead {
     const problems = [
       ...[...this.#resolved].map((problem) => ({ ...problem, count: 0, isResolved: true })),
-      ...this.#problems.list().map((problem) => ({ ...problem, lastMs: arrivalMs })),
+      ...this.#problems.list().map((problem) => ({ ...problem, firstMs: arrivalMs, lastMs: arrivalMs })),
     ];
     return {
       arrivalMs,

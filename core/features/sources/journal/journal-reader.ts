@@ -224,15 +224,18 @@ export class Journal implements JournalReader {
     toMs: number,
     until: Cursor = Infinity,
     since: Cursor = 0,
+    isWrong?: (name: string, arrivalMs: number) => boolean,
   ): Promise<readonly SeriesReadings[]> {
-    const found = new Map(series.map((name) => [name, { ms: [], ns: [], values: [], held: [] } as Unsorted]));
+    const found = new Map(series.map((name) => [name, { ms: [], ns: [], values: [], held: [], leftOut: 0 } as Unsorted]));
     let count = 0;
     await this.#visit({ series, fromMs, toMs, since, until }, (frame, isWanted) => {
       const targets = frame.head.series.map(({ name }, seriesIndex) => (isWanted[seriesIndex] ? found.get(name) : undefined));
+      const wrong = frame.head.series.map(({ name }) => isWrong?.(name, frame.head.arrivalMs));
       frame.each(
         (seriesIndex, ms, at) => {
           const target = targets[seriesIndex];
           if (target === undefined || ms < fromMs || ms >= toMs) return;
+          if (wrong[seriesIndex]) return void target.leftOut++;
           if (++count > READINGS_MAX) throw tooLarge();
           target.ms.push(ms);
           target.ns.push(frame.nsAt(at));
@@ -240,7 +243,7 @@ export class Journal implements JournalReader {
         },
         (seriesIndex, held, isWithdrawn) => {
           const target = targets[seriesIndex];
-          if (target === undefined) return;
+          if (target === undefined || (wrong[seriesIndex] && !isWithdrawn)) return;
           const [firstMs, lastMs] = millisecondsOf(held);
           if (lastMs < fromMs || firstMs >= toMs) return;
           if (++count > READINGS_MAX) throw tooLarge();
@@ -362,16 +365,22 @@ interface Unsorted {
   readonly ns: number[];
   readonly values: ReadingValue[];
   readonly held: Held[];
+  leftOut: number;
 }
 
 /** Sorts readings by time. Of several with the same time, it keeps the one that arrived last, which relies on the sort being stable. */
-function sorted({ ms, ns, values, held }: Unsorted): Omit<SeriesReadings, 'name'> {
+function sorted({ ms, ns, values, held, leftOut }: Unsorted): Omit<SeriesReadings, 'name'> {
   const compare = (a: number, b: number) => (ms[a] as number) - (ms[b] as number) || (ns[a] as number) - (ns[b] as number);
   const order = ms.map((_, index) => index).sort(compare);
   const kept = order.filter((index, rank) => rank === order.length - 1 || compare(index, order[rank + 1] as number) !== 0);
   const timesNs = new BigInt64Array(kept.length);
   for (const [rank, index] of kept.entries()) timesNs[rank] = BigInt(ms[index] as number) * NS_PER_MS + BigInt(ns[index] as number);
-  return { timesNs, values: kept.map((index) => values[index] as ReadingValue), ...(held.length > 0 && { held }) };
+  return {
+    timesNs,
+    values: kept.map((index) => values[index] as ReadingValue),
+    ...(held.length > 0 && { held }),
+    ...(leftOut > 0 && { leftOut }),
+  };
 }
 
 function tooLarge(): AppError {

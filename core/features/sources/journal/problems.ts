@@ -19,6 +19,8 @@ export interface Problem {
   readonly example: string | null;
   /** For a problem with a file: some of the file's series, including all that a feed sells. */
   readonly affects?: readonly string[] | undefined;
+  /** When the problem first arose. An old journal does not say. */
+  readonly firstMs?: number | undefined;
   readonly lastMs: number;
   readonly isStored: boolean;
   count: number;
@@ -45,9 +47,9 @@ export class Problems {
   merge(later: readonly Problem[]): void {
     for (const problem of later) {
       const bySeries = this.#byCode.getOrInsert(problem.code, new Map());
-      const count = problem.count + (bySeries.get(problem.series)?.count ?? 0);
+      const earlier = bySeries.get(problem.series);
       bySeries.delete(problem.series);
-      bySeries.set(problem.series, { ...problem, count });
+      bySeries.set(problem.series, { ...problem, firstMs: (earlier ?? problem).firstMs, count: problem.count + (earlier?.count ?? 0) });
       if (bySeries.size > PROBLEMS_PER_REASON_MAX) bySeries.delete(bySeries.keys().next().value ?? null);
     }
   }

@@ -40,6 +40,8 @@ export const problemView = z.strictObject({
   feeds: z.array(z.string()),
   /** Whether the problem is a question that the owner has yet to answer. */
   isOpen: z.boolean(),
+  /** Set if a repair has confirmed the doubt, so feeds and imports leave out the stored readings. */
+  isLeftOut: z.boolean().optional(),
   step: localizedText,
   action: z.enum(['rule', 'answer', 'reset', 'continue', 'rebirth', 'pick']).nullable(),
 });

@@ -84,24 +84,29 @@ test('a source asks about two values for one time, and moves to another broker w
   await expect.poll(health, { timeout: 60_000 }).toMatchObject({ state: 'stopped', cause: 'error' });
 }, 120_000);
 
-test('a feed waits for the answer about a doubtful reading, even after later good ones', async () => {
+test('feeds and imports wait for the answer about a doubtful reading, and leave it out after a repair', async () => {
   const name = 'oven';
   const { write } = await scene.listener(name);
   const nowMs = Date.now();
-  const build = (feed: string, fromMs = 0) => scene.sources().requireNoDoubt(name, feed, fromMs);
-  await write('oven heat=70,quality="Good" 1700000000\noven heat=71,quality="K7" 1700000060\nfan speed=3 1700000060');
-  for (const series of ['oven.heat', 'fan.speed'])
-    await scene.sources().use(name, series, 0, [{ series, title: series, kind: 'number', unit: '' }]);
+  const build = async (series: string, fromMs = 0) => (await scene.sources().settledJournalOf(name)).read([series], fromMs, nowMs);
+  await write('oven heat=70,quality="Good" 1700000000');
+  await write('oven heat=71,quality="K7" 1700000060\nfan speed=3 1700000060');
+  await scene.call('source.change', { name, keepDays: 9999 });
   await expect(build('oven.heat')).rejects.toMatchObject({ code: 'SOURCE_QUESTION', data: { problem: 'unclear-quality' } });
-  await expect(build('fan.speed')).resolves.toBeUndefined();
-  await expect(build('oven.heat', nowMs + DAY_MS)).resolves.toBeUndefined();
+  await expect(build('fan.speed')).resolves.toMatchObject([{ values: [3] }]);
+  await expect(build('oven.heat', nowMs + DAY_MS)).resolves.toMatchObject([{ values: [] }]);
 
   const source = await requireSource(scene.documents, name);
   const contents = await (await scene.sources().journalOf(name)).contents();
   const later = { ...contents, series: contents.series.map((series) => ({ ...series, lastMs: nowMs + 2 * DAY_MS })) };
   expect(problemsOf(source, later, nowMs + 2 * DAY_MS)).toMatchObject([{ series: 'oven.heat', isOpen: true }]);
-  await scene.call('source.answer', { name, answer: 'keep' });
-  await expect(build('oven.heat')).resolves.toBeUndefined();
+
+  const { problems } = await scene.call('source.change', { name, rules: [{ match: 'oven', quality: 'quality', good: ['Good'] }] });
+  expect(problems).toMatchObject([{ isOpen: false, isLeftOut: true }]);
+  await write('oven heat=72,quality="Good" 1700000120');
+  expect(await build('oven.heat')).toMatchObject([{ values: [70, 72], leftOut: 1 }]);
+  await scene.call('source.answer', { name, series: 'oven.heat', answer: 'keep' });
+  expect(await build('oven.heat')).toMatchObject([{ values: [70, 71, 72] }]);
 });
 
 test("if the problem list is full, 'keep' applies to all series, but 'split' only to the listed ones", () => {

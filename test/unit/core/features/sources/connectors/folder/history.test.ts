@@ -82,6 +82,14 @@ describe('the order of dates', () => {
     expect(read).toMatchObject({ ...quiet, times: { heat: [day(3, 4), day(4, 4), day(4, 14)] } });
   });
 
+  test('stored rows get a warning if the preset then swaps their day and month', async () => {
+    const folder = folderJournal([preset('heat', { dateOrder: 'month-first' })]);
+    await folder.add({ 'a.csv': `time;heat\n${days('03/04')}` });
+    await folder.add({ 'a.csv': days('13/04') });
+    const read = await folder.savePreset(preset('heat', { dateOrder: 'day-first' }));
+    expect(read).toMatchObject({ open: [{ code: 'stored-dates' }], times: { heat: [day(3, 4), day(4, 3), day(4, 13)] } });
+  });
+
   test('a file that contradicts the preset loses no row', async () => {
     const folder = folderJournal([preset('heat', { dateOrder: 'day-first' })]);
     expect(await folder.add({ 'a.csv': `time;heat\n${days('03/11', '03/12', '03/13')}` })).toMatchObject({
