@@ -107,6 +107,8 @@ const anyTest = z.discriminatedUnion('test', [
   /** The column passes all `healthyParts`, except those in `without`. Thresholds that are missing come from the column itself. */
   z.strictObject({
     test: z.literal('healthy'),
+    /** Without this field, the test has its first edition, whose verdicts published requests, listings and evidence keep. */
+    edition: z.literal(2).exactOptional(),
     band: size.exactOptional(),
     spike: size.exactOptional(),
     rests: z.boolean().exactOptional(),
@@ -122,6 +124,9 @@ export type QualityTest = z.infer<typeof anyTest>;
 export type TestOf<Name extends QualityTest['test']> = Extract<QualityTest, { test: Name }>;
 export type RangeTest = TestOf<'range'>;
 export type Bounds = z.infer<typeof bounds>;
+
+/** The test `healthy` in the edition that every new request and listing gets. */
+export const HEALTHY = { test: 'healthy', edition: 2 } as const satisfies QualityTest;
 
 /** Whether the circuit `quality` can prove the test. */
 export function isProvable(test: QualityTest): boolean {
