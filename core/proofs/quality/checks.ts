@@ -114,7 +114,7 @@ class ExtremeQueue {
  * Finds the runs of more than `readings` readings whose steps exceed `above`, and differ from the step before by at most 1.
  * The ends of such a run must differ by more than `height`, which gets the number of its readings.
  */
-export function straightCheck(above: number, readings: number, height = (_run: number) => 0): Check {
+export function straightCheck(above: number, readings: number, height = (_run: number) => 0): Check & { readonly faults: Stretches } {
   const faults = new Stretches();
   let previous = Number.NaN;
   let previousRow = 0;
@@ -141,6 +141,7 @@ export function straightCheck(above: number, readings: number, height = (_run: n
         if (run > readings && Math.abs(value - startValue) > height(run)) faults.add(runStart, previousRow);
       }
     },
+    faults,
     outcome: () => faultless(faults),
   };
 }

@@ -22,11 +22,13 @@ export interface Block {
 /** Gets the blocks of one pass, in row order. */
 export interface Scanner {
   add(block: Block): void;
+  /** Follows the last block. */
+  end?(): void;
 }
 
 export interface ColumnChoice {
   readonly position: number;
-  readonly timePosition?: number | undefined;
+  readonly withTimes?: boolean;
   /** A row is off unless the latest reading of this column lies in the interval. */
   readonly gate?: { readonly position: number; readonly interval: Interval } | undefined;
   /** The reader sees only these rows, as if the others had been cut off. */
@@ -56,10 +58,16 @@ export class ColumnReader {
     return new ColumnReader(table, choice, await firstReading(table, choice.position), gateOrigin);
   }
 
+  /** Returns a reader of the same cells that also reads the table's times, which takes longer. */
+  withTimes(): ColumnReader {
+    return new ColumnReader(this.#table, { ...this.#choice, withTimes: true }, this.origin, this.#gateOrigin);
+  }
+
   /** Makes one pass over the column. @throws MalformedTable */
   async scan(...scanners: readonly Scanner[]): Promise<void> {
-    const { position, timePosition, gate } = this.#choice;
-    const timeBlocks = timePosition === undefined ? undefined : this.#blocks(timePosition);
+    const { position, withTimes, gate } = this.#choice;
+    const timePosition = this.#table.columns.findIndex(({ kind }) => kind === 'time');
+    const timeBlocks = withTimes && timePosition >= 0 ? this.#blocks(timePosition) : undefined;
     const gateBlocks = gate && this.#blocks(gate.position);
     const switchOff = gate && gateFor(relativeTo(this.#gateOrigin, gate.interval));
     this.totals = { onRows: 0, readings: 0, rowsWithTime: 0 };
@@ -73,6 +81,7 @@ export class ColumnReader {
         for (const scanner of scanners) scanner.add({ firstRow, values, times });
         firstRow += values.length;
       }
+      for (const scanner of scanners) scanner.end?.();
     } finally {
       await timeBlocks?.return();
       await gateBlocks?.return();

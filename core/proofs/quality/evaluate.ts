@@ -6,7 +6,9 @@ import { type Check, episodesCheck, holeCheck, jumpsCheck, type Outcome, STRAIGH
 import { ColumnReader, relativeTo } from './column-reader.ts';
 import { EncodedCheck } from './encoded-check.ts';
 import { encodeTest, MILLION, readAmount, storedRange, storedSize } from './encoding.ts';
-import { testHealthy } from './healthy.ts';
+import { healthyVerdict } from './healthy.ts';
+import { firstEdition } from './healthy-1.ts';
+import { secondEdition } from './healthy-2.ts';
 import type { Stretch } from './stretches.ts';
 import { DEFAULT_ON_SHARE, type HealthyPart, isProvable, needsTimes, type QualityTest } from './tests.ts';
 
@@ -36,10 +38,9 @@ export interface TestResult extends Outcome {
 
 /** With `rows`, evaluates the test as on a part that has only these rows. Stretches keep the table's row numbers. @throws MalformedTable */
 export async function testColumn(table: Table, asked: ColumnTest, rows?: Stretch): Promise<TestResult> {
-  const { test, position } = asked;
+  const { test } = asked;
   const reader = await openReader(table, asked, rows);
-  const perSecond = powerOfTen(table.columns.find(({ kind }) => kind === 'time')?.decimals ?? 0);
-  const outcome = await runTest(reader, asked, table.columns[position] as Column, perSecond);
+  const outcome = await runTest(reader, asked, table);
 
   const { onRows, readings, rowsWithTime } = reader.totals;
   const unusable = { holds: false, found: 0, stretches: [], readings };
@@ -54,16 +55,18 @@ export async function testColumn(table: Table, asked: ColumnTest, rows?: Stretch
 /** Opens the columns that a test reads. */
 export function openReader(table: Table, { test, position, gate }: ColumnTest, rows?: Stretch): Promise<ColumnReader> {
   assert(test.while === undefined || gate !== undefined, 'a test with `while` needs its column');
-  const timePosition = table.columns.findIndex(({ kind }) => kind === 'time');
   return ColumnReader.open(table, {
     position,
-    timePosition: needsTimes(test) && timePosition >= 0 ? timePosition : undefined,
+    withTimes: needsTimes(test),
     gate: test.while && gate && { ...gate, interval: storedRange(test.while, gate.unit, table.columns[gate.position] as Column) },
     rows,
   });
 }
 
-async function runTest(reader: ColumnReader, { test, unit }: ColumnTest, column: Column, perSecond: bigint): Promise<Outcome> {
+async function runTest(reader: ColumnReader, { test, position, unit }: ColumnTest, { columns }: Table): Promise<Outcome> {
+  const column = columns[position] as Column;
+  const time = columns.find(({ kind }) => kind === 'time');
+  const perSecond = powerOfTen(time?.decimals ?? 0);
   const size = (text: string) => Number(storedSize(text, unit, column));
   const optionalSize = (text?: string) => (text === undefined ? undefined : size(text));
   const duration = (seconds = 0) => BigInt(seconds) * perSecond;
@@ -75,8 +78,9 @@ async function runTest(reader: ColumnReader, { test, unit }: ColumnTest, column:
 
   switch (test.test) {
     case 'healthy': {
-      const { band, spike, rests = true, without = [] } = test;
-      return testHealthy(reader, { band: optionalSize(band), spike: optionalSize(spike), rests, without });
+      const options = { band: optionalSize(test.band), spike: optionalSize(test.spike), rests: test.rests ?? true };
+      if (test.edition === undefined) return healthyVerdict(await firstEdition(reader, options), test.without);
+      return healthyVerdict(await secondEdition(reader, options, column.unit, time ? Number(perSecond) : null), test.without);
     }
     case 'stuck':
       return run(stuckCheck(size(test.band ?? '0'), test.readings, { duration: optionalDuration(test.seconds) }));

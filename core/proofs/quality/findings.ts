@@ -55,6 +55,7 @@ export function describePart(part: HealthyPart): Sentence {
     gone: say`a long outage`,
     frozen: say`frozen at one value`,
     stuck: say`stuck in a narrow band`,
+    dropout: say`dropped to zero or to a limit`,
     straight: say`filled with a straight line`,
     spikes: say`too many spikes`,
   };

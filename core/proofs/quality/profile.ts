@@ -1,15 +1,21 @@
 /** Measures what the test `healthy` takes its thresholds from. All sizes are in the column's stored integers. */
 import { bucketOf } from '../../dataset/table/cells.ts';
-import { type Block, type ColumnReader, OFF, relativeTo, type Scanner } from './column-reader.ts';
+import { type ColumnReader, OFF, relativeTo, type Scanner } from './column-reader.ts';
 
 export interface Profile {
   readonly readings: number;
+  /** The number of readings from which the percentiles come. */
+  readonly active: number;
   /** The facts `low1` and `high1`, as distances from the reader's origin, and their difference. */
   readonly low: number;
   readonly high: number;
   readonly span: number;
-  /** The least size of the steps that are not 0, and percentile 90 of these sizes. Both are 0 if there is no such step. */
+  /** The ranges of the middle 90% and the middle 30% of the readings. */
+  readonly middle90: readonly [number, number];
+  readonly middle30: readonly [number, number];
+  /** The least size of the steps that are not 0, and percentiles 50 and 90 of these sizes. All are 0 if there is no such step. */
   readonly leastStep: number;
+  readonly medianStep: number;
   readonly largeStep: number;
 }
 
@@ -18,12 +24,12 @@ const SHIFT = 2 ** 32;
 const BUCKET = 2 ** 16;
 
 /** Returns the index of a percentile in a sorted list. */
-function rankOf(percent: number, length: number): number {
+export function rankOf(percent: number, length: number): number {
   return Math.floor(((length - 1) * percent) / 100);
 }
 
-/** Makes two passes over the column. */
-export async function readProfile(reader: ColumnReader): Promise<Profile> {
+/** Makes two passes over the column. Readings that equal `ignored` count only for the steps. */
+export async function readProfile(reader: ColumnReader, ignored = Number.NaN): Promise<Profile> {
   const values = new Selection();
   const steps = new Selection();
   const pass = () => {
@@ -33,7 +39,7 @@ export async function readProfile(reader: ColumnReader): Promise<Profile> {
         for (let index = 0; index < block.values.length; index++) {
           const value = block.values[index] as number;
           if (!Number.isFinite(value)) continue;
-          values.add(value + SHIFT);
+          if (value !== ignored) values.add(value + SHIFT);
           if (Math.abs(value - previous) > 0) steps.add(Math.abs(value - previous));
           previous = value;
         }
@@ -41,20 +47,23 @@ export async function readProfile(reader: ColumnReader): Promise<Profile> {
     });
   };
   await pass();
-  const readings = values.count;
-  values.select([rankOf(1, readings), readings - 1 - rankOf(1, readings)]);
-  steps.select([0, rankOf(90, steps.count)]);
+  const active = values.count;
+  values.select([1, 5, 35].flatMap((percent) => [rankOf(percent, active), active - 1 - rankOf(percent, active)]));
+  steps.select([0, 50, 90].map((percent) => rankOf(percent, steps.count)));
   await pass();
-  const [low = SHIFT, high = SHIFT] = values.selected();
-  const [leastStep = 0, largeStep = 0] = steps.selected();
-  return { readings, low: low - SHIFT, high: high - SHIFT, span: high - low, leastStep, largeStep };
+  const [low = 0, high = 0, low5 = 0, high5 = 0, low35 = 0, high35 = 0] = values.selected().map((value) => value - SHIFT);
+  const [leastStep = 0, medianStep = 0, largeStep = 0] = steps.selected();
+  const ranges = { low, high, span: high - low, middle90: [low5, high5], middle30: [low35, high35] } as const;
+  return { readings: reader.totals.readings, active, ...ranges, leastStep, medianStep, largeStep };
 }
 
 /** Finds the integers at some ranks without sorting. The first pass counts their upper bits, and the second their lower 16 bits. */
 class Selection {
   count = 0;
   readonly #upper = new Uint32Array((2 * SHIFT) / BUCKET);
-  #wanted: { readonly index: number; readonly rest: number; readonly lower: Uint32Array }[] | null = null;
+  #wanted: { readonly index: number; readonly rest: number }[] | null = null;
+  /** The counts of the lower bits, for each bucket that holds a wanted rank. */
+  readonly #lower = new Map<number, Uint32Array>();
 
   add(integer: number): void {
     const upper = Math.floor(integer / BUCKET);
@@ -64,16 +73,18 @@ class Selection {
       return;
     }
     const rest = integer - upper * BUCKET;
-    for (const { index, lower } of this.#wanted) if (index === upper) lower[rest] = (lower[rest] as number) + 1;
+    const lower = this.#lower.get(upper);
+    if (lower !== undefined) lower[rest] = (lower[rest] as number) + 1;
   }
 
   /** Ends the first pass. Selects nothing if there were no integers. */
   select(ranks: readonly number[]): void {
-    this.#wanted = this.count === 0 ? [] : ranks.map((rank) => ({ ...bucketOf(this.#upper, rank), lower: new Uint32Array(BUCKET) }));
+    this.#wanted = this.count === 0 ? [] : ranks.map((rank) => bucketOf(this.#upper, rank));
+    for (const { index } of this.#wanted) this.#lower.set(index, new Uint32Array(BUCKET));
   }
 
   selected(): number[] {
-    return (this.#wanted ?? []).map(({ index, rest, lower }) => index * BUCKET + bucketOf(lower, rest).index);
+    return (this.#wanted ?? []).map(({ index, rest }) => index * BUCKET + bucketOf(this.#lower.get(index) as Uint32Array, rest).index);
   }
 }
 
@@ -87,51 +98,8 @@ export function activeOnly(reader: ColumnReader, rest: number, ...scanners: read
         if ((values[index] as number) >= from && (values[index] as number) <= to) values[index] = OFF;
       for (const scanner of scanners) scanner.add({ ...block, values });
     },
+    end() {
+      for (const scanner of scanners) scanner.end?.();
+    },
   };
-}
-
-/**
- * Divides the readings into *runs*, and counts these by their length. A run ends before the first reading that would widen it beyond
- * `band`. A column of n readings has fewer than sqrt(2n) different lengths.
- */
-export class RunLengths implements Scanner {
-  readings = 0;
-  runs = 0;
-  readonly #band: number;
-  readonly #counts = new Map<number, number>();
-  #length = 0;
-  #least = Number.POSITIVE_INFINITY;
-  #greatest = Number.NEGATIVE_INFINITY;
-
-  constructor(band: number) {
-    this.#band = band;
-  }
-
-  add({ values }: Block): void {
-    for (let index = 0; index < values.length; index++) {
-      const value = values[index] as number;
-      if (!Number.isFinite(value)) continue;
-      if (value - this.#least > this.#band || this.#greatest - value > this.#band) this.#endRun();
-      if (this.#length === 0) this.runs++;
-      if (value < this.#least) this.#least = value;
-      if (value > this.#greatest) this.#greatest = value;
-      this.#length++;
-      this.readings++;
-    }
-  }
-
-  /** Call this after the last block. Returns 0 if there is no reading. */
-  percentile(percent: number): number {
-    this.#endRun();
-    const lengths = [...this.#counts.keys()].sort((one, other) => one - other);
-    const counts = Uint32Array.from(lengths, (length) => this.#counts.get(length) as number);
-    return lengths[bucketOf(counts, rankOf(percent, this.runs)).index] ?? 0;
-  }
-
-  #endRun(): void {
-    if (this.#length > 0) this.#counts.set(this.#length, (this.#counts.get(this.#length) ?? 0) + 1);
-    this.#length = 0;
-    this.#least = Number.POSITIVE_INFINITY;
-    this.#greatest = Number.NEGATIVE_INFINITY;
-  }
 }

@@ -87,6 +87,7 @@ function describeHealthy({ band, spike, rests, without = [] }: TestOf<'healthy'>
     gone: say`outages`,
     frozen: say`frozen values`,
     stuck: say`stuck stretches`,
+    dropout: say`dropouts`,
     straight: say`straight lines`,
     spikes: say`spikes`,
   };

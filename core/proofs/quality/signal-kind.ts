@@ -6,7 +6,7 @@ import type { Table } from '../../dataset/table/table.ts';
 import { STRAIGHT_STEP } from './checks.ts';
 import { type Block, ColumnReader, type Scanner } from './column-reader.ts';
 import type { SignalKind } from './findings.ts';
-import { RunLengths } from './profile.ts';
+import { RunLengths } from './runs.ts';
 
 /** A signal with at most this many different values is coarse. */
 const LEVELS_MAX = 32;

@@ -15,9 +15,17 @@ export const STRETCHES_MAX = 2000;
 export class Stretches {
   readonly kept: Stretch[] = [];
   count = 0;
+  /** The most faulty readings in one stretch. */
+  longest = 0;
+  #readings = 0;
+  #readingsOfLast = 0;
   #last = { firstRow: -1, lastRow: -1 };
 
-  add(firstRow: number, lastRow: number): void {
+  /** `readings` is the number of faulty readings that the call adds. */
+  add(firstRow: number, lastRow: number, readings = 1): void {
+    this.#readings += readings;
+    this.#readingsOfLast = readings + (firstRow <= this.#last.lastRow ? this.#readingsOfLast : 0);
+    this.longest = Math.max(this.longest, this.#readingsOfLast);
     if (firstRow <= this.#last.lastRow) {
       this.#last.lastRow = lastRow;
       return;
@@ -25,6 +33,11 @@ export class Stretches {
     this.#last = { firstRow, lastRow };
     this.count++;
     if (this.count <= STRETCHES_MAX) this.kept.push(this.#last);
+  }
+
+  /** Returns the stretches if they have more than two readings, and more than one in `oneIn` of `total`. Otherwise it returns none. */
+  ifAbove(total: number, oneIn: number): Stretch[] {
+    return this.#readings > 2 && oneIn * this.#readings > total ? this.kept : [];
   }
 }
 

@@ -11,7 +11,7 @@ export const TESTS_MAX = 16;
 /** The share of the rows that `while` must leave on, unless it names another. */
 export const DEFAULT_ON_SHARE = '10%';
 
-const optionalParts = ['gone', 'frozen', 'stuck', 'straight', 'spikes'] as const;
+const optionalParts = ['gone', 'frozen', 'stuck', 'dropout', 'straight', 'spikes'] as const;
 /** The parts of the test `healthy`. */
 export const healthyParts = ['short', 'dead', ...optionalParts] as const;
 export type HealthyPart = (typeof healthyParts)[number];
