@@ -13,6 +13,8 @@ import { bilingualPicture, checkWindow } from '../kit/window-checks.ts';
 const PATIENCE_MS = 900_000;
 /** All screens of the first trade together, with the texts for screen readers. */
 const WORDS_MAX = 855;
+/** The screen of the stuck sensor, which the checklist leads to but the trade does not need. */
+const STUCK_SENSOR_WORDS_MAX = 160;
 
 let running: RunningApp;
 beforeAll(async () => {
@@ -21,12 +23,12 @@ beforeAll(async () => {
 });
 afterAll(() => running.close());
 
-/** Opens the checklist's next step as `person`. Returns the label of the button that the step's instructions name. */
-async function reach(guide: Locator, person: string): Promise<string> {
+/** Opens the checklist's next step as `person`. Returns the labels that the step's instructions name. */
+async function reach(guide: Locator, person: string): Promise<string[]> {
   await guide.getByRole('button', { name: `Continue as ${person}` }).click();
   await handsAt(guide.page()).profile(person).waitFor();
   await guide.getByText(/^Step \d of 4/).waitFor();
-  return /(?<=“)[^”]+/.exec(await guide.getByText('“').innerText())?.[0] ?? '';
+  return (await guide.getByText('“').innerText()).match(/(?<=“)[^”]+/g) ?? [];
 }
 
 test("a newcomer sells Ada's data to Carl", async () => {
@@ -61,7 +63,7 @@ test("a newcomer sells Ada's data to Carl", async () => {
     await read('home');
   });
   await step('Carl asks for data', async () => {
-    const publish = await reach(guide, 'Carl');
+    const [publish = ''] = await reach(guide, 'Carl');
     const price = window.getByRole('textbox', { name: 'Price' });
     expect(await price.inputValue()).toBe('2');
     expect(await price.evaluate((field) => field.getBoundingClientRect().bottom < innerHeight)).toBe(true);
@@ -75,17 +77,16 @@ test("a newcomer sells Ada's data to Carl", async () => {
     await read('published');
   });
   await step('Ada offers', async () => {
-    const offer = await reach(guide, 'Ada');
+    const [stuck = '', healthy = '', offer = ''] = await reach(guide, 'Ada');
     await button(offer).first().waitFor();
     await read('offer');
-    // The checklist does not lead to the stuck sensor, so its words do not count.
     const datasets = window.getByRole('radiogroup');
     await datasets.getByText('Does not fit the conditions.').waitFor();
-    await datasets.getByText('Stuck sensor (made up)').click();
+    await datasets.getByText(stuck).click();
     await window.getByText('Not met: never flat for more than 60 readings').waitFor();
     await window.getByText('flat for 300 readings').first().waitFor();
-    await bilingualPicture(running, 'newcomer-stuck-sensor');
-    await datasets.getByText('Machine temperature').click();
+    await read('stuck-sensor');
+    await datasets.getByText(healthy).click();
     await press(offer);
     await open('Home');
     // A fast machine may have finished the proof already.
@@ -99,7 +100,7 @@ test("a newcomer sells Ada's data to Carl", async () => {
     await read('offered');
   });
   await step('Carl buys', async () => {
-    const buy = await reach(guide, 'Carl');
+    const [buy = ''] = await reach(guide, 'Carl');
     await button(buy).first().waitFor();
     await read('offers');
     await press(buy);
@@ -145,7 +146,9 @@ test("a newcomer sells Ada's data to Carl", async () => {
   });
   const total = (performance.now() - begun) / 1000;
   process.stdout.write(`${times.join('\n')}\n${total.toFixed(1).padStart(7)} s  in all\n`);
-  const allWords = Object.values(words).reduce((sum, count) => sum + count);
+  const { 'stuck-sensor': ofStuckSensor, ...ofTrade } = words;
+  expect(ofStuckSensor).toBeLessThanOrEqual(STUCK_SENSOR_WORDS_MAX);
+  const allWords = Object.values(ofTrade).reduce((sum, count) => sum + count);
   process.stdout.write(`${allWords} words\n`);
   expect(allWords, JSON.stringify(words)).toBeLessThanOrEqual(WORDS_MAX);
 });
