@@ -3,14 +3,15 @@ import { english } from '../../base/sentence.ts';
 import { nameForPeople } from '../../dataset/table/exported.ts';
 import {
   type CleanPart,
-  type ColumnReport,
-  describeColumn,
+  describeEntry,
   describeFinding,
   hasFindings,
   type QualityReport,
+  type ReportEntry,
   type ReportedFault,
   reportLimits,
 } from '../../proofs/quality-report/report.ts';
+import { summarize } from '../../proofs/quality-report/summary.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, id32, offerIdArgument } from '../input/arguments.ts';
 import { command, shellWord } from '../output/command-hints.ts';
@@ -31,16 +32,19 @@ export async function quality(datasetId: string | undefined, options: HomeOption
   const iso = dataset?.isZoneUnknown ? isoAsWritten : isoInUtc;
   const { rows, columns, parts } = report;
   const limits = reportLimits.map(english);
-  const faulty = columns.filter(hasFindings).length;
-  addResult('dataset quality', { ...report, hasFindings: faulty > 0, limits }, dataset?.isZoneUnknown);
+  const { entries, faulty, hasSharedHoles } = summarize(columns);
+  addResult('dataset quality', { ...report, hasFindings: columns.some(hasFindings), limits }, dataset?.isZoneUnknown);
 
-  print(`Checked ${counted(columns.length, 'column')} of numbers in ${counted(rows, 'row')}. Columns with findings: ${faulty}.`, '');
-  for (const column of columns) printColumn(column, iso);
+  print(
+    `Checked ${counted(columns.length, 'column')} of numbers in ${counted(rows, 'row')}. Columns with findings${hasSharedHoles ? ' of their own' : ''}: ${faulty}.`,
+    '',
+  );
+  for (const entry of entries) printEntry(entry, iso);
   for (const part of parts) {
     print('', `A part with ${counted(part.columns.length, 'column')} and ${counted(part.rows, 'row')} has no findings:`);
     print(`  ${command(partCommand(subject, part, report, iso), options.home)}`);
   }
-  if (faulty > 0 && parts.length === 0) print('', 'No part without findings was found.');
+  if (columns.some(hasFindings) && parts.length === 0) print('', 'No part without findings was found.');
   print('', ...limits);
 }
 
@@ -50,9 +54,10 @@ function parseSubject(datasetId: string | undefined, purchase: string | undefine
   throw argumentInvalid('give either the id of a dataset, or --purchase with the id of an offer');
 }
 
-function printColumn(column: ColumnReport, iso: TimeFormat): void {
-  print(`${nameForPeople(column)}: ${describeColumn(column).map(english).join('; ')}`);
-  for (const { kind, faults } of column.findings) {
+function printEntry(entry: ReportEntry, iso: TimeFormat): void {
+  const name = entry.sharedBy === undefined ? nameForPeople(entry) : `Shared by ${entry.sharedBy.length} columns`;
+  print(`${name}: ${describeEntry(entry).map(english).join('; ')}`);
+  for (const { kind, faults } of entry.findings) {
     print(...faults.slice(0, FAULTS_PRINTED).map((fault) => `  ${describePlace(fault, iso)}: ${english(describeFinding(kind))}`));
     if (faults.length > FAULTS_PRINTED) print(`  --json lists ${faults.length - FAULTS_PRINTED} more.`);
   }

@@ -724,7 +724,7 @@ const declarations = {
   ),
   'dataset quality': object(
     { hasFindings: flag, ...qualityReportShape.shape, limits: texts },
-    'Findings do not change the exit status. `parts` have no findings. Their `columns` are positions, which count from 0. Rows count from 1.',
+    'Findings do not change the exit status. A shared hole is listed in each of its columns. `parts` have no findings. Their `columns` are positions, which count from 0. Rows count from 1.',
   ),
   'dataset history': list(
     { ...timedEvent, ...pick(activityView, 'offerId', 'fields') },

@@ -4,9 +4,8 @@ import type { Hex } from '../../base/bytes.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import { MalformedTable } from '../../dataset/table/table.ts';
 import { type Handlers, type MemberContext, progressOf } from '../../platform/member/work/member-context.ts';
-import { hasFindings } from '../../proofs/quality-report/report.ts';
-import type { FindingsView } from '../../trade/operations/quality.ts';
-import { storedFindings } from '../table-worker/quality-methods.ts';
+import type { FindingsView, ListedFindings } from '../../trade/operations/quality.ts';
+import { listedFindings, storedFindings } from '../table-worker/quality-methods.ts';
 import { folderOf } from '../viewer/handlers.ts';
 
 /** A list's call begins no further check after this time, so the window can show the results so far. */
@@ -14,15 +13,14 @@ const CHECKING_MS = 1000;
 
 export function qualityHandlers(member: MemberContext): Handlers<'dataset.quality' | 'dataset.findings'> {
   const { openHome } = member;
-  /** The number of columns with findings. Null if a list cannot check the dataset. */
-  const counts = new Map<string, number | null>();
+  const counts = new Map<string, ListedFindings>();
   const mutex = createQueue();
 
   function describeFindings(datasetId: string): FindingsView {
-    const count = counts.has(datasetId) ? counts.get(datasetId) : storedFindings(openHome.folders.ownFiles(datasetId as Hex));
+    const count = counts.get(datasetId) ?? storedFindings(openHome.folders.ownFiles(datasetId as Hex));
     if (count === undefined) return { datasetId, state: 'waiting', columns: 0 };
     counts.set(datasetId, count);
-    return { datasetId, state: count === null ? 'unchecked' : 'checked', columns: count ?? 0 };
+    return { datasetId, ...count };
   }
 
   async function checkWaiting(datasetIds: readonly string[], signal: AbortSignal): Promise<void> {
@@ -37,7 +35,7 @@ export function qualityHandlers(member: MemberContext): Handlers<'dataset.qualit
         return null;
       });
       // The dataset's report may have finished meanwhile.
-      counts.set(datasetId, count ?? counts.get(datasetId) ?? null);
+      counts.set(datasetId, count ?? counts.get(datasetId) ?? { state: 'unchecked', columns: 0 });
       if (performance.now() >= endMs) return;
     }
   }
@@ -54,8 +52,8 @@ export function qualityHandlers(member: MemberContext): Handlers<'dataset.qualit
       const { datasetId } = request;
       await folderOf(openHome, { kind: 'dataset', id: datasetId });
       const report = await tables.qualityReport(datasetId as Hex, options);
-      const count = report.columns.filter(hasFindings).length;
-      if (counts.get(datasetId) !== count) {
+      const count = listedFindings(report.columns);
+      if (counts.get(datasetId)?.state !== count.state) {
         counts.set(datasetId, count);
         member.changed('datasets');
       }

@@ -2,20 +2,21 @@
 import { existsSync } from 'node:fs';
 import type { Hex } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
-import type { Table } from '../../dataset/table/table.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { ifWritable } from '../../platform/system/atomic-file.ts';
 import type { HomeTables } from '../../platform/tables/home-tables.ts';
 import { type KeyedFolder, readNote, writeNote } from '../../platform/tables/keyed-folder.ts';
 import { holdsTable, readTableDocument, withTable } from '../../platform/tables/table-folder.ts';
 import { findCleanParts } from '../../proofs/quality-report/clean-parts.ts';
-import { type CheckedColumn, checkColumns, reportColumn } from '../../proofs/quality-report/columns.ts';
-import { type ColumnReport, hasFindings, type QualityReport, qualityReportShape } from '../../proofs/quality-report/report.ts';
+import { checkColumns, reportColumns } from '../../proofs/quality-report/columns.ts';
+import { type ColumnReport, type QualityReport, qualityReportShape } from '../../proofs/quality-report/report.ts';
+import { summarize } from '../../proofs/quality-report/summary.ts';
+import { type ListedFindings, listedFindingsShape } from '../../trade/operations/quality.ts';
 
-/** If the report's rules change, these notes need new names. */
-const reportName = 'quality-report.json';
+/** If the report's rules or the edition of `healthy` change, these notes need new names. */
+const reportName = 'quality-report-2.json';
 /** A list needs only the number of columns with findings, and a report can be large. */
-const countName = 'quality-count.json';
+const countName = 'quality-count-2.json';
 /** A list checks a table by itself up to this many cells, which take a few seconds. */
 const LISTED_CELLS_MAX = 12_000_000;
 
@@ -23,13 +24,13 @@ export function qualityTableMethods(tables: HomeTables) {
   return {
     qualityReport: (datasetId: Hex, options: TransferOptions) => reportIn(tables.ownFiles(datasetId), options),
     receivedQualityReport: (offerId: string, options: TransferOptions) => reportIn(tables.receivedFiles(offerId), options),
-    /** Returns the number of columns with findings. Returns null if the table is missing, or too large for a list. */
-    async countFindings(datasetId: Hex, { signal }: TransferOptions): Promise<number | null> {
+    /** Returns what a list shows. Returns null if the table is missing, or too large for a list. */
+    async countFindings(datasetId: Hex, { signal }: TransferOptions): Promise<ListedFindings | null> {
       const folder = tables.ownFiles(datasetId);
       if (!holdsTable(folder.path)) return null;
       const { rows, columns } = await readTableDocument(folder);
       if (rows * columns.length > LISTED_CELLS_MAX) return null;
-      const count = (await withTable(folder, (table) => checkColumns(table), signal)).filter(hasFindings).length;
+      const count = listedFindings(await withTable(folder, async (table) => reportColumns(table, await checkColumns(table)), signal));
       await keepNote(folder, countName, count);
       return count;
     },
@@ -41,17 +42,21 @@ declare module '../../platform/tables/home-tables.ts' {
   interface TableWorker extends Methods {}
 }
 
-/** Returns the number of columns with findings, or undefined if the table has not been checked. */
-export function storedFindings(folder: KeyedFolder): number | undefined {
-  const count = tryParseJson(readNote(folder, countName));
-  return typeof count === 'number' ? count : undefined;
+/** Returns undefined if the table has not been checked. */
+export function storedFindings(folder: KeyedFolder): ListedFindings | undefined {
+  return listedFindingsShape.safeParse(tryParseJson(readNote(folder, countName))).data;
+}
+
+export function listedFindings(columns: readonly ColumnReport[]): ListedFindings {
+  const { faulty, hasSharedHoles } = summarize(columns);
+  return { state: faulty === 0 && hasSharedHoles ? 'holes' : 'checked', columns: faulty };
 }
 
 async function reportIn(folder: KeyedFolder, options: TransferOptions): Promise<QualityReport> {
   const stored = qualityReportShape.safeParse(tryParseJson(readNote(folder, reportName))).data;
   if (stored !== undefined) return stored;
   const report = await reportOnTable(folder, options);
-  await keepNote(folder, countName, report.columns.filter(hasFindings).length);
+  await keepNote(folder, countName, listedFindings(report.columns));
   await keepNote(folder, reportName, report);
   return report;
 }
@@ -67,10 +72,6 @@ function reportOnTable(folder: KeyedFolder, { signal, onProgress }: TransferOpti
     },
     signal,
   );
-}
-
-async function reportColumns(table: Table, checked: readonly CheckedColumn[]): Promise<ColumnReport[]> {
-  return Array.fromAsync(checked, (column) => reportColumn(table, column));
 }
 
 /** An archived purchase has no folder, and a dataset can be deleted while it is checked. */

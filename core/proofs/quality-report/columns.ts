@@ -1,8 +1,9 @@
 /** Checks a table's columns of numbers for its quality report, with the test `healthy` and a search for holes. */
 import type { Column, Table } from '../../dataset/table/table.ts';
-import { type ColumnTest, testColumn } from '../quality/evaluate.ts';
+import { testColumn } from '../quality/evaluate.ts';
 import { unsuitedSignal } from '../quality/signal-kind.ts';
 import type { Stretch } from '../quality/stretches.ts';
+import { HEALTHY } from '../quality/tests.ts';
 import { timesOfRows } from '../quality/trial.ts';
 import { findHoles } from './holes.ts';
 import type { ColumnReport, FindingKind, ReportedFault } from './report.ts';
@@ -34,8 +35,7 @@ export async function checkColumns(table: Table, onProgress?: (done: number, tot
 
 async function checkColumn(table: Table, position: number, holesOf: HoleFinder): Promise<CheckedColumn> {
   const { title, unit } = table.columns[position] as Column;
-  const asked: ColumnTest = { test: { test: 'healthy' }, position, unit };
-  const { holds, readings, failedParts = [], stretches } = await testColumn(table, asked);
+  const { holds, readings, failedParts = [], stretches } = await testColumn(table, { test: HEALTHY, position, unit });
   const unsuited = holds ? null : await unsuitedSignal(table, position);
   // A single reading has no span, so it would count as dead.
   const parts = unsuited === null && readings > 1 ? failedParts.filter((part) => part !== 'short') : [];
@@ -46,9 +46,9 @@ async function checkColumn(table: Table, position: number, holesOf: HoleFinder):
   return { position, title, unit, unsuited, isShort: readings <= 1 || failedParts.includes('short'), findings };
 }
 
-/** Adds the times to a column's first faults. */
-export async function reportColumn(table: Table, { findings, ...column }: CheckedColumn): Promise<ColumnReport> {
-  const listed = findings.flatMap(({ stretches }) => stretches.slice(0, FAULTS_MAX));
+/** Adds the times to each column's first faults. */
+export async function reportColumns(table: Table, checked: readonly CheckedColumn[]): Promise<ColumnReport[]> {
+  const listed = checked.flatMap(({ findings }) => findings).flatMap(({ stretches }) => stretches.slice(0, FAULTS_MAX));
   const ends = listed.flatMap(({ firstRow, lastRow }) => [firstRow, lastRow]);
   const times = ends.length === 0 ? new Map<number, number>() : await timesOfRows(table, ends);
   const locate = ({ firstRow, lastRow }: Stretch): ReportedFault => {
@@ -57,12 +57,12 @@ export async function reportColumn(table: Table, { findings, ...column }: Checke
     const period = firstMs === undefined || lastMs === undefined ? null : { firstMs, lastMs };
     return { firstRow: firstRow + 1, lastRow: lastRow + 1, period };
   };
-  return {
+  return checked.map((column) => ({
     ...column,
-    findings: findings.map(({ kind, stretches }) => ({
+    findings: column.findings.map(({ kind, stretches }) => ({
       kind,
       faults: stretches.slice(0, FAULTS_MAX).map(locate),
       hasMore: stretches.length > FAULTS_MAX,
     })),
-  };
+  }));
 }

@@ -27,6 +27,13 @@ const columnReportShape = z.strictObject({
   findings: z.array(z.strictObject({ kind: findingKind, faults: z.array(faultShape), hasMore: z.boolean() })),
 });
 export type ColumnReport = z.infer<typeof columnReportShape>;
+export type Finding = ColumnReport['findings'][number];
+
+/** A column with its own findings. With `sharedBy`, it has the holes of those columns, and the other fields describe the first of them. */
+export interface ReportEntry extends ColumnReport {
+  readonly sharedBy?: readonly ColumnReport[];
+  readonly sharesHoles?: boolean;
+}
 
 /** A part without findings. `columns` has positions, and omits the time. As in a cut, `toMs` is not included, and null sets no limit. */
 const cleanPartShape = z.strictObject({
@@ -49,16 +56,17 @@ export function describeFinding(kind: FindingKind): Sentence {
   return kind === 'hole' ? say`a hole in the readings` : describePart(kind);
 }
 
-/** Returns the phrases that sum up a column. */
-export function describeColumn({ findings, unsuited, isShort }: ColumnReport): Sentence[] {
+/** Returns the phrases that sum up an entry of the summary. */
+export function describeEntry({ findings, unsuited, isShort, sharedBy, sharesHoles }: ReportEntry): Sentence[] {
   const phrases = findings.map(({ kind, faults, hasMore }) => {
     const finding = describeFinding(kind);
-    if (hasMore) return say`${finding} (more than ${faults.length} times)`;
-    return faults.length > 1 ? say`${finding} (${faults.length} times)` : finding;
+    if (faults.length <= 1) return finding;
+    return hasMore ? say`${finding} (at least ${faults.length} times)` : say`${finding} (${faults.length} times)`;
   });
+  if (sharedBy !== undefined) return phrases;
   if (unsuited !== null) phrases.push(say`seems to be ${describeSignal(unsuited)}, which the tests for sensors do not suit`);
   else if (isShort) phrases.push(say`too few readings to call the sensor healthy`);
-  return phrases.length > 0 ? phrases : [say`no findings`];
+  return phrases.length > 0 ? phrases : [sharesHoles ? say`no findings of its own` : say`no findings`];
 }
 
 export const reportLimits = [

@@ -7,10 +7,12 @@ import { qualityReportShape } from '../../proofs/quality-report/report.ts';
 const LISTED_MAX = 200;
 
 /**
- * `columns` is the number of columns with findings. A dataset is `waiting` until a call with `checks` reaches it.
- * It stays `unchecked` if only `dataset.quality` checks it, for example because it is large.
+ * `columns` is the number of columns with findings of their own. The state is `holes` if shared holes are the only findings.
+ * A dataset is `waiting` until a call with `checks` reaches it, and `unchecked` if only `dataset.quality` checks it, as when it is large.
  */
-const findingsView = z.strictObject({ datasetId: id32, state: z.enum(['checked', 'waiting', 'unchecked']), columns: z.int() });
+export const listedFindingsShape = z.strictObject({ state: z.enum(['checked', 'holes', 'waiting', 'unchecked']), columns: z.int() });
+export type ListedFindings = z.infer<typeof listedFindingsShape>;
+const findingsView = listedFindingsShape.extend({ datasetId: id32 });
 export type FindingsView = z.infer<typeof findingsView>;
 
 export const qualityOperations = {

@@ -3,7 +3,7 @@ import { useState } from 'react';
 import type { ViewerOutline } from '../../../core/platform/operations/viewer.ts';
 import { type ColumnReport, describeFinding, type ReportedFault } from '../../../core/proofs/quality-report/report.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, formatCount, Hint, ProgressBar, Row, Stack } from '../../ui/index.ts';
+import { Button, ErrorPanel, formatCount, Hint, ProgressBar, Row } from '../../ui/index.ts';
 import type { NamedSubject } from '../viewer/lines.ts';
 import { RangePicker } from '../viewer/range-picker.tsx';
 import { between, type Range } from '../viewer/ranges.ts';
@@ -28,9 +28,7 @@ export function ColumnFaults({ outline, column, rows, ...named }: FaultsProps) {
   const localize = useLocalizedText();
   const rangeOf = ({ firstRow, lastRow, period }: ReportedFault): Range | null =>
     outline.axis === 'row' ? { from: firstRow, to: lastRow } : period && { from: period.firstMs, to: period.lastMs };
-  const faults = column.findings
-    .flatMap(({ kind, faults: ofKind }) => ofKind.map((fault) => ({ ...fault, kind, range: rangeOf(fault) })))
-    .sort((one, other) => one.firstRow - other.firstRow);
+  const faults = column.findings.flatMap(({ kind, faults: ofKind }) => ofKind.map((fault) => ({ ...fault, kind, range: rangeOf(fault) })));
   const marks = faults.flatMap(({ range }) => range ?? []);
   const [nowMs] = useState(Date.now);
   const view = useView({ ...named, focus: { id: String(column.position), marks } }, outline, nowMs);
@@ -44,7 +42,7 @@ export function ColumnFaults({ outline, column, rows, ...named }: FaultsProps) {
       ? t('rows', { count: lastRow - firstRow + 1, first: formatCount(firstRow, language), last: formatCount(lastRow, language) })
       : format.range(range);
   return (
-    <Stack gap={3}>
+    <div className={styles.side}>
       <Row>
         <RangePicker view={view} />
       </Row>
@@ -64,6 +62,6 @@ export function ColumnFaults({ outline, column, rows, ...named }: FaultsProps) {
         </ul>
       )}
       {column.findings.some(({ hasMore }) => hasMore) && <Hint>{t('more')}</Hint>}
-    </Stack>
+    </div>
   );
 }

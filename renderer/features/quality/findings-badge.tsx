@@ -6,6 +6,7 @@ import { Badge } from '../../ui/index.ts';
 export function FindingsBadge({ findings }: { readonly findings: FindingsView | undefined }) {
   const t = useTexts('quality');
   if (findings === undefined) return null;
-  if (findings.state !== 'checked') return <Badge>{t(`list.${findings.state}`)}</Badge>;
+  if (findings.state !== 'checked')
+    return <Badge tone={findings.state === 'holes' ? 'warning' : 'neutral'}>{t(`list.${findings.state}`)}</Badge>;
   return findings.columns === 0 ? null : <Badge tone="warning">{t('list.findings', { count: findings.columns })}</Badge>;
 }

@@ -1,14 +1,15 @@
 /** The tab Quality of a dataset or a purchase: each column's findings, a chart that marks them, and the parts without them. */
 import { useQuery } from '@tanstack/react-query';
-import { type CSSProperties, useState } from 'react';
+import { useMemo, useState } from 'react';
 import type { ViewerOutline } from '../../../core/platform/operations/viewer.ts';
 import {
-  type ColumnReport,
-  describeColumn,
+  describeEntry,
   hasFindings,
   type QualityReport,
+  type ReportEntry,
   reportLimits,
 } from '../../../core/proofs/quality-report/report.ts';
+import { summarize } from '../../../core/proofs/quality-report/summary.ts';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { call } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
@@ -43,53 +44,52 @@ export function QualityTab(props: QualityProps) {
   return <TaskProgress title={t('checking')} task={{ channel: 'dataset.quality', running: true, startedAtMs: 0, error: null }} />;
 }
 
-function Report({
-  report,
-  outline,
-  dataset,
-  ...named
-}: QualityProps & { readonly report: QualityReport; readonly outline: ViewerOutline }) {
+type ReportProps = QualityProps & { readonly report: QualityReport; readonly outline: ViewerOutline };
+
+const keyOf = (entry: ReportEntry) => String((entry.sharedBy ?? [entry]).map(({ position }) => position));
+
+function Report({ report, outline, dataset, ...named }: ReportProps) {
   const t = useTexts('quality');
   const localize = useLocalizedText();
-  const faulty = report.columns.filter(hasFindings);
-  const sorted = [...faulty, ...report.columns.filter((column) => !hasFindings(column))];
-  const [selected, setSelected] = useState(faulty[0] ?? sorted.find(({ unsuited }) => unsuited === null) ?? sorted[0]);
+  const { entries, faulty, hasSharedHoles } = useMemo(() => summarize(report.columns), [report]);
+  const [selected, setSelected] = useState(entries.find((entry) => hasFindings(entry) || entry.unsuited === null) ?? entries[0]);
   if (selected === undefined) return <Notice kind="neutral">{t('no-numbers')}</Notice>;
-  const columns: DataColumn<ColumnReport>[] = [
-    { id: 'column', header: t('column'), cell: columnName },
-    {
-      id: 'result',
-      header: t('result'),
-      width: '2fr',
-      cell: (column) => (
-        <Text as="span" tone={hasFindings(column) ? 'warning' : 'quiet'}>
-          {describeColumn(column).map(localize).join('; ')}
-        </Text>
-      ),
-    },
+  const nameOf = (entry: ReportEntry) => (entry.sharedBy ? t('shared-by', { count: entry.sharedBy.length }) : columnName(entry));
+  const describe = (entry: ReportEntry) => (
+    <Text as="span" tone={hasFindings(entry) ? 'warning' : 'quiet'}>
+      {describeEntry(entry).map(localize).join('; ')}
+    </Text>
+  );
+  const columns: DataColumn<ReportEntry>[] = [
+    { id: 'column', header: t('column'), cell: nameOf },
+    { id: 'result', header: t('result'), cell: describe },
   ];
-  const count = report.columns.length;
+  const title = faulty === 0 ? t('found.holes') : t(hasSharedHoles ? 'found.both' : 'found', { count: faulty, all: report.columns.length });
   return (
     <Stack gap={5}>
-      {faulty.length === 0 ? (
-        <Notice kind="neutral" title={t('none')} />
-      ) : (
-        <Notice kind="warning" title={t('found', { count: faulty.length, all: count })}>
-          <CleanParts {...named} parts={report.parts} outline={outline} dataset={dataset} />
-        </Notice>
-      )}
-      <div className={styles.columns} style={{ '--count': count } as CSSProperties}>
-        <DataTable
-          label={t('columns')}
-          density="compact"
-          columns={columns}
-          rows={sorted}
-          rowKey={({ position }) => String(position)}
-          selected={String(selected.position)}
-          onOpen={setSelected}
-        />
+      <div className={styles.report}>
+        <div className={styles.side}>
+          {entries.some(hasFindings) ? (
+            <Notice kind="warning" title={title}>
+              <CleanParts {...named} parts={report.parts} outline={outline} dataset={dataset} />
+            </Notice>
+          ) : (
+            <Notice kind="neutral" title={t('none')} />
+          )}
+          <div className={styles.columns}>
+            <DataTable
+              label={t('columns')}
+              density="compact"
+              columns={columns}
+              rows={entries}
+              rowKey={keyOf}
+              selected={keyOf(selected)}
+              onOpen={setSelected}
+            />
+          </div>
+        </div>
+        <ColumnFaults key={keyOf(selected)} {...named} outline={outline} column={selected} rows={report.rows} />
       </div>
-      <ColumnFaults key={selected.position} {...named} outline={outline} column={selected} rows={report.rows} />
       <Section title={t('limits')}>
         <Text tone="quiet">{reportLimits.map(localize).join(' ')}</Text>
       </Section>

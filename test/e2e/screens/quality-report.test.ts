@@ -1,6 +1,7 @@
 /** Tests the tab Quality of a dataset and of a purchase, and the findings in My data and on Home. */
 import { expect, test } from 'vitest';
 import type { ColumnReport, QualityReport } from '../../../core/proofs/quality-report/report.ts';
+import { picture } from '../kit/app.ts';
 import { failure, fileNamed, pending, type Responses, show } from '../kit/recorded.ts';
 import { ids, recorded } from '../kit/recording.ts';
 
@@ -49,6 +50,35 @@ test('lists the findings of each column, zooms to one, and leads to a part witho
   await screen.press('Make a part');
   await expect.poll(() => screen.calls('dataset.contents').at(-1)?.cut).toMatchObject({ fromMs: dayMs(7), toMs: dayMs(9) });
   expect(screen.calls('dataset.quality')).toEqual([{ datasetId: ids.dataset }]);
+});
+
+test("reports a logger's outage once, and opens on the frozen sensor with the whole chart and list in view", async () => {
+  const outage = (['gone', 'hole'] as const).map((kind) => ({ kind, faults: [faultOn(3, 48)], hasMore: false }));
+  // The recording has readings only for position 1.
+  const columns = [2, 3, 4, 5, 6, 7, 8, 1, 9, 10, 11, 12].map((position) =>
+    position === 1
+      ? { ...good, position, title: 'Oil', findings: [...outage, ...findings.slice(0, 1)] }
+      : { ...good, position, title: `Pressure ${position}`, findings: outage },
+  );
+  const parts = [{ columns: columns.map(({ position }) => position), fromMs: dayMs(7), toMs: dayMs(9), rows: 576 }];
+  const screen = await show(`/datasets/${ids.dataset}/quality`, { responses: { 'dataset.quality': { ...report, columns, parts } } });
+  await screen.sees('Findings in 1 column of 12, and shared holes');
+  const rows = screen.window.getByRole('grid', { name: 'Results by column' }).getByRole('row');
+  expect((await rows.allTextContents()).slice(1, 4)).toEqual([
+    'Oil (bar)frozen at one value (2 times)',
+    'Shared by 12 columnsa long outage',
+    'Pressure 2 (bar)no findings of its own',
+  ]);
+  expect(await rows.nth(1).getAttribute('aria-selected')).toBe('true');
+  const faults = screen.window.getByRole('list', { name: 'Findings in this column' }).getByRole('listitem');
+  // The faults are listed below the chart.
+  for (const last of [rows.last(), faults.last()])
+    expect(await last.evaluate((element) => element.getBoundingClientRect().bottom <= innerHeight)).toBe(true);
+  await picture(screen.app, 'quality-outage');
+  await screen.check('quality-outage');
+
+  await rows.nth(2).click();
+  await expect.poll(() => faults.allTextContents()).toEqual([expect.stringContaining('a long outage')]);
 });
 
 test('a buyer saves the part as a file', async () => {

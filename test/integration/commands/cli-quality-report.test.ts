@@ -46,6 +46,23 @@ test('prints the findings, and a command that cuts a part without them', async (
   expect(await json('dataset', 'quality', part.datasetId)).toMatchObject({ hasFindings: false, rows: 700, parts: [] });
 });
 
+test('prints a shared hole once and after the faulty sensor, while the JSON has it in each column', async () => {
+  const lines = Array.from({ length: 1000 }, (_, row) => {
+    const level = (50 + 10 * Math.sin(row / 50) + ((row * row) % 97) / 100).toFixed(2);
+    return `${new Date(Date.UTC(2026, 0, 1, row < 800 ? 0 : 1, row)).toISOString()},${level},${row >= 200 && row < 300 ? 55 : level}`;
+  });
+  const tanks = join(folder, 'tanks.csv');
+  writeFileSync(tanks, `time,left,right\n${lines.join('\n')}\n`);
+  const { datasetId } = await json('dataset', 'import', tanks);
+  const { output } = await run('dataset', 'quality', datasetId);
+  expect(output).toMatch(
+    /of their own: 1\.\n\nright: frozen.*\n.*\nShared by 2 columns: a hole.*\n {2}rows 800 to 801.*\nleft: no findings of its own\n/,
+  );
+  expect(await json('dataset', 'quality', datasetId)).toMatchObject({
+    columns: [{ findings: [{ kind: 'hole' }] }, { findings: [{ kind: 'frozen' }, { kind: 'hole' }] }],
+  });
+});
+
 test('needs either a dataset or a purchase that is on this computer', async () => {
   expect((await run('dataset', 'quality')).errors).toContain('ARGUMENT_INVALID');
   expect((await run('dataset', 'quality', `0x${'11'.repeat(32)}`)).errors).toContain('DATASET_UNKNOWN');

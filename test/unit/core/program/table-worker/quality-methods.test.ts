@@ -8,9 +8,11 @@ import type { TableDestination } from '../../../../../core/dataset/import/rows/f
 import { BLOCK_ROWS } from '../../../../../core/dataset/table/constants.ts';
 import { blocksOf } from '../../../../../core/dataset/table/exported.ts';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
+import { writeNote } from '../../../../../core/platform/tables/keyed-folder.ts';
 import { writeTableFolder } from '../../../../../core/platform/tables/table-folder.ts';
 import { storedFindings } from '../../../../../core/program/table-worker/quality-methods.ts';
 import { openTables } from '../../../../../core/program/table-worker/table-datasets.ts';
+import { summarize } from '../../../../../core/proofs/quality-report/summary.ts';
 import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 import { type FilledColumn, tableOf } from '../../../../kit/tables/small-table.ts';
 
@@ -105,9 +107,46 @@ test('keeps the results, so that neither a list nor the report reads the table t
   const datasetId = await store(2000, steady, sensor, except(500, 600, 5000));
   const folder = tables.ownFiles(datasetId);
   expect(storedFindings(folder)).toBeUndefined();
-  expect(await tables.countFindings(datasetId, {})).toBe(1);
-  expect(storedFindings(folder)).toBe(1);
+  expect(await tables.countFindings(datasetId, {})).toEqual({ state: 'checked', columns: 1 });
+  expect(storedFindings(folder)).toEqual({ state: 'checked', columns: 1 });
   const report = await tables.qualityReport(datasetId, {});
   rmSync(join(folder.path, 'table'));
   expect(await tables.qualityReport(datasetId, {})).toEqual(report);
+});
+
+test("ignores the results of the test's first edition", async () => {
+  const datasetId = await store(2000, steady, except(500, 600, 5000));
+  const folder = tables.ownFiles(datasetId);
+  await writeNote(folder, 'quality-count.json', '0');
+  await writeNote(folder, 'quality-report.json', JSON.stringify({ rows: 2000, columns: [], parts: [] }));
+  expect(storedFindings(folder)).toBeUndefined();
+  expect(kindsOf(await tables.qualityReport(datasetId, {}))).toEqual([['frozen']]);
+});
+
+/** The logger stops for a third of the period. */
+const withOutage = (row: number) => steady(row) + (row < 3000 ? 0 : 20_000);
+
+test('sums up each hole once, and puts faulty sensors before holes and long faults before short ones', async () => {
+  const slow = (row: number) => (row % 4 === 0 ? sensor(row / 4) : null);
+  const unplugged = except(1000, 1100, null);
+  const cells = [sensor, slow, except(200, 220, null), unplugged, unplugged, except(500, 600, 5000), except(500, 700, 5000)];
+  const { entries, faulty } = summarize((await reportOn(4000, withOutage, ...cells)).columns);
+  const lines = entries.map((entry) => [
+    (entry.sharedBy ?? [entry]).map(({ position }) => position).join(),
+    ...entry.findings.flatMap(({ faults }) => faults.map(({ lastRow }) => lastRow)),
+  ]);
+  expect(lines).toEqual([['7', 700], ['6', 600], ['1,2,3,4,5,6,7', 3001], ['4,5', 1101], ['3', 221], ['1'], ['2'], ['4'], ['5']]);
+  expect(faulty).toBe(3);
+});
+
+test('sums up a long outage of one column once', async () => {
+  const report = await reportOn(2000, steady, except(500, 1500, null));
+  expect(kindsOf(report)).toEqual([['gone', 'hole']]);
+  expect(summarize(report.columns).entries).toMatchObject([{ findings: [{ kind: 'gone', faults: { length: 1 } }] }]);
+});
+
+test("a list does not count a logger's outage as findings in each column", async () => {
+  const count = async (...cells: Cell[]) => tables.countFindings(await store(4000, withOutage, ...cells), {});
+  expect(await count(sensor, sensor)).toEqual({ state: 'holes', columns: 0 });
+  expect(await count(sensor, except(500, 600, 5000))).toEqual({ state: 'checked', columns: 1 });
 });
