@@ -6,7 +6,7 @@ import { differenceInUnit } from './encoding.ts';
 import { testColumn } from './evaluate.ts';
 import { ownBand, restLimit, STUCK_READINGS } from './healthy.ts';
 import { activeOnly, readProfile } from './profile.ts';
-import type { TestOf } from './tests.ts';
+import { HEALTHY, type TestOf } from './tests.ts';
 
 /** The search for the calmest stretch begins a stretch at every 20th reading. */
 const STRIDE = 20;
@@ -29,7 +29,7 @@ export async function healthyFromExample(
     // Three digits keep a request with many columns short.
     return formatRounded(exact, { decimals: 0, digits: 3 });
   };
-  const test: TestOf<'healthy'> = { test: 'healthy' };
+  const test: TestOf<'healthy'> = { ...HEALTHY };
   // A slow sensor gets no band, because the test then allows it longer calm stretches.
   if (Number.isFinite(calmest.range) && calmest.range / 5 >= Math.max(1, ownBand(profile))) test.band = size(calmest.range / 5);
   test.spike = size(Math.max(3 * extremes.largestSpike, span / 2));

@@ -1,4 +1,7 @@
-/** The part `gone` of the second edition of `healthy`, which fails a column if a large part of its period has no readings. */
+/**
+ * The part `gone` of the second edition of `healthy`, which fails a column if a large part of its period has no readings.
+ * Refunds depend on it, so it may never change.
+ */
 import { distancesFrom } from '../../dataset/table/cells.ts';
 import { type Block, type ColumnReader, OFF, type Scanner } from './column-reader.ts';
 import { rankOf } from './profile.ts';
