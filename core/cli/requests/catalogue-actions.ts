@@ -324,15 +324,16 @@ export function describeTerms(hash: Hex | null, home: string): string {
   return `Terms of use: ${licenceOf(hash) ?? "the owner's own"}. Read them with: ${command(`terms show ${hash}`, home)}`;
 }
 
-export function describeExtent({ rows, period }: Extent): string {
-  return `${rows} ${rows === 1 ? 'row' : 'rows'}${period === null ? '' : `, ${period[0]} to ${period[1]}`}`;
+export function describeExtent({ rows, period, coveredPercent }: Extent): string {
+  const share = coveredPercent === undefined ? '' : `, with readings for ${coveredPercent}% of that time`;
+  return `${rows} ${rows === 1 ? 'row' : 'rows'}${period === null ? '' : `, ${period[0]} to ${period[1]}${share}`}`;
 }
 
 function printListing(listing: CatalogueEntryView & { readonly priced?: PricedView | null }, home: string): void {
   const { title, columns, moreColumns, keywords, terms, priced } = listing;
   const names = columns.map(nameForPeople);
   const lines = [
-    `${title}: ${priced?.feed ? 'a feed' : describeExtent(listing)}`,
+    `${title}: ${priced?.feed ? 'a feed' : `${describeExtent(listing)}, as the owner states`}`,
     ...(priced ? [priceLine(priced)] : []),
     ...(priced?.sampleMs ? [`Sampling: about one row every ${Number((priced.sampleMs / 1000).toPrecision(3))} s`] : []),
     ...(priced?.feed

@@ -4,6 +4,7 @@
  */
 
 import type { Hex } from '../../base/bytes.ts';
+import { formatCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import type { ResponseOf } from '../../platform/operations/table.ts';
 import type { TradeTrustView } from '../../trade/operations/offers.ts';
@@ -61,6 +62,7 @@ function printOffer(offer: RequestOffer, names: PartyNames, trust: TradeTrustVie
   const rows = stated?.sealed ? 'sealed' : `${counted(stated?.extent?.rows ?? 0, 'row')} stated`;
   print(`${offerId}  ${stateLabel(sale?.state ?? 'none')}, ${rows} by ${owner}`);
   print(names.recordedBy(owner));
+  print(`  Price: ${formatCoins(BigInt(offer.price))} coins`);
   if (!stated?.columns || !words || !sale || !sales) {
     print('  Do not buy this offer. Its description does not match the proved columns.');
     return;

@@ -55,9 +55,10 @@ export function describedOffer(mapping: ColumnMapping, { rounding, ...stated }: 
     return describedOffer(mapping, { ...stated, rounding, outliers }, reservedBytes);
   }
   if (shortest === null && stated.price !== undefined) {
-    // Drop the price as a last resort. Data that is already on sale may leave no room for it, and must still be sellable.
+    // Drop the price and the covered share last. Data that is already on sale may leave no room for them, and must still be sellable.
     const { price: _, exclusiveUntil: __, ...rest } = stated;
-    return describedOffer(mapping, { ...rest, rounding }, reservedBytes);
+    const extent = rest.extent && { rows: rest.extent.rows, period: rest.extent.period };
+    return describedOffer(mapping, { ...rest, extent, rounding }, reservedBytes);
   }
   return shortest && withColumns(PUBLISHED_JSON_BYTES_MAX - reservedBytes - utf8(shortest).length);
 }

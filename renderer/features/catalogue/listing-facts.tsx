@@ -6,7 +6,7 @@ import type { CatalogueEntryView } from '../../../core/trade/operations/catalogu
 import { localeOf } from '../../../electron/language.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
-import { Count, KeyValueList } from '../../ui/index.ts';
+import { Count, KeyValueList, Stack, Text } from '../../ui/index.ts';
 import { useFacts } from '../listings/facts.tsx';
 import { TermsName } from './terms-of-use.tsx';
 
@@ -22,6 +22,17 @@ export function Period({ period, feed = null }: Pick<Extent, 'period'> & OfFeed)
   return <span>{period === null ? t('noPeriod') : days.formatRange(new Date(period[0]), new Date(period[1]))}</span>;
 }
 
+/** Shows a period, and how much of it has readings. No proof covers that share. */
+export function StatedPeriod({ extent: { period, coveredPercent: percent } }: { readonly extent: Extent }) {
+  const t = useTexts('catalogue');
+  return (
+    <Stack gap={1}>
+      <Period period={period} />
+      {period && <Text size="small">{percent === undefined ? t('coveredUnknown') : t('covered', { percent })}</Text>}
+    </Stack>
+  );
+}
+
 export function ListingFacts({ listing, feed = null }: { readonly listing: CatalogueEntryView } & OfFeed) {
   const t = useTexts('catalogue');
   const facts = useFacts();
@@ -29,7 +40,7 @@ export function ListingFacts({ listing, feed = null }: { readonly listing: Catal
   const extent =
     feed === null
       ? [
-          { label: t('period'), value: <Period period={period} /> },
+          { label: t('period'), value: <StatedPeriod extent={listing} /> },
           { label: t('rows'), value: <Count value={rows} /> },
         ]
       : [

@@ -22,7 +22,7 @@ import {
 } from '../../ui/index.ts';
 import { BeforeTrade } from '../authorities/trust.tsx';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
-import { Period } from '../catalogue/listing-facts.tsx';
+import { StatedPeriod } from '../catalogue/listing-facts.tsx';
 import { AlreadyReceived } from '../my-requests/already-received.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { Outliers } from '../my-requests/offer-notes.tsx';
@@ -57,7 +57,7 @@ export function OrderDialog({ entry, onClose }: { readonly entry: PricedEntry; r
       <KeyValueList
         items={[
           { label: t('data'), value: title },
-          { label: ofRequests('stated.period'), value: <Period period={entry.period} /> },
+          { label: ofRequests('stated.period'), value: <StatedPeriod extent={entry} /> },
           { label: ofRequests('stated.rows'), value: <Count value={entry.rows} /> },
           facts.promises(priced.conditions, priced),
           facts.check(priced),

@@ -11,7 +11,7 @@ import { useTexts } from '../../app/texts.ts';
 import { Checkbox, Count, KeyValueList, LocalizedLines, Notice, Query, Text, usePriceText } from '../../ui/index.ts';
 import { BeforeTrade } from '../authorities/trust.tsx';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
-import { Period } from '../catalogue/listing-facts.tsx';
+import { StatedPeriod } from '../catalogue/listing-facts.tsx';
 import { TermsText } from '../catalogue/terms-of-use.tsx';
 import { useShownOwner } from '../names/party.tsx';
 import { ConditionRows } from '../open-requests/conditions.tsx';
@@ -68,7 +68,7 @@ export function BuyDialog({ offer, onBuy, onClose }: BuyProps) {
       {extent && (
         <KeyValueList
           items={[
-            { label: t('stated.period'), value: <Period period={extent.period} /> },
+            { label: t('stated.period'), value: <StatedPeriod extent={extent} /> },
             { label: t('stated.rows'), value: <Count value={extent.rows} /> },
           ]}
         />

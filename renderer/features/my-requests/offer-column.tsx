@@ -71,6 +71,7 @@ export function OfferHead({ offer, isPrimary, isSought }: HeadProps) {
     <th scope="col" ref={isSought ? scrollIntoView : null}>
       <Stack gap={2}>
         <Party address={offer.owner} side="owner" />
+        <Text strong>{price}</Text>
         <Row wrap>
           {lacksTests && <Badge tone="danger">{t('cannotBuy')}</Badge>}
           {next !== 'buy' && !lacksTests && <OfferBadge offer={turn === 'openLate' ? { ...offer, chainState: 'unsold' } : offer} />}

@@ -2,7 +2,7 @@
 import type { ReactNode } from 'react';
 import { useTexts } from '../../app/texts.ts';
 import { Copyable, Count, LocalizedLines, Row, Stack, Text } from '../../ui/index.ts';
-import { Period } from '../catalogue/listing-facts.tsx';
+import { StatedPeriod } from '../catalogue/listing-facts.tsx';
 import { PastTrades } from '../catalogue/past-trades.tsx';
 import { TermsName } from '../catalogue/terms-of-use.tsx';
 import { OfferChart } from '../previews/offer-preview.tsx';
@@ -44,8 +44,8 @@ export function useFactRows(offers: readonly ComparedOffer[], conditions: readon
   return [
     {
       name: ofRequest('stated.period'),
-      facts: ({ stated }) => stated?.extent?.period ?? null,
-      cell: (offer) => (offer.stated?.extent ? <Period period={offer.stated.extent.period} /> : absent(offer)),
+      facts: ({ stated }) => (stated?.extent?.coveredPercent === 100 ? stated.extent.period : null),
+      cell: (offer) => (offer.stated?.extent ? <StatedPeriod extent={offer.stated.extent} /> : absent(offer)),
     },
     {
       name: ofRequest('stated.rows'),

@@ -10,7 +10,7 @@ test('offers begin with what differs, none is highlighted, and Buy warns of days
   const [offer] = recorded('buyer', 'requirement.offers', { requestId });
   if (offer?.stated === undefined) throw new Error('The recorded request lacks its offer.');
   const period: [string, string] = ['2013-12-01', '2013-12-31'];
-  const stated = { ...offer.stated, extent: { rows: 44_640, period } };
+  const stated = { ...offer.stated, extent: { rows: 44_640, period, coveredPercent: 79 } };
   const screen = await show(`/requirements/${requestId}`, {
     as: 'buyer',
     responses: {
@@ -25,6 +25,7 @@ test('offers begin with what differs, none is highlighted, and Buy warns of days
   expect(names).toEqual(['Period (owner’s claim)', 'Rows (owner’s claim)', 'Preview', 'Offer', 'Show equal rows']);
   expect(await screen.window.locator('main button[class*="primary"]').count()).toBe(0);
   expect(await table.evaluate((frame) => frame.scrollHeight - frame.clientHeight)).toBe(0);
+  await screen.sees('The owner states readings for 79% of this time.');
   await screen.check('offers-compared');
   await screen.press('Show equal rows');
   await table.getByText('Proved before payment').last().scrollIntoViewIfNeeded();
@@ -32,7 +33,7 @@ test('offers begin with what differs, none is highlighted, and Buy warns of days
 
   await screen.button('Buy').last().click();
   await screen.sees('You already have data from this owner for these days');
-  expect(await screen.window.getByRole('dialog').innerText()).toMatch(/31 Dec 2013.*44,640.*Kiln/s);
+  expect(await screen.window.getByRole('dialog').innerText()).toMatch(/31 Dec 2013.*79%.*44,640.*Kiln/s);
   expect(screen.calls('received.overlaps')).toEqual([{ owner: offer.owner, period }]);
   await screen.check('buy-overlap');
 });

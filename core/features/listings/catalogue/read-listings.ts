@@ -145,12 +145,13 @@ export async function readListingPreview(openHome: TradingHome, { listing, secre
 }
 
 export function listingEntryView(openHome: LocalHome, { listing, owner, secret }: KnownListing): EntryView & { priced: PricedView } {
-  const { title, columns, moreColumns, rows, period, keywords, terms, datasetId, feed } = listing;
+  const { title, columns, moreColumns, rows, period, coveredPercent, keywords, terms, datasetId, feed } = listing;
   const { listingId, version, price, admits, everyReading, conditions, description, ended } = listing;
   return {
     title,
     columns,
     moreColumns,
+    ...(coveredPercent !== undefined && { coveredPercent }),
     rows,
     period,
     keywords,
