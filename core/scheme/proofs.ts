@@ -138,7 +138,7 @@ export async function verifyingKey(): Promise<unknown> {
 }
 
 /**
- * Evaluates a quality test of docs/spec/quality.md, such as `{ test: 'healthy' }`, as a judge does. It makes no proof.
+ * Evaluates a quality test of docs/spec/quality.md, such as `{ test: 'healthy', edition: 2 }`, as a judge does. It makes no proof.
  * The test's numbers are in the column's unit. A single column has no times, so the test can have no duration and no `while`.
  */
 export async function testQuality(

@@ -13,6 +13,7 @@ import {
   boundOf,
   type Claim,
   hasTests,
+  inNewestEdition,
   parseRequirement,
   type Requirement,
   type RequirementSlot,
@@ -153,7 +154,7 @@ export async function readRequirement(
   const asked = await parseConditions(options, onUnknownKeys, example ?? (await loadExample(options)));
   const requirement = validateRequirement({
     ...asked,
-    slots: asked.slots.map(normaliseSlot),
+    slots: inNewestEdition(asked).slots.map(normaliseSlot),
     ...(options.title ? { title: options.title } : {}),
   });
   if (requirement.keywords.length > 0) warn('Keywords only help owners find the request. Offered data is not checked against them.');

@@ -9,7 +9,7 @@ import { withTable } from '../../platform/tables/table-folder.ts';
 import { testColumn } from '../../proofs/quality/evaluate.ts';
 import type { SignalKind } from '../../proofs/quality/findings.ts';
 import { unsuitedSignal } from '../../proofs/quality/signal-kind.ts';
-import type { HealthyPart } from '../../proofs/quality/tests.ts';
+import { HEALTHY, type HealthyPart } from '../../proofs/quality/tests.ts';
 import { matchesDelivery } from './rules/delivery.ts';
 
 /** How a number column does in the test `healthy`. `failedPart` has a meaning only if the column fails. */
@@ -25,7 +25,7 @@ async function testHealth(table: Table): Promise<ColumnHealth[]> {
   const health: ColumnHealth[] = [];
   for (const [position, { kind, title, unit }] of table.columns.entries()) {
     if (kind !== 'number') continue;
-    const { holds, failedParts } = await testColumn(table, { test: { test: 'healthy' }, position, unit });
+    const { holds, failedParts } = await testColumn(table, { test: HEALTHY, position, unit });
     health.push({ title, unit, passes: holds, failedPart: failedParts?.[0] ?? 'short', signal: await unsuitedSignal(table, position) });
   }
   return health;

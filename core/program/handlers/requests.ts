@@ -13,6 +13,7 @@ import type { CallContext } from '../../platform/hosting/link.ts';
 import type { Handlers, MemberContext } from '../../platform/member/work/member-context.ts';
 import { requireUpgraded } from '../../platform/network-file/upgraded.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
+import { inNewestEdition } from '../../proofs/conditions/requirement.ts';
 import { closeRequest } from '../../trade/buyer/requests/close-request.ts';
 import { listOwnRequests, loadOwnRequest, requestJob, requestView, storedRequestView } from '../../trade/buyer/requests/own-requests.ts';
 import { requireOwnRequest, saveRequestDraft } from '../../trade/buyer/requests/publish-request.ts';
@@ -91,7 +92,7 @@ async function saveDraft({ openHome }: MemberContext, request: RequestOf<'requir
   const requirement = context.isCommand ? request.words : requirementDescriptionView.parse(request.words);
   return saveRequestDraft(
     openHome,
-    requirement,
+    inNewestEdition(requirement),
     { price, deadline, exclusiveUntil, everyReading: !checkOnDelivery },
     pseudonymIndex,
     // On the command line, no draft is saved while offline, because a script expects that its failed command has done nothing.

@@ -5,6 +5,7 @@
 
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import { orderIn } from '../../features/listings/rules/order.ts';
 import { breaksShare } from '../../features/listings/selling/partners.ts';
 import type { ReadingHome } from '../../platform/member/home/ports.ts';
 import { renewFirst } from '../../platform/member/membership/identity/renewal.ts';
@@ -14,11 +15,10 @@ import type { Job } from '../../platform/member/work/agenda/stored-jobs.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
 import { type Caller, type CallerWatch, watchFor } from '../../platform/member/work/progress.ts';
 import { requireUpgraded } from '../../platform/network-file/upgraded.ts';
-import { hasDocument } from '../../platform/rules/documents/documents.ts';
 import { isServed } from '../../platform/rules/market/market.ts';
 import { SLOW_RETRY_MS } from '../../platform/scheduler/retry-policy.ts';
 import { loadPurchase } from '../../trade/buyer/purchases.ts';
-import { publishRequest } from '../../trade/buyer/requests/publish-request.ts';
+import { publishRequest, updateDraft } from '../../trade/buyer/requests/publish-request.ts';
 import { requireDataset } from '../../trade/datasets/datasets.ts';
 import { loadDeletion } from '../../trade/datasets/deletion-records.ts';
 import { advanceTable, proveReadings } from '../../trade/datasets/tables.ts';
@@ -72,8 +72,10 @@ async function advanceJob(member: MemberContext, job: Job, caller: Attendant): P
   if (kind === 'dataset' && (await loadDeletion(documents, id as Hex)) !== undefined) return done;
   if (kind === 'dataset') return publishDataset(member, job, watch, caller);
   if (kind === 'requirement') {
+    const work = await documents.load(requestDocument(id));
     // A job can outlast its request.
-    if (!(await hasDocument(documents, requestDocument(id)))) return done;
+    if (work === undefined) return done;
+    if (orderIn(work.words) === null) await updateDraft(openHome, work);
     watch.begin('prove');
     await publishRequest(openHome, id as Hex, watch);
     return done;

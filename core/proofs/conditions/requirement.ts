@@ -11,7 +11,7 @@ import { utf8 } from '../../base/bytes.ts';
 import { firstIssue, tryParseJson } from '../../base/json.ts';
 import { factNames } from '../../dataset/table/facts.ts';
 import type { ColumnKind } from '../../dataset/table/table.ts';
-import { type QualityTest, qualityTestShape, TESTS_MAX, version2TestShape } from '../quality/tests.ts';
+import { HEALTHY, type QualityTest, qualityTestShape, TESTS_MAX, version2TestShape } from '../quality/tests.ts';
 
 /** The slots that the requirement's hash and the proofs cover. Version 2 has no others. */
 export const SLOTS_MAX = 8;
@@ -165,11 +165,18 @@ export function testCheckOf(requirement: Requirement, proved = provedTests(requi
 
 /** Marks the tests for which `isProved` returns true, and removes every other mark. It is called for each test in order. */
 export function withProofMarks(requirement: Requirement, isProved: (test: QualityTest, slot: number) => boolean): Requirement {
-  const slots = requirement.slots.map((slot, index) => {
-    if (slot.tests === undefined || slot.kind !== 'number') return slot;
-    const tests = slot.tests.map(({ proved: _, ...test }): QualityTest => (isProved(test, index) ? { ...test, proved: true } : test));
-    return { ...slot, tests };
-  });
+  return mapTests(requirement, ({ proved: _, ...test }, slot) => (isProved(test, slot) ? { ...test, proved: true } : test));
+}
+
+/** Gives `healthy` the edition of all new requests and listings. An order copies its listing's edition, and must not get this one. */
+export function inNewestEdition(requirement: Requirement): Requirement {
+  return mapTests(requirement, (test) => (test.test === 'healthy' ? { ...test, ...HEALTHY } : test));
+}
+
+export function mapTests(requirement: Requirement, change: (test: QualityTest, slot: number) => QualityTest): Requirement {
+  const slots = requirement.slots.map((slot, index) =>
+    slot.kind === 'number' && slot.tests ? { ...slot, tests: slot.tests.map((test) => change(test, index)) } : slot,
+  );
   return { ...requirement, slots };
 }
 

@@ -4,6 +4,7 @@
  */
 import { stat } from 'node:fs/promises';
 import { readSample } from '../../platform/tables/import/sample.ts';
+import { inNewestEdition } from '../../proofs/conditions/requirement.ts';
 import { type Sample, trySample } from '../../proofs/conditions/sample-trial.ts';
 import type { DryRunView, RequirementDescriptionView } from '../operations/requests.ts';
 import { trialView } from './trial-view.ts';
@@ -21,5 +22,5 @@ export function sampleReader(filesMax: number): (file: string) => Promise<Sample
 }
 
 export async function sampleTrialView(requirement: RequirementDescriptionView, sample: Sample): Promise<DryRunView> {
-  return trialView(await trySample(requirement, sample), sample.columns);
+  return trialView(await trySample(inNewestEdition(requirement), sample), sample.columns);
 }

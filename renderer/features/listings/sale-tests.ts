@@ -3,7 +3,7 @@ import type { DecimalMark } from '../../../core/dataset/decimal.ts';
 import { slotsOfColumns, withColumnTests } from '../../../core/features/listings/rules/listed-tests.ts';
 import type { ResponseOf } from '../../../core/platform/operations/table.ts';
 import { parseRequirement, type Requirement, unitAsked } from '../../../core/proofs/conditions/requirement.ts';
-import type { QualityTest } from '../../../core/proofs/quality/tests.ts';
+import { HEALTHY, type QualityTest } from '../../../core/proofs/quality/tests.ts';
 import { type ColumnTests, readColumnTests, toColumnTests } from '../my-requests/column-tests.ts';
 import type { DraftProblem, ReportProblem } from '../my-requests/draft-problems.ts';
 
@@ -39,7 +39,7 @@ export function readTests(plain: Requirement, columns: readonly TestedColumn[], 
     const report: ReportProblem = (path, problem) => problem && problems.set(`${index}.${path}`, problem);
     // A listing cannot limit `healthy` to the rows in which the machine runs.
     const added = readColumnTests(further, { unit, mark, report, slots }).flatMap((condition) => condition.tests);
-    return isHealthy ? [{ test: 'healthy' }, ...added] : added;
+    return isHealthy ? [HEALTHY, ...added] : added;
   });
   const conditions = withColumnTests(plain, columns, (index) => tests[index] ?? []);
   return { conditions: problems.size === 0 && 'requirement' in parseRequirement(conditions) ? conditions : null, problems };

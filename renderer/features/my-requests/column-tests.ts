@@ -3,6 +3,7 @@
  * The fields are "A healthy sensor" and the conditions from the menu. This file knows nothing about the rest of the form.
  */
 import type { DecimalMark } from '../../../core/dataset/decimal.ts';
+import { isAdjustedHealthy } from '../../../core/features/listings/rules/listed-tests.ts';
 import {
   boundsProblem,
   type ConditionField,
@@ -16,7 +17,7 @@ import {
   testsOf,
 } from '../../../core/proofs/conditions/further-conditions.ts';
 import type { Unsuited } from '../../../core/proofs/quality/findings.ts';
-import type { QualityTest } from '../../../core/proofs/quality/tests.ts';
+import { HEALTHY, type QualityTest } from '../../../core/proofs/quality/tests.ts';
 import type { Claim } from '../../model/requirement-sentence.ts';
 import { type DraftProblem, type ReportProblem, valueOrReport } from './draft-problems.ts';
 
@@ -69,8 +70,7 @@ export function readColumnTests(column: ColumnTests, context: ColumnContext): Re
   const gate = readRunning(column, context);
   const gated = (test: QualityTest): QualityTest => (gate === null ? test : { ...test, while: gate });
   const conditions: ReadCondition[] = [];
-  if (column.isHealthy)
-    conditions.push({ path: 'healthy', claims: [], tests: [gated(sharpenedTest(column, context.unit) ?? { test: 'healthy' })] });
+  if (column.isHealthy) conditions.push({ path: 'healthy', claims: [], tests: [gated(sharpenedTest(column, context.unit) ?? HEALTHY)] });
   for (const [index, typed] of column.added.entries()) {
     const path = `added.${index}`;
     const condition = readAdded(typed, path, context);
@@ -191,7 +191,7 @@ export function toColumnTests(
   });
   return {
     isHealthy: healthy && true,
-    sharpened: healthy && Object.keys(healthy).length > 1 ? { test: healthy, unit } : undefined,
+    sharpened: healthy && isAdjustedHealthy(healthy) ? { test: healthy, unit } : undefined,
     added,
     running: gate && { column: gate.slot, above: typed(gate.above), below: typed(gate.below), share: typed(gate.share?.slice(0, -1)) },
     copiedTests,

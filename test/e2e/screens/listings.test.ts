@@ -123,7 +123,7 @@ test('an owner promises the suggested healthy sensors and a further test, and ke
   await screen.sees('DISK_FULL');
   const tested = screen.calls('listing.add')[0]?.conditions as Requirement;
   expect(testsAsked(tested).map(({ slot, test }) => [tested.slots[slot]?.asks, test])).toEqual([
-    ['Temperature', { test: 'healthy' }],
+    ['Temperature', { test: 'healthy', edition: 2 }],
     ['Oil', { test: 'hole', seconds: 600 }],
   ]);
 

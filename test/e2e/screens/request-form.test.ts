@@ -61,7 +61,7 @@ test('one tick asks for a healthy sensor, and a draft keeps it with the single t
   const [slot] = (await published(screen))?.words.slots ?? [];
   expect(slot?.claims).toEqual([]);
   expect(slot?.tests).toEqual([
-    { test: 'healthy', while: gate },
+    { test: 'healthy', edition: 2, while: gate },
     { test: 'range', above: '90', atLeast: '50', while: gate },
     { test: 'hole', seconds: 600, while: gate },
   ]);

@@ -11,7 +11,8 @@ import { ownerPolicy } from '../../../core/program/policies/owner.ts';
 import { advanceSale } from '../../../core/program/policies/owner-steps.ts';
 import { tradeOfferId } from '../../../core/proofs/conditions/identifiers.ts';
 import type { Requirement, RequirementSlot } from '../../../core/proofs/conditions/requirement.ts';
-import type { QualityTest } from '../../../core/proofs/quality/tests.ts';
+import { HEALTHY, type QualityTest } from '../../../core/proofs/quality/tests.ts';
+import { saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
 import { advanceTable } from '../../../core/trade/datasets/tables.ts';
 import { requirePublishedRequest } from '../../../core/trade/market/requests/published-requests.ts';
 import { type Candidate, Matcher } from '../../../core/trade/owner/matcher.ts';
@@ -109,12 +110,13 @@ async function draftUnchecked(requestId: Hex, position: number): Promise<string>
 test('healthy sensors are paid for, and only the marked test and eight columns are proved', async () => {
   const gated: QualityTest = { ...healthy, while: { slot: 8, above: '0' } };
   const requestId = await publish(nineColumns(gated, { test: 'flat', readings: 10, proved: true }), false);
+  expect((await owner.call('requirement.get', { requestId })).words?.slots[8]?.tests).toEqual([HEALTHY]);
   expect((await owner.call('requirement.matches', { requestId })).items).toMatchObject([{ verdict: 'meets' }]);
   const prove = vi.spyOn(net.owner.prover, 'prove');
   const { offerId } = await owner.call('offer.make', { requestId, datasetId, columns: null, part: { whole: true } });
   expect(prove.mock.calls.map(([circuit]) => circuit).sort()).toEqual(['quality', ...new Array(8).fill('readings'), 'requirement']);
   await expect.poll(() => net.buyer.trade.offer(BigInt(offerId))).not.toBeNull();
-  expect(await buyer.call('market.stated', { offerId })).toMatchObject({ tests: 'partly-proved' });
+  expect(await buyer.call('market.stated', { offerId })).toMatchObject({ tests: 'partly-proved', extent: { coveredPercent: 100 } });
   expect(await advanceBuying(net.buyer, BigInt(offerId), all)).toMatchObject({ outcome: 'paid' });
 
   const protection = await buyer.call('protection.get', { offerId });
@@ -125,6 +127,14 @@ test('healthy sensors are paid for, and only the marked test and eight columns a
   expect(evidence).toContain('only the first 8 requested columns');
   expect(evidence).toContain('Valid proofs: 8. This covers only the first 8 columns.');
   expect(await checkColumns(owner, offerId)).toBe('passed');
+});
+
+test('a saved request with the first edition is published with the second', async () => {
+  const terms = { price: String(10n ** 18n), deadline: Number(await net.buyer.trade.timeSeconds()) + 86_400, exclusiveUntil: 0 };
+  const { requestId } = await saveRequestDraft(net.buyer, nineColumns(), { ...terms, everyReading: false }, 0);
+  await buyer.call('requirement.continue', { requestId });
+  await expect.poll(() => net.owner.trade.request(requestId)).not.toBeNull();
+  expect((await requirePublishedRequest(net.owner, requestId)).requirement.slots[8]?.tests).toEqual([HEALTHY]);
 });
 
 test('an honest owner is paid by the judge, and offers no column twice', async () => {

@@ -1,18 +1,22 @@
 /** Sells a dataset and a feed whose listings promise quality tests, with real services. The tests build on each other. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
+import { newestListing, type StoredListing } from '../../../core/features/listings/listing-records.ts';
 import { type OrderRecord, orderDocument } from '../../../core/features/listings/orders/record.ts';
 import { draftSuccessor } from '../../../core/features/listings/orders/successor.ts';
 import { withColumnTests } from '../../../core/features/listings/rules/listed-tests.ts';
+import { runningListing } from '../../../core/features/listings/selling/dataset-draft.ts';
+import { saltOf, storeDraft } from '../../../core/features/listings/selling/own-listings.ts';
 import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
 import { freePorts } from '../../../core/platform/system/free-ports.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
-import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
-import type { QualityTest } from '../../../core/proofs/quality/tests.ts';
+import { type Requirement, testsAsked } from '../../../core/proofs/conditions/requirement.ts';
+import { HEALTHY, type QualityTest } from '../../../core/proofs/quality/tests.ts';
+import { requirePublishedRequest } from '../../../core/trade/market/requests/published-requests.ts';
 import { requestDocument } from '../../../core/trade/rules/request-workflow.ts';
 import { HOUR_MS } from '../../kit/feeds/feed-scene.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
@@ -88,6 +92,25 @@ test('an order that version 0.6.0 has stored without its tests gets them when it
   const draft = await net.buyer.documents.load(requestDocument(moved?.successors?.[0] ?? ''));
   expect(draft?.words).toContain('healthy');
 });
+
+test('a listing of the first edition keeps it in a change, and its order is answered', async () => {
+  const stored = (await runningListing(net.owner, datasetId)) as StoredListing;
+  const { tests = [], ...listing } = newestListing(stored);
+  const ofHealth = tests.filter(({ test }) => test.test === 'healthy');
+  expect(ofHealth.map(({ test }) => test)).toEqual(SENSORS.map(() => HEALTHY));
+  const first = { test: 'healthy' } as const;
+  const earlier = ofHealth.slice(0, -1).map(({ slot }) => ({ slot, test: first }));
+  await storeDraft(net.owner, { ...listing, tests: earlier, salt: saltOf(stored), pseudonymIndex: 0, preview: null });
+
+  // Only the last sensor's test is new.
+  const { listingId } = (await list(suggested)).priced;
+  const dora = await openProgram(await net.person('dora', entityRoles.consumer), host);
+  onTestFinished(() => dora.close());
+  const { state, requestId } = await order(dora, listingId);
+  expect(state).toBe('paid');
+  const { requirement } = await requirePublishedRequest(net.owner, requestId as Hex);
+  expect(testsAsked(requirement).map(({ test }) => test)).toEqual([...earlier.map(() => first), HEALTHY]);
+}, 600_000);
 
 test('an owner who sells a frozen sensor as a healthy one must refund the price', async () => {
   // This owner tests another column in place of the frozen one.

@@ -19,7 +19,7 @@ import {
   testsAsked,
   withProofMarks,
 } from '../../../proofs/conditions/requirement.ts';
-import { isProvable, type QualityTest, qualityTestShape, TESTS_MAX } from '../../../proofs/quality/tests.ts';
+import { HEALTHY, isProvable, type QualityTest, qualityTestShape, TESTS_MAX } from '../../../proofs/quality/tests.ts';
 
 export const listedTestsSchema = z.object({
   /** Number columns that only tests name. They continue the slots of `conditions`. */
@@ -120,7 +120,7 @@ export function withColumnTests(
 
 /** Whether the test is `healthy` with further fields. An owner could weaken the test with them. */
 export function isAdjustedHealthy(test: QualityTest): boolean {
-  return test.test === 'healthy' && Object.keys(test).length > 1;
+  return test.test === 'healthy' && Object.keys(test).some((field) => !(field in HEALTHY));
 }
 
 /** Whether an order can have these tests. Each must name a number slot. */

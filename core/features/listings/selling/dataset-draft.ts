@@ -17,7 +17,7 @@ import { type EntryContent as Entry, serializeEntryContent } from '../../../plat
 import { outlierNotes, statedOutliers } from '../../../platform/rules/market/stated-outliers.ts';
 import type { TransferOptions } from '../../../platform/rules/messages/service-ports.ts';
 import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
-import { type Requirement, SLOTS_MAX, testsAsked } from '../../../proofs/conditions/requirement.ts';
+import { inNewestEdition, mapTests, type Requirement, SLOTS_MAX, testsAsked } from '../../../proofs/conditions/requirement.ts';
 import { isMet, type KnownColumn, tryColumns } from '../../../proofs/conditions/trial.ts';
 import { describeTest } from '../../../proofs/quality/sentences.ts';
 import { firstFailed } from '../../../proofs/quality/table-tests.ts';
@@ -82,6 +82,16 @@ async function soldDataset(openHome: LocalHome, source: DatasetWork, withOrigina
   return (await makePart(openHome, planned, { name: source.name, forOffer: true }, watchFor(caller, 'cut'))).work.datasetId;
 }
 
+/** Gives `healthy` its newest edition, except in the columns for which the dataset's running listing already promises it. */
+async function withEditions(openHome: LocalHome, datasetId: Hex, conditions: Requirement): Promise<Requirement> {
+  const running = await runningListing(openHome, datasetId);
+  const promised = running ? testedConditions(newestListing(running)).slots : [];
+  return mapTests(inNewestEdition(conditions), (test, slot) => {
+    if (test.test !== 'healthy' || isAdjustedHealthy(test)) return test;
+    return promised.find(({ asks }) => asks === conditions.slots[slot]?.asks)?.tests?.find((each) => each.test === 'healthy') ?? test;
+  });
+}
+
 /** Divides the owner's conditions into the fields of a listing. @throws AppError `LISTING_INVALID` */
 function listablePromise(conditions: Requirement): ListedPromise {
   const promise = splitTests(conditions);
@@ -132,7 +142,7 @@ export async function checkedConditions(openHome: MemberContext['openHome'], req
   const sourceId = request.datasetId as Hex;
   await requireKnownZone(openHome, sourceId);
   const columns = await knownColumns(openHome, sourceId, options);
-  const promise = listablePromise(request.conditions ?? suggestedConditions(columns));
+  const promise = listablePromise(await withEditions(openHome, sourceId, request.conditions ?? suggestedConditions(columns)));
   // An order may have only the plain conditions, without the tests, so the dataset must meet both forms.
   const positions = await requireMet(openHome, sourceId, promise.conditions, columns, options);
   // Refuse conditions with which no buyer could publish a request.

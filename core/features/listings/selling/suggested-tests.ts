@@ -5,8 +5,9 @@ import { roleByName } from '../../../dataset/column-role.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import type { ResponseOf } from '../../../platform/operations/table.ts';
 import { qualityKeysForRequests } from '../../../platform/rules/network/quality-keys.ts';
-import type { Requirement } from '../../../proofs/conditions/requirement.ts';
+import { inNewestEdition, type Requirement } from '../../../proofs/conditions/requirement.ts';
 import { describePart, describeSignal } from '../../../proofs/quality/findings.ts';
+import { HEALTHY } from '../../../proofs/quality/tests.ts';
 import { hasValidTests, splitTests, withColumnTests } from '../rules/listed-tests.ts';
 import { fitsInOrders } from '../rules/order.ts';
 import type { ColumnHealth } from '../table-methods.ts';
@@ -33,12 +34,12 @@ export async function suggestTests(
   signal: AbortSignal,
 ): Promise<ResponseOf<'listing.suggestTests'>> {
   const health = await (await openHome.tables).columnHealth(datasetId, { signal });
-  let conditions = base;
+  let conditions = inNewestEdition(base);
   const columns = health.map((column, index) => {
     const { title, unit, passes } = column;
     const objection = objectionTo(column);
     if (objection !== null) return { title, unit, passes, objection };
-    const extended = withColumnTests(conditions, health, (other) => (other === index ? [{ test: 'healthy' }] : []));
+    const extended = withColumnTests(conditions, health, (other) => (other === index ? [HEALTHY] : []));
     if (!fitsInListing(extended))
       return { title, unit, passes, objection: say`This column passes, but the listing has no room for more tests.` };
     conditions = extended;

@@ -70,8 +70,9 @@ function describeWhile({ slot, share = DEFAULT_ON_SHARE, ...bounds }: NonNullabl
   return `The test reads only the rows in which ${quoted(gate.asks)} is ${range}. They must be at least ${share} of all rows.`;
 }
 
-function describeHealthy({ band, spike, rests, without = [] }: TestOf<'healthy'>, measure: (value: string) => string): string {
+function describeHealthy({ edition, band, spike, rests, without = [] }: TestOf<'healthy'>, measure: (value: string) => string): string {
   const parts = ['the sensor passes the test "healthy"'];
+  if (edition !== undefined) parts.push(`in its edition ${edition}`);
   if (band !== undefined) parts.push(`with a band of ${measure(band)}`);
   if (spike !== undefined) parts.push(`with spikes above ${measure(spike)}`);
   if (rests === false) parts.push('with no rest at zero');

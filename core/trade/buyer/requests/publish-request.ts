@@ -4,6 +4,7 @@
  * Every step is safe to repeat after a crash.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import type { OpenHome } from '../../../platform/member/home/open-home.ts';
@@ -20,7 +21,7 @@ import { advance } from '../../../platform/rules/workflows/workflow.ts';
 import { encodeSlots } from '../../../proofs/conditions/encoding.ts';
 import { exampleFor } from '../../../proofs/conditions/example.ts';
 import { tradeBinding } from '../../../proofs/conditions/identifiers.ts';
-import type { Requirement } from '../../../proofs/conditions/requirement.ts';
+import { inNewestEdition, type Requirement, serializeRequest } from '../../../proofs/conditions/requirement.ts';
 import { requirementStatement } from '../../../proofs/conditions/statements.ts';
 import { marketOfRequest } from '../../market/requests/published-requests.ts';
 import { unknownHere } from '../../rules/purchase-workflow.ts';
@@ -30,9 +31,11 @@ import {
   type RequestWork,
   requestDocument,
   requestMachine,
+  requestTooLong,
   requirementOf,
   type StoredTerms,
 } from '../../rules/request-workflow.ts';
+import { recipientOf } from '../../rules/seals/recipient.ts';
 import { requireJudgesForTests, requireTestSupport } from '../test-support.ts';
 import { prepareRequest } from './request-check.ts';
 
@@ -61,6 +64,16 @@ export async function requireOwnRequest({ documents }: LocalHome, requestId: Hex
   const work = await documents.load(requestDocument(requestId));
   if (work === undefined) throw unknownHere('REQUIREMENT_UNKNOWN', say`request`, requestId);
   return work;
+}
+
+/** Gives a saved request the newest edition of its tests, unless it was ever sent. Its proof stays valid, because it covers no tests. */
+export async function updateDraft({ documents, outbox }: TradingHome, work: RequestWork): Promise<void> {
+  const requirement = inNewestEdition(requirementOf(work));
+  const wasSent = work.state === 'published' || recipientOf(work) !== null || (await outbox.has(`publish-${work.requestId.slice(2)}`));
+  if (wasSent || isDeepStrictEqual(requirement, requirementOf(work))) return;
+  const words = serializeRequest(requirement);
+  if (words === null) throw requestTooLong();
+  await documents.save(requestDocument(work.requestId), { ...work, words });
 }
 
 /** Publishes a drafted request, together with a proof that its conditions can be met. @throws AppError `REQUIREMENT_UNKNOWN` */

@@ -6,6 +6,7 @@ import type { RequestOf, ResponseOf } from '../../../platform/operations/table.t
 import { qualityKeysForRequests } from '../../../platform/rules/network/quality-keys.ts';
 import {
   inLowestVersion,
+  inNewestEdition,
   provedTests,
   type Requirement,
   testCheckOf,
@@ -53,7 +54,7 @@ export async function checkRequest(
   openHome: TradingHome,
   { words, checkOnDelivery = false }: RequestOf<'requirement.check'>,
 ): Promise<ResponseOf<'requirement.check'>> {
-  const { requirement, problem, reason } = await prepareRequest(openHome, words, !checkOnDelivery);
+  const { requirement, problem, reason } = await prepareRequest(openHome, inNewestEdition(words), !checkOnDelivery);
   const check = testCheckOf(requirement);
   return {
     problem: problem?.sentences.what ?? null,

@@ -224,7 +224,7 @@ describe('a request of version 3', () => {
   const testsOf = async (options: string) => (await asked(options, '')).requirement.slots.flatMap(({ tests = [] }) => tests);
 
   test.each([
-    ['--healthy', { test: 'healthy' }],
+    ['--healthy', { test: 'healthy', edition: 2 }],
     ['--max-stuck 60 --stuck-band 0.05 --stuck-for 4h', { test: 'stuck', readings: 60, band: '0.05', seconds: 14_400 }],
     ['--max-straight 20', { test: 'straight', readings: 20 }],
     ['--max-hole 10min', { test: 'hole', seconds: 600 }],
@@ -251,7 +251,7 @@ describe('a request of version 3', () => {
   });
 
   test('puts the time first, gives each column the conditions, and adds the column of --while-above', async () => {
-    const tests = [{ test: 'healthy', while: { slot: 3, above: '100' } }];
+    const tests = [{ test: 'healthy', edition: 2, while: { slot: 3, above: '100' } }];
     expect((await asked('--column oil(°C) --healthy --while-above speed(rpm) 100 --min-days 1', '')).requirement).toMatchObject({
       version: 3,
       slots: [{ kind: 'time' }, { asks: 'level', claims: [], tests }, { unit: 'Cel', tests }, { asks: 'speed(rpm)' }],
@@ -264,7 +264,13 @@ describe('a request of version 3', () => {
     expect(await planned(large)).toEqual({ words: expect.objectContaining({ version: 2 }), checkOnDelivery: false });
     expect(await planned(`${large} --healthy`)).toMatchObject({ checkOnDelivery: true });
     const { words, checkOnDelivery } = await planned(`${large} --healthy --proving-minutes 60`);
-    expect([checkOnDelivery, words.slots[0]?.tests]).toEqual([false, [{ test: 'healthy' }, { test: 'flat', readings: 60, proved: true }]]);
+    expect([checkOnDelivery, words.slots[0]?.tests]).toEqual([
+      false,
+      [
+        { test: 'healthy', edition: 2 },
+        { test: 'flat', readings: 60, proved: true },
+      ],
+    ]);
   });
 
   test('takes columns, units and thresholds from an example, and leaves a counter without --healthy', async () => {

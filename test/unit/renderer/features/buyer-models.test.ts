@@ -84,7 +84,7 @@ describe('a draft', () => {
     const gate = { slot: 2, above: '0' };
     const tests: QualityTest[] = [
       { test: 'flat', readings: 9, proved: true },
-      { test: 'healthy', while: gate },
+      { test: 'healthy', edition: 2, while: gate },
       { test: 'hole', seconds: 60, while: { slot: 1, from: '1' } },
     ];
     const words: RequirementDescriptionView = {
@@ -117,7 +117,7 @@ describe('a draft', () => {
     const advice = names.map((asks, index) => ({ asks, healthy, unsuited: index === 1 ? ('counter' as const) : null }));
     const { sketch } = readDraft(withExample(start.draft, { rows: 5000, columns: advice }, '.'), '.');
     expect([start.isWhole, sketch.slots.length]).toEqual([false, 32]);
-    expect([0, 1, 31].map((index) => sketch.slots[index]?.tests)).toEqual([[healthy], undefined, [{ test: 'healthy' }]]);
+    expect([0, 1, 31].map((index) => sketch.slots[index]?.tests)).toEqual([[healthy], undefined, [{ test: 'healthy', edition: 2 }]]);
     expect(serializeRequest(sketch)).not.toBeNull();
   });
 

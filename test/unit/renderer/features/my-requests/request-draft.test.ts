@@ -157,13 +157,13 @@ describe('a draft', () => {
     const columns = sensors(9).with(0, { ...healthy, running: { ...running, column: 8, share: '0' } });
     const { words } = readDraft({ ...complete, columns: columns.toSpliced(1, 1), longestGapMinutes: '5' }, '.');
     expect(words?.slots.map(({ asks }) => asks)).toMatchObject({ 0: 'time', 8: 'Sensor 8' });
-    expect(words?.slots[1]?.tests).toEqual([{ test: 'healthy', while: { slot: 8, above: '0', share: '0%' } }]);
+    expect(words?.slots[1]?.tests).toEqual([{ test: 'healthy', edition: 2, while: { slot: 8, above: '0', share: '0%' } }]);
   });
 
   test('drops the thresholds of an example when the unit changes', () => {
     const sharpened = { test: { test: 'healthy', band: '0.01' }, unit: 'bar' } as const;
     const testsIn = (unit: string) => readDraft({ ...complete, columns: [{ ...healthy, sharpened, unit }] }, '.').words?.slots[0]?.tests;
-    expect([testsIn('bar'), testsIn('kPa')]).toEqual([[sharpened.test], [{ test: 'healthy' }]]);
+    expect([testsIn('bar'), testsIn('kPa')]).toEqual([[sharpened.test], [{ test: 'healthy', edition: 2 }]]);
   });
 
   test('calls a condition proved only if the plan proves all of it, and never in a ninth column', () => {
