@@ -776,6 +776,7 @@ const declarations = {
       ...offer,
       ...optional({ ownerName, buyerName, ...stated, sales: object({ paid: int, atFault: int }).nullable(), checkOnDelivery: flag }),
       ...pick(statedView, 'tests'),
+      price: wei,
     },
     "If `columns` is null, the program could not verify the offer's description. Do not buy such an offer. `tests` appears if the request has quality tests. An offer that is `not-promised` or `not-proved` cannot be bought.",
   ),

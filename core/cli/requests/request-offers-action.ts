@@ -51,7 +51,7 @@ type RequestOffer = ResponseOf<'requirement.offers'>[number];
 /** Builds an offer's entry for `--json`. If the offer's description could not be verified, all fields that the owner states are null. */
 function entryFields(offer: RequestOffer, names: PartyNames) {
   const { words, sale, stated, sales, checkOnDelivery = false } = offer;
-  const fields = { ...offerFields(offer), ...partyNameFields(offer, names), checkOnDelivery };
+  const fields = { ...offerFields(offer), ...partyNameFields(offer, names), price: offer.price, checkOnDelivery };
   if (!stated?.columns || !words || !sale || !sales)
     return { ...fields, columns: null, extent: null, terms: null, sales: null, preview: null, ...noteFields(null) };
   return { ...fields, ...stated, sales, preview: stated.preview ?? null, ...noteFields(stated.notes) };

@@ -129,7 +129,7 @@ test('an owner promises the suggested healthy sensors and a further test, and ke
 
   const changing = await show(`/datasets/${ids.newDataset}/sell`, {
     responses: {
-      ...listed({ priced: { ...own.priced, conditions, testedConditions: tested } }),
+      ...listed({ priced: { ...own.priced, conditions, testedConditions: tested, preview: null } }),
       'market.pastTrades': { paid: 0, buyers: 0, atFault: 0 },
       'listing.suggestTests': { columns, conditions, testRecords: null },
       'listing.add': failure('DISK_FULL'),

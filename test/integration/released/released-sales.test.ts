@@ -94,6 +94,9 @@ test('both sides see that the operator could read a trade without a seal', async
 test('the purchase whose price is locked ends', () => confirm(homes.contents.offers.bought, 'bought.csv'));
 
 test('the open offer is bought', async () => {
+  const listed = await homes.run('carl', 'request', 'offers', homes.contents.request);
+  const [{ price }] = await homes.json('carl', 'request', 'offers', homes.contents.request);
+  expect(listed).toContain(`Price: ${price} coins`);
   await homes.run('carl', 'purchase', 'accept', homes.contents.offers.open);
   await confirm(homes.contents.offers.open, 'offered.csv');
 });
