@@ -3,7 +3,7 @@ import type { Column, Table } from '../../dataset/table/table.ts';
 import { testColumn } from '../quality/evaluate.ts';
 import { unsuitedSignal } from '../quality/signal-kind.ts';
 import type { Stretch } from '../quality/stretches.ts';
-import { HEALTHY } from '../quality/tests.ts';
+import { HEALTHY, type HealthyPart } from '../quality/tests.ts';
 import { timesOfRows } from '../quality/trial.ts';
 import { findHoles } from './holes.ts';
 import type { ColumnReport, FindingKind, ReportedFault } from './report.ts';
@@ -37,8 +37,11 @@ async function checkColumn(table: Table, position: number, holesOf: HoleFinder):
   const { title, unit } = table.columns[position] as Column;
   const { holds, readings, failedParts = [], stretches } = await testColumn(table, { test: HEALTHY, position, unit });
   const unsuited = holds ? null : await unsuitedSignal(table, position);
+  // A constant column lies at the end of its range, which says nothing more about it.
+  const isFinding = (part: HealthyPart): part is Exclude<HealthyPart, 'short'> =>
+    part !== 'short' && (part !== 'dropout' || !failedParts.includes('dead'));
   // A single reading has no span, so it would count as dead.
-  const parts = unsuited === null && readings > 1 ? failedParts.filter((part) => part !== 'short') : [];
+  const parts = unsuited === null && readings > 1 ? failedParts.filter(isFinding) : [];
   const ofSensor = parts.map((kind) => ({ kind, stretches: stretches.filter(({ part }) => part === kind) }));
   // A value that is sent on change has no usual interval.
   const holes = unsuited === 'on-change' ? [] : await holesOf(position, readings);

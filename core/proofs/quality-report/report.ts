@@ -70,7 +70,7 @@ export function describeEntry({ findings, unsuited, isShort, sharedBy, sharesHol
 }
 
 export const reportLimits = [
-  say`The tests find sensors that are dead, frozen or stuck, straight lines, frequent large spikes, and holes longer than three usual intervals.`,
-  say`They cannot find drift, a wrong calibration, rare or small spikes, a sensor that drops to zero or sticks with much noise, or forged readings.`,
+  say`The tests find sensors that are dead, frozen, stuck or long at zero, straight lines, large spikes, and holes longer than three usual intervals.`,
+  say`They cannot find drift, a wrong calibration, rare or small spikes, a sensor that sticks with much noise, or forged readings. A short drop to zero looks like a machine that stands still.`,
   say`They do not suit counters, set points, on/off signals, coarse sensors, or values that are sent only on change. Texts are not checked.`,
 ];

@@ -50,7 +50,7 @@ const kindsOf = ({ columns }: Awaited<ReturnType<typeof reportOn>>) => columns.m
 
 test('locates the faults, and finds a shorter period and a choice of columns without them', async () => {
   const report = await reportOn(2000, steady, sensor, except(500, 600, 5000), () => 7);
-  expect(kindsOf(report)).toEqual([[], ['frozen'], ['dead', 'dropout']]);
+  expect(kindsOf(report)).toEqual([[], ['frozen'], ['dead']]);
   expect(report.columns[1]?.findings[0]?.faults).toEqual([{ firstRow: 501, lastRow: 600, period: { firstMs: 5000, lastMs: 5990 } }]);
   expect(report.parts).toEqual([
     { columns: [1, 2], fromMs: 6000, toMs: null, rows: 1400 },
