@@ -14,7 +14,7 @@ import type { Column } from '../../core/dataset/table/table.ts';
 import { type KeyedFolder, temporaryFolder } from '../../core/platform/tables/keyed-folder.ts';
 import { withTable, writeTableFolder } from '../../core/platform/tables/table-folder.ts';
 import { testColumn } from '../../core/proofs/quality/evaluate.ts';
-import type { QualityTest } from '../../core/proofs/quality/tests.ts';
+import { HEALTHY, type QualityTest } from '../../core/proofs/quality/tests.ts';
 import { pythonWith } from '../kit/runner/python.ts';
 import { figure } from './figures.ts';
 
@@ -117,12 +117,12 @@ try {
   const large = await writeTable('large', 2, rows);
   const peak = () => `${Math.round((process.resourceUsage().maxRSS * 1024) / 1e6)} MB`;
   console.log(`Goal: at most 1 GiB, and 8 bytes for each row. After writing ${rows} rows, the process has used at most ${peak()}.`);
-  const seconds = await secondsFor(large, { test: 'healthy', while: { slot: 1, above: '65' } }, 1);
+  const seconds = await secondsFor(large, { ...HEALTHY, while: { slot: 1, above: '65' } }, 1);
   console.log(`healthy with while: ${seconds.toFixed(1)} s of processor time, and at most ${peak()}`);
   figure('`healthy` with `while` on 100 million rows', `${seconds.toFixed(1)} s; ${peak()} of memory`);
 
   const year = await writeTable('year', SENSORS, YEAR_ROWS);
-  const healthy = `${(await secondsFor(year, { test: 'healthy' }, SENSORS)).toFixed(1)} s of processor time`;
+  const healthy = `${(await secondsFor(year, HEALTHY, SENSORS)).toFixed(1)} s of processor time`;
   console.log(`Goal: at most 10 s for healthy on a year of ${SENSORS} sensors. It takes ${healthy}.`);
   figure('`healthy` on a year of minutes from 20 sensors', healthy);
   await compareWithPecos(year);

@@ -80,7 +80,7 @@ async function runTest(reader: ColumnReader, { test, position, unit }: ColumnTes
     case 'healthy': {
       const options = { band: optionalSize(test.band), spike: optionalSize(test.spike), rests: test.rests ?? true };
       if (test.edition === undefined) return healthyVerdict(await firstEdition(reader, options), test.without);
-      return healthyVerdict(await secondEdition(reader, options, column.unit, time ? Number(perSecond) : null), test.without);
+      return healthyVerdict(await secondEdition(reader, options, column.unit, time ? perSecond : null), test.without);
     }
     case 'stuck':
       return run(stuckCheck(size(test.band ?? '0'), test.readings, { duration: optionalDuration(test.seconds) }));

@@ -20,7 +20,7 @@ export async function secondEdition(
   reader: ColumnReader,
   options: HealthyOptions,
   unit: string,
-  perSecond: number | null,
+  perSecond: bigint | null,
 ): Promise<PartOutcomes> {
   const { si } = unitInSi(unit);
   const canRest = options.rests && !NEVER_REST.has(si);
@@ -33,7 +33,7 @@ export async function secondEdition(
   const spikes = spikeCheck(options.spike ?? Math.max(2 * Math.max(span, canRest ? signal.level : 0), signal.jump), readings);
   const bursts = wildBeyond(signal, profile.middle90);
   const garbage = wildBeyond(signal, profile.middle30);
-  await reader.scan(...still.scanners, straight, spikes, bursts, garbage);
+  const outages = await findOutages(reader.withTimes(), perSecond, [...still.scanners, straight, spikes, bursts, garbage]);
   const { frozen, stuck, falseZeros, loneStay } = await still.faults(reader);
 
   // A few short faults do not spoil a long column.
@@ -44,7 +44,7 @@ export async function secondEdition(
   return {
     short: { holds: readings > STUCK_READINGS, stretches: [] },
     dead: { holds: isRain || (span > 2 * leastStep && 50 * active >= readings), stretches: [] },
-    gone: failsWith(await findOutages(reader.withTimes(), perSecond)),
+    gone: failsWith(outages),
     frozen: failsWith(ifSerious(frozen)),
     stuck: failsWith(stuck.kept),
     straight: failsWith(ifSerious(straight.faults)),

@@ -26,7 +26,7 @@ const LOW_LINE_READINGS = 60;
 const READINGS_PER_SPIKE = 1000;
 /** Even a short column may have this many spikes, because a real event can last for only one reading. */
 const SPIKES_ALLOWED = 2;
-/** The usual number of passes that the test makes over a column. */
+/** The usual number of passes: two or three over the tested column, and one over the times. */
 export const HEALTHY_PASSES = 4;
 
 /** A reading *rests* if it is at most this far from zero, as when a machine stands still. */

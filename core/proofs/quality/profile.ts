@@ -19,16 +19,18 @@ export interface Profile {
   readonly largeStep: number;
 }
 
-/** Makes every distance from a reader's origin positive. */
-const SHIFT = 2 ** 32;
 const BUCKET = 2 ** 16;
+/** The bucket of 0. Distances from a reader's origin exceed -2^32, and steps are below 2^33. */
+const ZERO_BUCKET = 2 ** 16;
+/** Integers in at most this many buckets need only one pass. */
+const BUCKETS_MAX = 16;
 
 /** Returns the index of a percentile in a sorted list. */
 export function rankOf(percent: number, length: number): number {
   return Math.floor(((length - 1) * percent) / 100);
 }
 
-/** Makes two passes over the column. Readings that equal `ignored` count only for the steps. */
+/** Makes one or two passes over the column. Readings that equal `ignored` count only for the steps. */
 export async function readProfile(reader: ColumnReader, ignored = Number.NaN): Promise<Profile> {
   const values = new Selection();
   const steps = new Selection();
@@ -39,7 +41,7 @@ export async function readProfile(reader: ColumnReader, ignored = Number.NaN): P
         for (let index = 0; index < block.values.length; index++) {
           const value = block.values[index] as number;
           if (!Number.isFinite(value)) continue;
-          if (value !== ignored) values.add(value + SHIFT);
+          if (value !== ignored) values.add(value);
           if (Math.abs(value - previous) > 0) steps.add(Math.abs(value - previous));
           previous = value;
         }
@@ -50,41 +52,50 @@ export async function readProfile(reader: ColumnReader, ignored = Number.NaN): P
   const active = values.count;
   values.select([1, 5, 35].flatMap((percent) => [rankOf(percent, active), active - 1 - rankOf(percent, active)]));
   steps.select([0, 50, 90].map((percent) => rankOf(percent, steps.count)));
-  await pass();
-  const [low = 0, high = 0, low5 = 0, high5 = 0, low35 = 0, high35 = 0] = values.selected().map((value) => value - SHIFT);
+  if (values.isWide || steps.isWide) await pass();
+  const none = ignored || 0;
+  const [low = none, high = none, low5 = none, high5 = none, low35 = none, high35 = none] = values.selected();
   const [leastStep = 0, medianStep = 0, largeStep = 0] = steps.selected();
   const ranges = { low, high, span: high - low, middle90: [low5, high5], middle30: [low35, high35] } as const;
   return { readings: reader.totals.readings, active, ...ranges, leastStep, medianStep, largeStep };
 }
 
-/** Finds the integers at some ranks without sorting. The first pass counts their upper bits, and the second their lower 16 bits. */
+/**
+ * Finds the integers at some ranks without sorting. The first pass counts their upper bits, and their lower 16 bits in the first few
+ * buckets that it meets. If there are more buckets, a second pass counts the lower bits in those that hold a wanted rank.
+ */
 class Selection {
   count = 0;
-  readonly #upper = new Uint32Array((2 * SHIFT) / BUCKET);
+  isWide = false;
+  readonly #upper = new Uint32Array(3 * ZERO_BUCKET);
+  readonly #lower = new Array<Uint32Array | undefined>(this.#upper.length);
+  #buckets = 0;
   #wanted: { readonly index: number; readonly rest: number }[] | null = null;
-  /** The counts of the lower bits, for each bucket that holds a wanted rank. */
-  readonly #lower = new Map<number, Uint32Array>();
 
   add(integer: number): void {
-    const upper = Math.floor(integer / BUCKET);
+    const upper = Math.floor(integer / BUCKET) + ZERO_BUCKET;
     if (this.#wanted === null) {
+      if (this.#upper[upper] === 0 && this.#buckets++ < BUCKETS_MAX) this.#lower[upper] = new Uint32Array(BUCKET);
       this.#upper[upper] = (this.#upper[upper] as number) + 1;
       this.count++;
-      return;
-    }
-    const rest = integer - upper * BUCKET;
-    const lower = this.#lower.get(upper);
+      this.isWide = this.#buckets > BUCKETS_MAX;
+      if (this.isWide) return;
+    } else if (!this.isWide) return;
+    const rest = integer & (BUCKET - 1);
+    const lower = this.#lower[upper];
     if (lower !== undefined) lower[rest] = (lower[rest] as number) + 1;
   }
 
   /** Ends the first pass. Selects nothing if there were no integers. */
   select(ranks: readonly number[]): void {
     this.#wanted = this.count === 0 ? [] : ranks.map((rank) => bucketOf(this.#upper, rank));
-    for (const { index } of this.#wanted) this.#lower.set(index, new Uint32Array(BUCKET));
+    if (this.isWide) for (const { index } of this.#wanted) this.#lower[index] = new Uint32Array(BUCKET);
   }
 
   selected(): number[] {
-    return (this.#wanted ?? []).map(({ index, rest }) => index * BUCKET + bucketOf(this.#lower.get(index) as Uint32Array, rest).index);
+    return (this.#wanted ?? []).map(
+      ({ index, rest }) => (index - ZERO_BUCKET) * BUCKET + bucketOf(this.#lower[index] as Uint32Array, rest).index,
+    );
   }
 }
 

@@ -19,7 +19,7 @@ export class Runs implements Scanner {
   readonly #run: Run = { firstRow: 0, lastRow: 0, length: 0, value: 0, border: 0 };
   #least = 0;
   #greatest = 0;
-  #previous: number | undefined;
+  #previous = Number.NaN;
 
   /** `visit` gets the same object for every run. */
   constructor(band: number, visit: (run: Readonly<Run>) => void) {
@@ -33,7 +33,7 @@ export class Runs implements Scanner {
       const value = values[index] as number;
       if (!Number.isFinite(value)) continue;
       if (run.length === 0 || value - this.#least > this.#band || this.#greatest - value > this.#band) {
-        const step = Math.abs(value - (this.#previous ?? value));
+        const step = run.length === 0 ? 0 : Math.abs(value - this.#previous);
         this.end(step);
         run.firstRow = firstRow + index;
         run.value = value;
@@ -59,28 +59,28 @@ export class Runs implements Scanner {
 
 /** Counts the runs by their length. A column of n readings has fewer than sqrt(2n) different lengths. */
 export class RunLengths extends Runs {
-  readonly #counts: Map<number, { runs: number }>;
+  /** A sparse array, which is faster than a map. Its indices are the lengths. */
+  readonly #counts: number[];
 
   constructor(band: number, counts = (_run: Readonly<Run>) => true) {
-    const byLength = new Map<number, { runs: number }>();
+    const byLength: number[] = [];
     super(band, (run) => {
-      if (counts(run)) byLength.getOrInsertComputed(run.length, () => ({ runs: 0 })).runs++;
+      if (counts(run)) byLength[run.length] = (byLength[run.length] ?? 0) + 1;
     });
     this.#counts = byLength;
   }
 
   get runs(): number {
-    return this.#counts.values().reduce((sum, { runs }) => sum + runs, 0);
+    return Object.values(this.#counts).reduce((sum, runs) => sum + runs, 0);
   }
 
   get readings(): number {
-    return this.#counts.entries().reduce((sum, [length, { runs }]) => sum + length * runs, 0);
+    return Object.entries(this.#counts).reduce((sum, [length, runs]) => sum + Number(length) * runs, 0);
   }
 
   /** Returns 0 if there is no run. */
   percentile(percent: number): number {
-    const entries = [...this.#counts].sort(([one], [other]) => one - other);
-    const counts = Uint32Array.from(entries, ([, { runs }]) => runs);
-    return entries[bucketOf(counts, rankOf(percent, this.runs)).index]?.[0] ?? 0;
+    const { index } = bucketOf(Uint32Array.from(Object.values(this.#counts)), rankOf(percent, this.runs));
+    return Number(Object.keys(this.#counts)[index] ?? 0);
   }
 }

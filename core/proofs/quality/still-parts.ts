@@ -25,7 +25,11 @@ export class StillParts {
   readonly #signal: Signal;
   readonly #options: HealthyOptions;
   readonly #band: number;
-  readonly #equalRuns = new RunLengths(0, ({ value }) => !this.#rests(value));
+  readonly #equalRuns = new RunLengths(0, ({ firstRow, lastRow, length, value, border }) => {
+    const { canRest, zero, jump } = this.#signal;
+    if (!canRest && value === zero && border > jump) this.#falseZeros.add(firstRow, lastRow, length);
+    return !this.#rests(value);
+  });
   readonly #calmRuns: RunLengths;
   readonly #falseZeros = new Stretches();
   readonly #calmStays = new Stays();
@@ -45,8 +49,6 @@ export class StillParts {
       if (this.#rests(run.value) || this.#isAtEnd(run.value, 10)) this.#noisyStays.add(run);
     });
     this.scanners = [this.#equalRuns, this.#calmRuns, noisyRuns];
-    if (!signal.canRest)
-      this.scanners.push(runsInto(this.#falseZeros, 0, ({ value, border }) => value === signal.zero && border > signal.jump));
   }
 
   async faults(reader: ColumnReader) {

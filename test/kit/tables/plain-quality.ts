@@ -1,6 +1,6 @@
 /**
  * A second implementation of the quality tests, written from docs/spec/quality.md to be plain rather than fast.
- * It holds whole columns, sorts for percentiles, and shares no code with the product. Its columns have no unit and no decimals.
+ * It holds whole columns, sorts for percentiles, and shares no code with the product. Its columns have no decimals.
  */
 import type { Bounds, QualityTest, TestOf } from '../../../core/proofs/quality/tests.ts';
 
@@ -9,6 +9,7 @@ export interface PlainTable {
   readonly gate: readonly (number | null)[];
   /** In seconds. */
   readonly times: readonly (number | null)[] | undefined;
+  readonly unit?: string;
 }
 
 type Rows = [first: number, last: number];
@@ -19,18 +20,19 @@ export interface PlainResult {
   readonly failedParts?: readonly string[];
 }
 
-interface Row {
+export interface Row {
   readonly row: number;
   readonly value: number | null;
   readonly time: number;
   /** The number of off rows before this one. Two rows with the same number have no off row between them. */
   readonly offBefore: number;
 }
-type Reading = Row & { readonly value: number };
+export type Reading = Row & { readonly value: number };
 
 const NO_DURATION = Number.NEGATIVE_INFINITY;
 
-export function plainResult(test: QualityTest, { cells, gate, times }: PlainTable): PlainResult {
+/** `decideOn` gets the on rows and their readings, unless the table lacks what the test needs. */
+export function plainResult(test: QualityTest, { cells, gate, times }: PlainTable, decideOn = decide): PlainResult {
   const rows: Row[] = [];
   let state: number | null = null;
   for (const [row, value] of cells.entries()) {
@@ -43,7 +45,7 @@ export function plainResult(test: QualityTest, { cells, gate, times }: PlainTabl
   const readings = rows.filter((row): row is Reading => row.value !== null);
   const hasDuration = ['seconds', 'within', 'apart'].some((field) => field in test);
   if (readings.length === 0 || (hasDuration && (times === undefined || times.includes(null)))) return { holds: false };
-  return decide(test, rows, readings);
+  return decideOn(test, rows, readings);
 }
 
 function decide(test: QualityTest, rows: readonly Row[], readings: readonly Reading[]): PlainResult {
@@ -85,7 +87,7 @@ function decide(test: QualityTest, rows: readonly Row[], readings: readonly Read
   }
 }
 
-function jumps(readings: readonly Reading[], { above, atMost, only, within }: Omit<TestOf<'jumps'>, 'test'>): PlainResult {
+export function jumps(readings: readonly Reading[], { above, atMost, only, within }: Omit<TestOf<'jumps'>, 'test'>): PlainResult {
   const chains = split(readings, (a, b) => a.offBefore !== b.offBefore || b.time - a.time > (within ?? Number.POSITIVE_INFINITY));
   const found = chains.flatMap((chain) =>
     chain.flatMap((b, index) => {
@@ -107,7 +109,7 @@ function stuck(readings: readonly Reading[], band: number, limit: number, second
   return noneOf(stretches.filter((stretch) => stretch.length > limit && durationOf(stretch) > seconds).map(extentOf));
 }
 
-function lengthInBand(readings: readonly Reading[], start: number, band: number): number {
+export function lengthInBand(readings: readonly Reading[], start: number, band: number): number {
   let least = Number.POSITIVE_INFINITY;
   let greatest = Number.NEGATIVE_INFINITY;
   for (let end = start; end < readings.length; end++) {
@@ -166,15 +168,15 @@ function isIn({ from, above, to, below }: Bounds, value: number): boolean {
   return !(value < Number(from) || value <= Number(above) || value > Number(to) || value >= Number(below));
 }
 
-function percentile(values: readonly number[], percent: number): number {
+export function percentile(values: readonly number[], percent: number): number {
   return values.toSorted((one, other) => one - other)[Math.floor(((values.length - 1) * percent) / 100)] ?? 0;
 }
 
-function pairs<Item>(items: readonly Item[]): [Item, Item][] {
+export function pairs<Item>(items: readonly Item[]): [Item, Item][] {
   return items.slice(1).map((item, index) => [items[index] as Item, item]);
 }
 
-function split<Item>(items: readonly Item[], isBorder: (before: Item, after: Item) => boolean): Item[][] {
+export function split<Item>(items: readonly Item[], isBorder: (before: Item, after: Item) => boolean): Item[][] {
   const groups: Item[][] = [];
   for (const [index, item] of items.entries()) {
     if (index === 0 || isBorder(items[index - 1] as Item, item)) groups.push([]);

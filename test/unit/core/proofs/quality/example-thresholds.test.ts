@@ -10,7 +10,7 @@ const wave: Piece = { rows: 900, from: 5000, cycle: [0, 1, 250, 500, 750, 1000, 
 const from = (pieces: Piece[], unit?: string) => healthyFromExample(tableAround(cellsOf(pieces), celsius), 0, unit);
 
 it('takes the band and the spike from the example, in the requested unit', async () => {
-  expect(await from([wave])).toEqual({ test: 'healthy', band: '2', spike: '7.5', rests: false });
+  expect(await from([wave])).toEqual({ test: 'healthy', edition: 2, band: '2', spike: '7.5', rests: false });
   expect(await from([wave], '[degF]')).toMatchObject({ band: '3.6', spike: '13.5' });
 });
 
@@ -24,7 +24,8 @@ it.each<[string, Piece]>([
 });
 
 it('allows a standstill if the example has one, and leaves out the parts that the example fails', async () => {
-  const test = await from([wave, { rows: 300, from: 0 }, { rows: 30, from: 5400 }]);
+  const cells = cellsOf([wave, { rows: 200, from: 0 }, { rows: 30, from: 5400 }]);
+  const test = await healthyFromExample(tableAround(cells, { asked: 'kW', decimals: 2 }), 0);
   expect([test.rests, test.without]).toEqual([undefined, ['frozen']]);
 });
 
@@ -33,5 +34,5 @@ it('gives no band for a slow sensor', async () => {
 });
 
 it('gives no band for a short example, and never leaves out `short`', async () => {
-  expect(await from([{ ...wave, rows: 90 }])).toEqual({ test: 'healthy', spike: '7.5', rests: false });
+  expect(await from([{ ...wave, rows: 90 }])).toEqual({ test: 'healthy', edition: 2, spike: '7.5', rests: false });
 });
