@@ -82,7 +82,7 @@ export async function findOutages(reader: ColumnReader, perSecond: bigint | null
   const usual = powers.findLastIndex((_, power) => sum('count', power) >= count - rankOf(50, count));
   const period = sum('time');
   const missing = sum('time', usual + HOLE_POWER);
-  const hasMany = 4n * (missing - sum('atNight', usual + HOLE_POWER)) > period || 3n * missing > 2n * period;
+  const hasMany = 6n * (missing - sum('atNight', usual + HOLE_POWER)) > period || 3n * missing > 2n * period;
   if (!hasMany && 10n * longest <= period) return [];
 
   const holes = new Stretches();

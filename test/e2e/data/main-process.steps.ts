@@ -59,7 +59,7 @@ test("the owner's listings have one name, and a buyer finds them by quantity and
   writeFileSync(path, 'time,Fan (kW)\n2024-08-01T10:00Z,61.5\n2024-08-01T10:05Z,88.25\n2024-08-01T10:10Z,70\n');
   const { token } = await chooseFile(app, window, 'data', path);
   const { datasetId } = await ask(window, 'dataset.import', { file: token, name: 'Mill', columns: null, pseudonymIndex: 0 });
-  const listing = { datasetId, price: String(3n * COIN), keywords: [], checkOnDelivery: true };
+  const listing = { datasetId, title: 'Mill', price: String(3n * COIN), keywords: [], checkOnDelivery: true };
   await ask(window, 'listing.add', { ...listing, admits: 'all' });
   await ask(window, 'profile.startSampleMachine', {});
 

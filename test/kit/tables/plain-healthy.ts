@@ -108,7 +108,7 @@ function isGone(rows: readonly Row[], { cells, times }: PlainTable): boolean {
   const usual = percentile(lengths.map(rounded), 50);
   const holes = lengths.filter((length) => rounded(length) >= 16 * usual);
   const nights = holes.filter((length) => times !== undefined && length >= 6 * HOUR && length <= 20 * HOUR);
-  return lengths.some((length) => 10 * length > period) || 3 * sum(holes) > 2 * period || 4 * (sum(holes) - sum(nights)) > period;
+  return lengths.some((length) => 10 * length > period) || 3 * sum(holes) > 2 * period || 6 * (sum(holes) - sum(nights)) > period;
 }
 
 function isFrozen(column: Measures): boolean {
