@@ -3,6 +3,7 @@
  * no times. Columns are matched by their titles and kinds. A *reading* is a cell that is neither empty nor a time.
  */
 import { z } from 'zod';
+import { BLOCK_ROWS } from './constants.ts';
 import { endsOf } from './converted.ts';
 import { type BlockTable, millisecondsOf, planCut } from './cut-plan.ts';
 import { type Cell, cellsAt, isTime, isValue, type MergedRows, mergeRows, NO_TIME, rescale } from './merged-rows.ts';
@@ -35,7 +36,7 @@ export interface ComparedVersions {
    * Only then can no earlier reading have moved to another column or time.
    */
   readonly isContinuation: boolean;
-  /** Counts the readings in the rows and columns that both tables have. */
+  /** Counts the readings in the rows and columns that both tables have, except for blocks that were known to be equal. */
   readonly common: { readonly equal: number; readonly different: number };
 }
 
@@ -45,8 +46,11 @@ const SPAN_GAP = 1 / 200;
 /** The positions of a column in both tables. The position is -1 in a table that lacks the column. */
 type Pair = readonly [before: number, after: number];
 
-export async function compareVersions(before: Table & BlockTable, after: Table & BlockTable): Promise<ComparedVersions> {
+/** `keptBlocks` says how many blocks a merge has kept as they are, as it has the row after them. */
+export async function compareVersions(before: Table & BlockTable, after: Table & BlockTable, keptBlocks = 0): Promise<ComparedVersions> {
   const pairs = matchColumns(before.columns, after.columns);
+  // A renamed column counts as removed and added, also where its cells are equal.
+  const firstRow = pairs.every(([earlier, later]) => earlier === later) ? keptBlocks * BLOCK_ROWS : 0;
   const sizes = { before: await sizeOf(before), after: await sizeOf(after) };
   const whole = wholePeriodOf(sizes);
   const gapMs = whole === null ? 0 : (whole.lastMs - whole.firstMs) * SPAN_GAP;
@@ -85,7 +89,7 @@ export async function compareVersions(before: Table & BlockTable, after: Table &
   const spans: Changes['spans'] = [];
   const lastByEffect: Changes['spans'] = [];
   let previous: number | undefined;
-  for await (const block of mergeRows(before, after, { decimals, pairs: 'all' })) {
+  for await (const block of mergeRows(before, after, { decimals, pairs: 'all', firstRows: [firstRow, firstRow] })) {
     const rowEffects = new Uint8Array(block.times.length);
     for (const pair of pairs) await countReadings(pair, block, rowEffects);
     // Rows with one effect form a span if they follow each other, or are at most `gapMs` apart.
@@ -96,7 +100,12 @@ export async function compareVersions(before: Table & BlockTable, after: Table &
       const last = lastByEffect[effect];
       if (last !== undefined && (previous === effect || atMs - last.lastMs <= gapMs)) last.lastMs = atMs;
       else {
-        lastByEffect[effect] = { effect: effects[effect], firstMs: atMs, lastMs: atMs };
+        // The first row is a kept one if any are skipped, and its span includes them.
+        lastByEffect[effect] = {
+          effect: effects[effect],
+          firstMs: spans.length === 0 && firstRow > 0 ? whole.firstMs : atMs,
+          lastMs: atMs,
+        };
         spans.push(lastByEffect[effect]);
       }
       previous = effect;

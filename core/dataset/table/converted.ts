@@ -57,16 +57,19 @@ export function unitChanges(from: UnitInSi, to: UnitInSi, ownDecimals: number): 
 }
 
 /** Returns the least and the greatest integer of a column, or nothing if all its cells are empty. */
-export async function endsOf(cells: AsyncIterable<BigInt64Array>): Promise<readonly bigint[]> {
-  let least = INTEGER_END;
-  let greatest = -INTEGER_END;
-  for await (const block of cells) {
-    for (const integer of block) {
-      if (integer !== EMPTY && integer < least) least = integer;
-      if (integer > greatest) greatest = integer;
-    }
+export async function endsOf(cells: AsyncIterable<BigInt64Array> | Iterable<BigInt64Array>): Promise<readonly bigint[]> {
+  const ends = BigInt64Array.of(INTEGER_END - 1n, EMPTY);
+  for await (const block of cells) extendEnds(ends, block);
+  return ends[1] === EMPTY ? [] : [...ends];
+}
+
+/** The ends stay in a typed array, so that the engine compares 64-bit integers and makes no bigints. */
+function extendEnds(ends: BigInt64Array, block: BigInt64Array): void {
+  for (let row = 0; row < block.length; row++) {
+    const integer = block[row] as bigint;
+    if (integer < (ends[0] as bigint) && integer !== EMPTY) ends[0] = integer;
+    if (integer > (ends[1] as bigint)) ends[1] = integer;
   }
-  return least > greatest ? [] : [least, greatest];
 }
 
 function product([a, b]: Fraction, [c, d]: Fraction): Fraction {

@@ -10,18 +10,19 @@ import type { Loss } from '../import/plan.ts';
 import type { TableDestination } from '../import/rows/filled-table.ts';
 import { unitForPeople } from '../units/for-people.ts';
 import { isSameUnit } from '../units/spelling.ts';
-import { COLUMNS_MAX, ROWS_MAX, SPREAD_MAX } from './constants.ts';
+import { BLOCK_ROWS, COLUMNS_MAX, ROWS_MAX, SPREAD_MAX } from './constants.ts';
 import { recordedUnit } from './conversion.ts';
+import { endsOf } from './converted.ts';
 import type { BlockTable } from './cut-plan.ts';
 import { type Cells, UNKNOWN_ZONE } from './exported.ts';
 import { decimalText } from './facts.ts';
 import { greater, lesser, powerOfTen } from './integers.ts';
 import { type Cell, cellsAt, emptyCells, isTime, isValue, type MergedRows, mergeRows, NO_ROW, NO_TIME, rescale } from './merged-rows.ts';
 import type { ColumnOutliers } from './outliers.ts';
-import { FRAMES_BYTES_MAX } from './payload.ts';
+import { blockCount, FRAMES_BYTES_MAX } from './payload.ts';
 import { isFineRounding, precisionOf, timeStepOf } from './rounding.ts';
 import { CELL_BYTES } from './size-limit.ts';
-import { type Column, INTEGER_END } from './table.ts';
+import { type Column, EMPTY, INTEGER_END } from './table.ts';
 
 export interface InputTable extends BlockTable {
   readonly outliers: readonly ColumnOutliers[];
@@ -43,6 +44,15 @@ export interface Merged {
   readonly losses: readonly Loss[];
   /** The greatest number of times at which both tables have a reading in one column. */
   readonly collisions: number;
+  /** The number of blocks that were passed to `keep`. */
+  readonly keptBlocks: number;
+}
+
+/** The first blocks of the stored table, if the merge leaves them and the row after them as they are. */
+export interface KeptBlocks {
+  readonly blocks: number;
+  /** Whether each later stored reading stays in its row too. */
+  readonly keepsRest: boolean;
 }
 
 /** A column of one table, and what the passes find in those of its cells that the merged table keeps. */
@@ -66,18 +76,29 @@ interface Pair {
 }
 
 /**
- * Passes the merged blocks to `put`. The stored columns keep their positions. A stored block that gains no row is passed on as it is.
+ * Passes the merged blocks to `put`. The stored columns keep their positions. If the first blocks stay as they are, `keep` gets them instead.
  * @throws AppError `DATASET_COLUMNS_DIFFER`, `DATASET_ZONE_UNKNOWN`, `DATASET_TOO_LARGE`
  */
-export async function mergeTables(stored: InputTable, added: InputTable, rules: MergeRules, put: TableDestination['put']): Promise<Merged> {
+export async function mergeTables(
+  stored: InputTable,
+  added: InputTable,
+  rules: MergeRules,
+  put: TableDestination['put'],
+  keep?: (kept: KeptBlocks) => Promise<void>,
+): Promise<Merged> {
   const pairs = pairColumns(stored, added);
   const [storedTime, addedTime] = [stored, added].map(({ columns }) => columns.find(isTime));
   // Rounded times can only be recognised after the same rounding.
   const decimals = Math.max(storedTime?.decimals ?? 0, storedTime?.rounded ? 0 : (addedTime?.decimals ?? 0));
   const dropsSurplus = rules.replaces && !rules.isSparse && pairs.every((pair) => pair.added !== undefined);
+  const mayKeep = keep !== undefined && pairs.length === stored.columns.length && decimals === (storedTime?.decimals ?? 0);
+  const kept = mayKeep ? await findKeptBlocks(stored, added, rules) : { blocks: 0, keepsRest: false };
+  const keptRows = kept.blocks * BLOCK_ROWS;
+  const rowRules = { decimals, dropsSurplus, firstRows: [keptRows, 0] } as const;
+  for (const pair of pairs) if (pair.stored && !isTimePair(pair)) await addBlocksToRange(pair.stored, kept.blocks);
   let gap = 0n;
   let lastTime: bigint | undefined;
-  for await (const block of mergeRows(stored, added, { decimals, pairs: 'timed', dropsSurplus })) {
+  for await (const block of mergeRows(stored, added, { ...rowRules, pairs: 'timed' })) {
     for (const pair of pairs) pair.collisions += await visitCells(pair, block, rules, addToRange);
     for (const time of block.times) {
       if (time < NO_TIME) gap = greater(gap, time - (lastTime ?? time));
@@ -86,19 +107,22 @@ export async function mergeTables(stored: InputTable, added: InputTable, rules: 
   }
   const collisions = Math.max(...pairs.map((pair) => pair.collisions));
   const columns = pairs.map((pair) => (isTimePair(pair) ? timeColumn(pair, decimals, gap) : valueColumn(pair, rules)));
+  if (kept.blocks > 0) {
+    if (!pairs.every((pair, position) => keepsFormat(pair.stored, columns[position] as Column)))
+      return mergeTables(stored, added, rules, put);
+    await keep?.(kept);
+  }
 
   const outliers = pairs.map((pair, position): ColumnOutliers => {
     const found = [pair.stored?.outliers, pair.added?.outliers].filter((each) => each !== undefined);
     // A correction can fill the cell of an outlier.
     const isExact = !rules.replaces && found.every((each) => each.isExact);
-    return { position, cells: found.reduce((sum, { cells }) => sum + cells, 0), isExact, firstRow: ROWS_MAX, lastRow: 0 };
+    const { firstRow = ROWS_MAX, lastRow = 0 } = pair.stored?.outliers ?? {};
+    const inKeptRows = firstRow < keptRows ? { firstRow, lastRow: Math.min(lastRow, keptRows - 1) } : { firstRow: ROWS_MAX, lastRow: 0 };
+    return { position, cells: found.reduce((sum, { cells }) => sum + cells, 0), isExact, ...inKeptRows };
   });
-  let rows = 0;
-  for await (const block of mergeRows(stored, added, {
-    decimals,
-    pairs: rules.replaces || collisions === 0 ? 'timed' : 'none',
-    dropsSurplus,
-  })) {
+  let rows = keptRows;
+  for await (const block of mergeRows(stored, added, { ...rowRules, pairs: rules.replaces || collisions === 0 ? 'timed' : 'none' })) {
     const cells: Cells[] = [];
     for (const [position, pair] of pairs.entries()) {
       cells.push(await mergeCells(pair, columns[position] as Column, block, rules));
@@ -111,7 +135,36 @@ export async function mergeTables(stored: InputTable, added: InputTable, rules: 
   const losses = pairs.map((pair, position) => lossOf(pair, columns[position] as Column));
   const marked = columns.map((column, position) => (losses[position] ? { ...column, rounded: true } : column));
   const found = outliers.filter(({ firstRow }) => firstRow < rows);
-  return { columns: marked, rows, outliers: found, losses: losses.filter((loss) => loss !== null), collisions };
+  return { columns: marked, rows, outliers: found, losses: losses.filter((loss) => loss !== null), collisions, keptBlocks: kept.blocks };
+}
+
+/** Finds the last stored block that begins before the first added row. The blocks before it stay as they are. */
+async function findKeptBlocks(stored: InputTable, added: InputTable, { replaces }: MergeRules): Promise<KeptBlocks> {
+  const lastBlock = blockCount(stored.rows) - 1;
+  const [position, addedPosition] = [stored.columns.findIndex(isTime), added.columns.findIndex(isTime)];
+  if (position < 0) return { blocks: lastBlock, keepsRest: true };
+  const places = (stored.columns[position] as Column).decimals - (added.columns[addedPosition] as Column).decimals;
+  const firstAdded = rescale((await added.integerBlock(addedPosition, 0))[0] as bigint, places);
+  const isBefore = (time: bigint | undefined, end: bigint) => time !== undefined && time !== EMPTY && time < end;
+  for (let block = lastBlock; block > 0; block--) {
+    const times = await stored.integerBlock(position, block);
+    // Exports of adjacent periods often share one time. Only a correction can replace the readings of that time.
+    const keepsRest = block === lastBlock && isBefore(times.at(-1), replaces ? firstAdded : firstAdded + 1n);
+    if (isBefore(times[0], firstAdded)) return { blocks: block, keepsRest };
+  }
+  return { blocks: 0, keepsRest: false };
+}
+
+async function addBlocksToRange(side: Side, blocks: number): Promise<void> {
+  const { table, position, column } = side;
+  for (let block = 0; block < blocks; block++) {
+    if (column.kind === 'text') side.hasValues ||= (await table.textBlock(position, block)).some(isValue);
+    else for (const end of await endsOf([await table.integerBlock(position, block)])) addToRange(side, end);
+  }
+}
+
+function keepsFormat(side: Side | undefined, { kind, decimals }: Column): side is Side {
+  return side?.column.kind === kind && side.column.decimals === decimals;
 }
 
 const isTimePair = ({ stored }: Pair) => stored?.column.kind === 'time';
@@ -218,8 +271,8 @@ function valueColumn(pair: Pair, { matched }: MergeRules): Column {
 
 async function mergeCells(pair: Pair, column: Column, block: MergedRows, rules: MergeRules): Promise<Cells> {
   const { stored } = pair;
-  const isUnchanged = stored?.column.kind === column.kind && stored.column.decimals === column.decimals;
-  if (isUnchanged && block.added.every((row) => row === NO_ROW)) return cellsAt(stored.table, stored.position, block.stored);
+  if (keepsFormat(stored, column) && block.added.every((row) => row === NO_ROW))
+    return cellsAt(stored.table, stored.position, block.stored);
   const cells = emptyCells(column, block.stored.length);
   await visitCells(pair, block, rules, (side, cell, row) => {
     const places = column.decimals - side.column.decimals;

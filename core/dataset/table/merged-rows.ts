@@ -28,6 +28,8 @@ interface RowRules {
   readonly pairs: 'none' | 'timed' | 'all';
   /** Whether a stored row is left out if the added table has its time, but no row to pair with it. */
   readonly dropsSurplus?: boolean;
+  /** The rows at which the walk begins in both tables. Each is the first of a block. */
+  readonly firstRows?: readonly [stored: number, added: number];
 }
 
 export const isTime = ({ kind }: Column) => kind === 'time';
@@ -42,8 +44,8 @@ export async function* mergeRows(stored: BlockTable, added: BlockTable, rules: R
     const places = rules.decimals - (table.columns[position] as Column).decimals;
     return Array.from(await table.integerBlock(position, row / BLOCK_ROWS), (cell) => (cell === EMPTY ? NO_TIME : rescale(cell, places)));
   };
-  let [storedRow, addedRow] = [0, 0];
-  let [storedTimes, addedTimes] = [await readTimes(stored, 0), await readTimes(added, 0)];
+  let [storedRow, addedRow] = rules.firstRows ?? [0, 0];
+  let [storedTimes, addedTimes] = [await readTimes(stored, storedRow), await readTimes(added, addedRow)];
   let block: MergedRows = { stored: [], added: [], times: [] };
   let pairedTime: bigint | undefined;
   while (storedRow < stored.rows || addedRow < added.rows) {

@@ -60,6 +60,8 @@ export interface BackupOwner {
   readonly homeKey: Hex;
   /** Only in a backup of a whole network: maps the folder of each home to that home's key. */
   readonly homes?: Readonly<Record<string, Hex>>;
+  /** Only in a person's backup: the further names of files. */
+  readonly links?: Readonly<Record<string, string>>;
 }
 
 /** A file to include in the backup. Every call of `bytes` must return the same content. */
@@ -99,7 +101,8 @@ export async function writeBackup(
   requireAcceptablePassphrase(passphrase);
   const sorted = [...inputs].sort((left, right) => (left.path < right.path ? -1 : 1));
   const files = sorted.map(({ path: name, size, sha256 }) => ({ path: name, size, sha256 }));
-  const listedBytes = files.reduce((sum, file) => sum + file.path.length + entryBytesMax, chunkBytes);
+  const paths = [...files.map((file) => file.path), ...Object.keys(manifestFields.links ?? {})];
+  const listedBytes = paths.reduce((sum, name) => sum + name.length + entryBytesMax, chunkBytes);
   if (listedBytes > manifestBytesMax || tarBytes(files) + listedBytes > plaintextBytesMax) throw tooLarge();
   const manifest = manifestShape.parse({ version: kind === 'network' ? 3 : 2, kind, ...manifestFields, files });
   const key = systemRandom.bytes(32);

@@ -27,7 +27,8 @@ const documentPath = 'network\\.json|documents/[a-z0-9][a-z0-9-]{0,99}';
  * Matches the files in the folder of a version 1 dataset or of a table.
  * A backup omits a table's commitment and proofs, because they can be recomputed.
  */
-const folderFile = '(?:dataset\\.json|original|column-(?:0|[1-9][0-9]{0,3})|table\\.json|table)';
+const folderFile = '(?:dataset\\.json|original|table\\.json|table|added|(?:column|table|added)-(?:0|[1-9][0-9]{0,3}))';
+const datasetPath = `datasets/[0-9a-f]{64}/${folderFile}`;
 /** Matches a source's readings, their summaries, and the files in which the source notes its progress. */
 const journalPath = 'journals/[0-9a-f]{16}/(?:[0-9]{1,10}\\.(?:readings|summary)|files|variables|spool|kept)';
 const ciphertextPath = 'ciphertexts/[0-9a-f]{64}';
@@ -51,7 +52,7 @@ const homeKinds = {
   person: {
     paths: matchAnyOf(
       documentPath,
-      `datasets/[0-9a-f]{64}/${folderFile}`,
+      datasetPath,
       `received/(?:0|[1-9][0-9]{0,77})/${folderFile}`,
       journalPath,
       ciphertextPath,
@@ -101,6 +102,7 @@ const commonFields = {
 /** The numbers of documents and received datasets in a person's archive, the SQLite file for finished purchases (archive.ts). */
 const archivedShape = z.strictObject({ documents: z.int().min(0), received: z.int().min(0) });
 export type ArchivedCounts = z.infer<typeof archivedShape>;
+const datasetFile = z.string().regex(matchAnyOf(datasetPath));
 export const manifestShape = z
   .discriminatedUnion('version', [
     z.strictObject({ version: z.literal(1), ...commonFields }),
@@ -109,6 +111,8 @@ export const manifestShape = z
       kind: z.enum(['person', 'operator', 'pkg', 'proxy']),
       ...commonFields,
       archived: archivedShape.optional(),
+      /** Maps each further name of a file that versions of a dataset share to the name under which `files` lists it. */
+      links: z.record(datasetFile, datasetFile).optional(),
     }),
     /** `homeKey` is the key of the operator's home. `homes` maps the folder of each home to that home's key. */
     z.strictObject({
@@ -124,7 +128,9 @@ export const manifestShape = z
     const refuse = (message: string): void => context.addIssue({ code: 'custom', message });
     if (files.some(({ path }) => !paths.test(path))) refuse('it lists a file that does not belong in this kind of home');
     if (files.some(({ path }, index) => index > 0 && path <= (files[index - 1]?.path ?? ''))) refuse('its files are not in order');
-    for (const path of needed) if (!files.some((file) => file.path === path)) refuse(`it does not list ${path}`);
+    const listed = new Set(files.map(({ path }) => path));
+    if (linksOf(manifest).some(([path, target]) => listed.has(path) || !listed.has(target))) refuse('a link does not fit its files');
+    for (const path of needed) if (!listed.has(path)) refuse(`it does not list ${path}`);
     if (files.some(({ path, size }) => documentAt(path) !== null && size > sealedDocumentBytesMax)) refuse('a document is too large');
     if (files.some(({ path }) => documentAt(path) !== null && keyOfDocuments(manifest, path) === undefined))
       refuse('it lacks the key of a home');
@@ -138,6 +144,10 @@ export type BackupManifest = z.infer<typeof manifestShape>;
 
 export function kindOfBackup(manifest: { readonly version: number; readonly kind?: HomeKind }): HomeKind {
   return manifest.kind ?? 'person';
+}
+
+export function linksOf(manifest: { readonly version: number; readonly links?: Record<string, string> | undefined }): [string, string][] {
+  return Object.entries(manifest.links ?? {});
 }
 
 /**

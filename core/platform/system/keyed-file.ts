@@ -28,6 +28,8 @@ export interface KeyedPath {
   readonly key: Hex | null;
   /** Supplies the stored bytes from elsewhere if the file is missing. */
   readonly fallback?: () => Uint8Array | undefined;
+  /** Other files, whose first `size` bytes are read as if they came before the bytes of this one. */
+  readonly segments?: readonly { readonly path: string; readonly key: Hex; readonly size: number }[];
 }
 
 export function randomKey(): Hex {
@@ -102,7 +104,9 @@ export class KeyedFile {
   readonly #source: FileHandle | Uint8Array;
   /** Null if the file is plaintext. */
   #chunks: Chunks | null = null;
+  /** The number of decrypted bytes without the segments. */
   #size = 0;
+  readonly #segments: { readonly file: KeyedFile; readonly size: number }[] = [];
   /** The last chunk, decrypted. In a new file, it reaches the disk when more bytes follow or when the file is finished. */
   #tail = nothing;
   /** Caches the last chunk of which only a part was read, because the next short read often needs the same chunk. */
@@ -153,6 +157,11 @@ export class KeyedFile {
     });
     const file = new KeyedFile(location, source);
     try {
+      for (const { size, ...segment } of location.segments ?? []) {
+        const opened = await KeyedFile.open(segment);
+        file.#segments.push({ file: opened, size });
+        if (opened.size < size) throw damaged(segment.path);
+      }
       const size = source instanceof Uint8Array ? source.length : (await source.stat()).size;
       file.#size = size;
       if (location.key === null) return file;
@@ -197,9 +206,13 @@ export class KeyedFile {
     }
   }
 
+  get path(): string {
+    return this.#location.path;
+  }
+
   /** The number of decrypted bytes. */
   get size(): number {
-    return this.#size;
+    return this.#segments.reduce((sum, { size }) => sum + size, this.#size);
   }
 
   /** Adds bytes at the end. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
@@ -233,6 +246,20 @@ export class KeyedFile {
    * @throws AppError `STORED_DATA_DAMAGED`
    */
   async read(position: number, length: number, output?: Uint8Array): Promise<Uint8Array> {
+    if (this.#segments.length === 0) return this.#readOwn(position, length, output);
+    const count = Math.max(0, Math.min(length, this.size - position));
+    const bytes = output?.subarray(0, count) ?? new Uint8Array(count);
+    let begin = 0;
+    for (const { file, size } of [...this.#segments, { file: this, size: this.#size }]) {
+      const from = Math.max(position, begin);
+      const to = Math.min(position + count, begin + size);
+      if (from < to) await file.#readOwn(from - begin, to - from, bytes.subarray(from - position));
+      begin += size;
+    }
+    return bytes;
+  }
+
+  async #readOwn(position: number, length: number, output?: Uint8Array): Promise<Uint8Array> {
     const end = Math.min(position + length, this.#size);
     if (end <= position) return new Uint8Array();
     const bytes = output?.subarray(0, end - position) ?? new Uint8Array(end - position);
@@ -266,6 +293,7 @@ export class KeyedFile {
   }
 
   async close(): Promise<void> {
+    for (const { file } of this.#segments) await file.close();
     if (!(this.#source instanceof Uint8Array)) await this.#source.close();
   }
 

@@ -52,7 +52,7 @@ import type { TransferOptions } from '../rules/messages/service-ports.ts';
 import { sealPayload } from '../rules/seals/payload.ts';
 import { renameDurably, writing } from '../system/atomic-file.ts';
 import { encryptToFile } from '../system/encrypted-file.ts';
-import { KeyedFile, sha256OfKeyed } from '../system/keyed-file.ts';
+import { sha256OfKeyed } from '../system/keyed-file.ts';
 import { nodeAead } from '../system/node-aead.ts';
 import { releaseGarbage } from '../system/small-heap.ts';
 import { copyToNewFile, saveOriginal } from './copy-to-new-file.ts';
@@ -61,9 +61,10 @@ import { datasetPaths, type FolderKeys, finishImport, HomeFolders, removeFiles, 
 import { hashedFiles, hashOfInput } from './import/file-hashes.ts';
 import { type Inputs, listInputs, loadInputs, originalOf } from './import/input-file.ts';
 import { inspectTable, readHeader } from './import/inspect.ts';
-import type { ImportChoices, ImportedTable } from './imported-table.ts';
+import type { ImportChoices, ImportedTable, ImportedVersion } from './imported-table.ts';
 import { type EarlierVersion, importJoined } from './joined-version.ts';
 import { fileIn, type KeyedFolder, readNote, writeInDataset, writeNote } from './keyed-folder.ts';
+import { originalPieces } from './original-files.ts';
 import { holdsNotedPayload, notePayload } from './own-check.ts';
 import type { TableKey } from './payload-file.ts';
 import { type ExpectedTable, openTable, type PayloadVerdict } from './received-table.ts';
@@ -103,8 +104,7 @@ const proofsFolder = 'readings';
 /** JSON has no bigint, so we store a bigint as a string of digits followed by `n`. */
 const integerText = /^-?\d+n$/;
 
-export type { ImportChoices, ImportedTable, ImportReport } from './imported-table.ts';
-export type ImportedVersion = ImportedTable & ComparedVersions;
+export type { ImportChoices, ImportedTable, ImportedVersion, ImportReport } from './imported-table.ts';
 
 /** What a file is recognised by. `hashes` has several entries for a folder. */
 export interface FileIdentity {
@@ -206,8 +206,9 @@ export class HomeTables extends HomeFolders {
     choices: ImportChoices,
     options: TransferOptions,
   ): Promise<ImportedVersion> {
-    const join = earlier && { tables: this, source, datasetId, stored: this.ownFiles(earlierId), earlier, choices };
-    const imported = await (join ? importJoined(join, options) : this.importTable(source, datasetId, choices, options));
+    if (earlier !== null)
+      return importJoined({ tables: this, source, datasetId, stored: this.ownFiles(earlierId), earlier, choices }, options);
+    const imported = await this.importTable(source, datasetId, choices, options);
     return { ...imported, ...(await this.compareImported(earlierId, datasetId, options)) };
   }
 
@@ -293,15 +294,15 @@ export class HomeTables extends HomeFolders {
   /** Saves the file from which a dataset was imported. @throws AppError `DATASET_WITHOUT_FILE`, `FILE_EXISTS`, `FILE_NOT_WRITABLE` */
   async saveOwn(datasetId: Hex, path: string, options: TransferOptions): Promise<{ sha256: Hex; bytes: number; name: string }> {
     const folder = this.ownFiles(datasetId);
-    const original = holdsTable(folder.path) ? (await readTableDocument(folder)).original : null;
-    if (original === null)
+    const document = holdsTable(folder.path) ? await readTableDocument(folder) : null;
+    if (!document?.original)
       throw new AppError('DATASET_WITHOUT_FILE', {
         what: 'This home has no original file of this dataset. A part, an import without the original, and a dataset that was restored from the recovery phrase have only their table.',
         consequence: 'Nothing was saved.',
         remedy: 'Use the file that you imported, or restore a backup that has the original files.',
       });
-    const pieces = KeyedFile.pieces(fileIn(folder, 'original'));
-    return { ...(await copyToNewFile(pieces, path, original.size, options)), name: original.name };
+    const { size, name } = document.original;
+    return { ...(await copyToNewFile(originalPieces(folder, document), path, size, options)), name };
   }
 
   /**

@@ -4,6 +4,7 @@ import type { BeyondTable } from '../../dataset/import/beyond-table.ts';
 import type { Consent } from '../../dataset/import/doubts.ts';
 import type { ImportOptions } from '../../dataset/import/options.ts';
 import type { Reading } from '../../dataset/import/recipe.ts';
+import type { ComparedVersions } from '../../dataset/table/changes.ts';
 import type { CutPlan } from '../../dataset/table/cut-plan.ts';
 import type { ColumnOutliers } from '../../dataset/table/outliers.ts';
 import type { HashedFiles } from './import/file-hashes.ts';
@@ -49,3 +50,4 @@ export interface ImportReport extends Pick<Reading, 'header' | 'decisions' | 'qu
 }
 
 export type ImportedTable = TableDocument & { readonly report: ImportReport };
+export type ImportedVersion = ImportedTable & ComparedVersions;

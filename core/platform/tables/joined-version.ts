@@ -4,12 +4,14 @@
  */
 
 import { rename, rm } from 'node:fs/promises';
-import { type AppError, isAppError } from '../../base/app-error.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { isValueName } from '../../dataset/import/columns/series.ts';
 import { type ImportOptions, overlaps } from '../../dataset/import/options.ts';
 import { ask, type Question } from '../../dataset/import/plan.ts';
+import { compareVersions } from '../../dataset/table/changes.ts';
 import { type Period, planCut, titleList } from '../../dataset/table/cut-plan.ts';
 import { isZoneUnknown } from '../../dataset/table/exported.ts';
 import { columnsDiffer, type InputTable, type Merged, mergeTables, otherUnit } from '../../dataset/table/merge.ts';
@@ -20,12 +22,13 @@ import { unitInName } from '../../dataset/units/titles.ts';
 import type { TransferOptions } from '../rules/messages/service-ports.ts';
 import { writing } from '../system/atomic-file.ts';
 import type { HomeFolders } from './home-folders.ts';
-import { packedFiles } from './import/archives.ts';
-import { type Inputs, listInputs, originalOf } from './import/input-file.ts';
-import type { ImportChoices, ImportedTable } from './imported-table.ts';
-import { fileIn, type KeyedFolder } from './keyed-folder.ts';
+import { type Inputs, listInputs } from './import/input-file.ts';
+import type { ImportChoices, ImportedTable, ImportedVersion } from './imported-table.ts';
+import type { KeyedFolder } from './keyed-folder.ts';
+import { joinOriginals } from './original-files.ts';
+import { type Segment, shareBeginning } from './segments.ts';
 import type { TableFile } from './table-file.ts';
-import { openCells, readTableDocument, withTable, writeTableFolder } from './table-folder.ts';
+import { cellsFile, openCells, readTableDocument, withTable, writeTableFolder } from './table-folder.ts';
 
 /** What the home's documents say about the version that gains the files. */
 export interface EarlierVersion {
@@ -51,10 +54,10 @@ interface Join {
 }
 
 /**
- * Works like `importTable`. The report's questions and losses include those of the join, which the caller must settle.
+ * Works like `importVersion`. The report's questions and losses include those of the join, which the caller must settle.
  * The version has an original only if the earlier one has it too.
  */
-export async function importJoined(join: Join, options: TransferOptions): Promise<ImportedTable> {
+export async function importJoined(join: Join, options: TransferOptions): Promise<ImportedVersion> {
   const { tables, source, datasetId, earlier, choices } = join;
   for (const headings of Object.entries(choices.answers?.matches ?? {})) {
     const [unit, earlierUnit] = headings.map((heading) => readUnit(unitInName(heading) ?? '', heading).recorded);
@@ -112,7 +115,7 @@ function withoutName(options: ImportOptions, name: string): ImportOptions {
   return Object.fromEntries(entries);
 }
 
-async function merge(join: Join, addedFolder: KeyedFolder, imported: ImportedTable, { signal }: TransferOptions): Promise<ImportedTable> {
+async function merge(join: Join, addedFolder: KeyedFolder, imported: ImportedTable, { signal }: TransferOptions): Promise<ImportedVersion> {
   const { tables, datasetId, earlier, choices } = join;
   const { report } = imported;
   const before = await readTableDocument(join.stored);
@@ -141,21 +144,28 @@ async function merge(join: Join, addedFolder: KeyedFolder, imported: ImportedTab
   const inputs = [asInput(stored, columns, earlier.outliers), asInput(added, added.columns, report.source.outliers ?? [])] as const;
   const isAppended = storedPeriod !== null && addedPeriod !== null && storedPeriod.lastMs < addedPeriod.firstMs;
   let merged!: Merged;
-  const fill: Parameters<typeof writeTableFolder>[1] = async ({ put }) => {
-    merged = await mergeTables(...inputs, rules, put);
-    return { ...merged, isInFileOrder: isAppended && before.isInFileOrder && imported.isInFileOrder };
+  const fill: Parameters<typeof writeTableFolder>[1] = async ({ put }, cells) => {
+    let segments: Segment[] = [];
+    merged = await mergeTables(...inputs, rules, put, async ({ blocks, keepsRest }) => {
+      const bytes = stored.offsets[blocks * columns.length] as number;
+      segments = await shareBeginning(cellsFile(join.stored, before), cells, bytes, keepsRest);
+    });
+    const { files } = await listInputs(join.source);
+    const originals = choices.original === false ? { original: null } : await joinOriginals(join.stored, before, folder, files, signal);
+    // Giving the zone replaces the earlier version's files, so the links could name other cells than those that were merged.
+    if (!isDeepStrictEqual(await readTableDocument(join.stored), before)) throw changedMeanwhile();
+    return { ...merged, shared: { segments, ...originals }, isInFileOrder: isAppended && before.isInFileOrder && imported.isInFileOrder };
   };
-  const kept = choices.original !== false && before.original && { ...fileIn(join.stored, 'original'), name: before.original.name };
-  const original = kept ? originalOf((await listInputs(join.source)).files, await packedFiles(kept)) : null;
-  const document = await writeTableFolder(folder, fill, original, signal);
+  const document = await writeTableFolder(folder, fill, null, signal);
 
   const { outliers: _, ...source } = report.source;
   const file = document.original ?? source.file;
-  const { period } = await withTable(folder, (table) => planCut(table, {}), signal);
+  const compared = await withTable(folder, (table) => compareVersions(stored, table, merged.keptBlocks), signal);
   const names = Object.fromEntries(headings.map((heading) => [heading, titleOf(heading)]).filter(([heading, title]) => heading !== title));
   const lacking = missing.length > 0 ? [say`The columns ${titleList(missing)} are missing in these files: ${source.file.name}.`] : [];
   return {
     ...document,
+    ...compared,
     report: {
       ...report,
       decisions: [...report.decisions, ...lacking],
@@ -168,11 +178,16 @@ async function merge(join: Join, addedFolder: KeyedFolder, imported: ImportedTab
         ...source,
         file,
         files: [file.sha256, ...source.files],
-        period,
+        period: compared.changes.after.period,
         ...(merged.outliers.length > 0 && { outliers: merged.outliers }),
       },
     },
   };
+}
+
+function changedMeanwhile(): AppError {
+  const what = 'The dataset has changed during the import.';
+  return new AppError('DATASET_BUSY', { what, consequence: 'Nothing was imported.', remedy: 'Repeat the step.' });
 }
 
 function asInput(table: TableFile, columns: readonly Column[], outliers: readonly ColumnOutliers[]): InputTable {

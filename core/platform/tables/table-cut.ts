@@ -11,8 +11,8 @@ import { type Column, EMPTY, type Table } from '../../dataset/table/table.ts';
 import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
 import type { KnownColumn } from '../../proofs/conditions/trial.ts';
 import type { TransferOptions } from '../rules/messages/service-ports.ts';
-import { KeyedFile } from '../system/keyed-file.ts';
-import { fileIn, type KeyedFolder } from './keyed-folder.ts';
+import type { KeyedFolder } from './keyed-folder.ts';
+import { originalPieces } from './original-files.ts';
 import { pausing, withTable, writeTableFolder } from './table-folder.ts';
 
 const FIRST_ROWS = 5;
@@ -99,11 +99,12 @@ export function writeCut(
 ): Promise<void> {
   return withTable(
     source,
-    async (table, { original, isInFileOrder }) => {
+    async (table, document) => {
+      const { original, isInFileOrder } = document;
       const plan = await planCut(table, choice);
       const blocks = cutBlocks(table, plan, onProgress);
-      const file = withOriginal ? fileIn(source, 'original') : null;
-      const originalToCopy = file && original && { name: original.name, isSent: true, pieces: () => KeyedFile.pieces(file) };
+      const pieces = () => originalPieces(source, document);
+      const originalToCopy = withOriginal && original ? { name: original.name, isSent: true, pieces } : null;
       await writeTableFolder(target, async ({ put }) => ({ ...(await cutInto(blocks, put)), isInFileOrder }), originalToCopy, signal);
     },
     signal,

@@ -42,7 +42,7 @@ export class TableFile implements Table, TableBlocks {
   readonly #file: KeyedFile;
   readonly #signal: AbortSignal | undefined;
   /** The file offset of each frame, in file order. One extra entry at the end holds the offset at which the last frame ends. */
-  readonly #offsets: Float64Array;
+  readonly offsets: Float64Array;
   /** The uncompressed size of each column in bytes. For a text column, this includes only the blocks that we have read so far. */
   readonly #bytes: Float64Array;
 
@@ -51,7 +51,7 @@ export class TableFile implements Table, TableBlocks {
     this.#signal = signal;
     this.columns = columns;
     this.rows = rows;
-    this.#offsets = offsets;
+    this.offsets = offsets;
     this.#bytes = Float64Array.from(this.columns, ({ kind }) => (kind === 'text' ? 0 : INTEGER_BYTES * rows));
   }
 
@@ -70,11 +70,12 @@ export class TableFile implements Table, TableBlocks {
     }
   }
 
-  /** @throws MalformedTable if the file's frames do not match `shape` */
-  static async open(location: KeyedPath, shape: TableShape, signal?: AbortSignal): Promise<TableFile> {
+  /** `known` are the file's {@link offsets}, which are otherwise read. @throws MalformedTable if the frames do not match `shape` */
+  static async open(location: KeyedPath, shape: TableShape, signal?: AbortSignal, known?: readonly number[]): Promise<TableFile> {
     requireIntegerColumnsFit(shape);
     const file = await KeyedFile.open(location);
     try {
+      if (known?.at(-1) === file.size) return new TableFile(file, shape, Float64Array.from(known), signal);
       const offsets = new Float64Array(blockCount(shape.rows) * shape.columns.length + 1);
       for (let frame = 0; frame + 1 < offsets.length; frame++) {
         signal?.throwIfAborted();
@@ -150,8 +151,8 @@ export class TableFile implements Table, TableBlocks {
   async #frame(block: number, position: number, bytesMax: number): Promise<Uint8Array> {
     this.#signal?.throwIfAborted();
     const frame = block * this.columns.length + position;
-    const begin = (this.#offsets[frame] as number) + LENGTH_BYTES;
-    const compressed = await readExactly(this.#file, begin, (this.#offsets[frame + 1] as number) - begin);
+    const begin = (this.offsets[frame] as number) + LENGTH_BYTES;
+    const compressed = await readExactly(this.#file, begin, (this.offsets[frame + 1] as number) - begin);
     try {
       // Use one large output chunk, because each chunk costs a round trip to the thread pool.
       return await unpackFrame(compressed, { maxOutputLength: bytesMax, chunkSize: Math.min(bytesMax, INTEGER_FRAME_BYTES_MAX) + 64 });

@@ -14,6 +14,7 @@ import { type Hex, isHex, toHex, utf8 } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import type { TableDestination, TableFacts } from '../../dataset/import/rows/filled-table.ts';
 import type { CommitWatch } from '../../dataset/table/commitment.ts';
+import { BLOCK_ROWS } from '../../dataset/table/constants.ts';
 import { isZoneUnknown } from '../../dataset/table/exported.ts';
 import { columnShape, encodeManifest, type Manifest } from '../../dataset/table/payload.ts';
 import { checkedSealSchema } from '../rules/market/sealed-payload.ts';
@@ -23,8 +24,9 @@ import { damaged, KeyedFile, type KeyedPath, randomKey } from '../system/keyed-f
 import { storedText } from '../system/text-file.ts';
 import { writeFrames } from './frame-writer.ts';
 import { cancellable } from './import/scratch-file.ts';
-import { fileIn, type KeyedFolder, openDescription, writeDescription } from './keyed-folder.ts';
+import { fileIn, type KeyedFolder, openDescription, readNote, writeDescription, writeNote } from './keyed-folder.ts';
 import { archivedFile, isArchived } from './received-files.ts';
+import { segmentedFile, segmentShape } from './segments.ts';
 import { TableFile, type TableShape } from './table-file.ts';
 
 const documentName = 'table.json';
@@ -32,6 +34,8 @@ const documentName = 'table.json';
 export const commitmentName = 'commitment.json';
 const tableName = 'table';
 const originalName = 'original';
+/** The note with the positions of a large table's frames. Without it, opening the table reads the whole file. */
+const offsetsName = 'frame-offsets';
 const scratchName = 'scratch';
 const nameBytesMax = 255;
 
@@ -41,6 +45,16 @@ const documentShape = z.object({
   columns: z.array(columnShape),
   rows: z.int().positive(),
   original: z.object({ name: z.string(), size: z.int().min(0), sha256: z.custom<Hex>(isHex) }).nullable(),
+  /** The first blocks of the cells, if they are shared with an earlier version (segments.ts). */
+  segments: z.array(segmentShape).exactOptional(),
+  /** Set if the original is an archive that is not stored, but made of an earlier original and added files (original-files.ts). */
+  joined: z
+    .object({
+      first: z.object({ name: z.string(), key: z.custom<Hex>(isHex) }),
+      files: z.array(z.object({ name: z.string(), size: z.int().min(0) })),
+      segments: z.array(segmentShape),
+    })
+    .exactOptional(),
   /** Set if the original is only kept in the home. The commitment and the payload then hold only the table. */
   isOriginalPrivate: z.literal(true).exactOptional(),
   /** The seed of the commitment, if the table was unpacked from a payload. Null for an imported table. */
@@ -98,10 +112,16 @@ export interface Original {
   pieces(): AsyncIterable<Uint8Array>;
 }
 
+type Filled = TableFacts & {
+  readonly isInFileOrder?: boolean | undefined;
+  /** Describes what the folder has taken over from an earlier version. */
+  readonly shared?: Pick<TableDocument, 'segments' | 'original' | 'joined'>;
+};
+
 /** Writes a table and its original file to a new folder. If an error occurs, this function deletes the folder. */
 export async function writeTableFolder(
   folder: KeyedFolder,
-  fill: (destination: TableDestination) => Promise<TableFacts & { readonly isInFileOrder?: boolean | undefined }>,
+  fill: (destination: TableDestination, cells: KeyedFile) => Promise<Filled>,
   original: Original | null,
   signal: AbortSignal | undefined,
 ): Promise<TableDocument> {
@@ -109,19 +129,23 @@ export async function writeTableFolder(
   await rm(path, { recursive: true, force: true });
   try {
     await writing(path, () => mkdir(path, { recursive: true, mode: 0o700 }));
-    const { columns, rows, isInFileOrder } = await writeCells(folder, async (file) => {
+    const { columns, rows, isInFileOrder, shared } = await writeCells(folder, async (file) => {
       const scratch = await KeyedFile.create(join(path, scratchName), randomKey());
       try {
-        return await writeFrames(file, (put) => fill({ put, scratch: cancellable(scratch, signal) }));
+        return await writeFrames(file, (put) => fill({ put, scratch: cancellable(scratch, signal) }, file));
       } finally {
         await scratch.close();
         await rm(join(path, scratchName));
       }
     });
     const kept = original && { name: truncateFileName(original.name), ...(await writeOriginal(folder, original.pieces(), signal)) };
-    const document: TableDocument = { columns: [...columns], rows, original: kept, seed: null };
-    if (original !== null && !original.isSent) document.isOriginalPrivate = true;
+    const document: TableDocument = { columns: [...columns], rows, original: kept, seed: null, ...shared };
+    if (document.original !== null && !original?.isSent) document.isOriginalPrivate = true;
     if (isInFileOrder && isZoneUnknown(columns)) document.isInFileOrder = true;
+    if (rows > BLOCK_ROWS) {
+      await using table = await openCells(folder, document, signal);
+      await writeNote(folder, offsetsName, table.offsets.join());
+    }
     await writeTableDocument(folder, document);
     return document;
   } catch (error) {
@@ -169,7 +193,7 @@ export async function setOriginalSent(folder: KeyedFolder, isSent: boolean): Pro
   await writeTableDocument(folder, isSent ? document : { ...document, isOriginalPrivate: true });
 }
 
-function truncateFileName(given: string): string {
+export function truncateFileName(given: string): string {
   let name = given.toWellFormed();
   while (utf8(name).length > nameBytesMax) name = name.slice(0, -1).toWellFormed();
   return name;
@@ -189,14 +213,17 @@ export async function readTableDocument(folder: KeyedFolder): Promise<TableDocum
   return document;
 }
 
+type Segmented = Pick<TableDocument, 'segments'>;
+
 /** Opens the cells of a folder. Close the table when done. `signal` cancels all reading of the table. */
-export async function openCells(folder: KeyedFolder, shape: TableShape, signal?: AbortSignal): Promise<TableFile> {
-  return TableFile.open(cellsFile(folder), shape, signal);
+export async function openCells(folder: KeyedFolder, shape: TableShape & Segmented, signal?: AbortSignal): Promise<TableFile> {
+  const offsets = shape.rows > BLOCK_ROWS ? readNote(folder, offsetsName)?.split(',').map(Number) : undefined;
+  return TableFile.open(cellsFile(folder, shape), shape, signal, offsets);
 }
 
 /** Returns the file with a table's compressed frames. If the folder has been archived, the file is read from the archive. */
-export function cellsFile(folder: KeyedFolder): KeyedPath {
-  return { ...fileIn(folder, tableName), fallback: () => archivedFile(folder.path, tableName) };
+export function cellsFile(folder: KeyedFolder, { segments }: Segmented): KeyedPath {
+  return { ...segmentedFile(folder, tableName, segments), fallback: () => archivedFile(folder.path, tableName) };
 }
 
 /** Opens a folder's table, calls `work`, and then closes the table. `signal` cancels all reading of the table. */
@@ -225,7 +252,7 @@ export async function payloadOf(
   const original = sentOriginal(document);
   const manifest: Manifest = { columns, rows, seed, original: original && { name: original.name, size: original.size } };
   const begin = encodeManifest(manifest);
-  const cells = fileIn(folder, tableName);
+  const cells = cellsFile(folder, document);
   const parts = original === null ? [cells] : [cells, fileIn(folder, originalName)];
   const file = await KeyedFile.open(cells);
   await file.close();

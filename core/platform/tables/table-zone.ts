@@ -4,8 +4,8 @@ import type { RepeatedHour } from '../../dataset/import/time/zone-clock.ts';
 import { Zone } from '../../dataset/import/time/zones.ts';
 import { type Period, planCut } from '../../dataset/table/cut-plan.ts';
 import { convertToZone, planZone } from '../../dataset/table/zoned.ts';
-import { KeyedFile } from '../system/keyed-file.ts';
-import { fileIn, type KeyedFolder } from './keyed-folder.ts';
+import type { KeyedFolder } from './keyed-folder.ts';
+import { originalPieces } from './original-files.ts';
 import { openCells, readTableDocument, withTable, writeTableFolder } from './table-folder.ts';
 
 export interface ZoneChoice {
@@ -30,7 +30,7 @@ export async function writeZoned(source: KeyedFolder, target: KeyedFolder, choic
   const { original, rows, isInFileOrder = false } = document;
   await using table = await openCells(source, document, signal);
   const plan = await planZone(table, zone, choice.repeatedHour, isInFileOrder);
-  const file = original && { name: original.name, pieces: () => KeyedFile.pieces(fileIn(source, 'original')) };
+  const file = original && { name: original.name, pieces: () => originalPieces(source, document) };
   await writeTableFolder(target, async ({ put }) => ({ columns: await convertToZone(table, zone, plan, put), rows }), file, signal);
   return { skipped: plan.skipped, period: (await withTable(target, (zoned) => planCut(zoned, {}), signal)).period };
 }

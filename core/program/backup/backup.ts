@@ -38,6 +38,7 @@ import {
   isValidatorHome,
   keyOfDocuments,
   kindOfBackup,
+  linksOf,
 } from '../../platform/home/backup-manifest.ts';
 import { Staging } from '../../platform/home/backup-staging.ts';
 import { homeDocuments } from '../../platform/home/home-documents.ts';
@@ -51,6 +52,7 @@ import { behindLinks, flushFolder, renameDurably, writeFileAtomically, writing }
 import { systemClock } from '../../platform/system/system-clock.ts';
 import { systemRandom } from '../../platform/system/system-random.ts';
 import { textFile } from '../../platform/system/text-file.ts';
+import { linkOrCopy } from '../../platform/tables/segments.ts';
 import { ensureCurrentFormat } from '../home/current-format.ts';
 import {
   type CopyRunning,
@@ -63,7 +65,7 @@ import {
   type OpenNetwork,
 } from './content.ts';
 import { isJournalPath, markRestoredJournals } from './journals.ts';
-import { FileWriter, flushesAtOnce, hashSources } from './many-files.ts';
+import { FileWriter, flushesAtOnce, hashSources, separateLinks } from './many-files.ts';
 import { ledgerKeepers, linkLedgers } from './restored-ledgers.ts';
 
 /** Progress, measured in bytes. To save a backup, this module reads each file twice: once to hash it, and once to write it. */
@@ -151,14 +153,14 @@ export async function saveBackup(
     // Skip files that `isBackupPath` rejects. Such files are incomplete or do not belong to Vouchsafe.
     const isLeftOut = (name: string) =>
       (!ciphertexts && /(^|\/)(ciphertexts|artifacts)\//.test(name)) || (delegateFile !== undefined && name === delegateBackup);
-    const sources = found.filter((source) => isBackupPath(kind, source.path) && !isLeftOut(source.path));
+    const { sources, links } = separateLinks(found.filter((source) => isBackupPath(kind, source.path) && !isLeftOut(source.path)));
     if (delegateFile !== undefined) sources.push({ path: delegateBackup, diskPath: delegateFile });
     if (!isStandalone) await requireNetworkFile(sources.find((source) => source.path === networkFile)?.diskPath);
     // A running program moves the files of finished deliveries into the home's archive.
     // Copy that archive last, so that it includes every file that has moved there since the backup began.
     const archive = await stageArchive(opened.folder, staging, [...documents, ...sources], signal);
     if (archive !== undefined) sources.push({ path: archiveFile, diskPath: archive.diskPath });
-    const metadata = { createdAtMs, ...(archive && { archived: archive.counts }) };
+    const metadata = { createdAtMs, ...(archive && { archived: archive.counts }), ...(Object.keys(links).length > 0 && { links }) };
     const inputs = [...documents, ...(await hashSources(sources, signal, progressReporter('read', options)))];
     const { bytes } = await writeBackup(path, passphrase, { ...owner, kind, ...metadata }, inputs, {
       signal,
@@ -283,6 +285,7 @@ export async function restoreBackup(
     const manifest = await readBackup(file, passphrase, sink, verifyOptions(options));
     await linkLedgers(partial, manifest, writer);
     await writer.flushed();
+    for (const [path, target] of linksOf(manifest)) await linkOrCopy(join(partial, target), join(partial, path));
     await markRestoredJournals(partial);
     await adoptHomes(partial, manifest, lock);
     const kind = kindOfBackup(manifest);

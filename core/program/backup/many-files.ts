@@ -19,6 +19,23 @@ const smallBytes = 64 << 10;
 /** How many files are flushed in parallel. A disk confirms many flushes in the time that it needs for one. */
 export const flushesAtOnce = 32;
 
+/**
+ * Versions of a dataset share files through hard links. Returns the sources with one name for each such file, and maps its further names
+ * to that one.
+ */
+export function separateLinks(all: readonly Source[]): { sources: Source[]; links: Record<string, string> } {
+  const firstNames = new Map<string, string>();
+  const links: Record<string, string> = {};
+  for (const { path, diskPath } of all.filter((source) => source.path.startsWith('datasets/'))) {
+    const stats = statSync(diskPath, { bigint: true, throwIfNoEntry: false });
+    if (stats === undefined || stats.nlink < 2n) continue;
+    // The numbers of files are not unique on every file system.
+    const first = firstNames.getOrInsert(`${stats.dev} ${stats.ino} ${stats.size} ${stats.mtimeNs}`, path);
+    if (first !== path) links[path] = first;
+  }
+  return { sources: all.filter(({ path }) => !Object.hasOwn(links, path)), links };
+}
+
 /** Hashes the files. `onProgress` gets the number of bytes that are read, and their total. @throws AppError `FILE_NOT_READABLE` */
 export async function hashSources(
   sources: readonly Source[],

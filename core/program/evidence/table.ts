@@ -40,9 +40,10 @@ const LARGE_CELLS = 50_000_000;
 const LARGE_TEXT_MEGABYTES = 1000;
 
 export async function* encodeTable(folder: KeyedFolder, seed: Hex): AsyncGenerator<Uint8Array> {
-  const { columns, rows } = await readTableDocument(folder);
+  const document = await readTableDocument(folder);
+  const { columns, rows } = document;
   yield encodeManifest({ columns: columns.map(({ zone: _, ...column }) => column), rows, seed, original: null });
-  const cells = await KeyedFile.open(cellsFile(folder));
+  const cells = await KeyedFile.open(cellsFile(folder, document));
   try {
     if (cells.size > TABLE_BYTES_MAX)
       throw evidenceNotAvailable(say`The table is larger than 4 GB.`, say`Save the evidence without the data.`);

@@ -213,7 +213,8 @@ async function homeBytes({ localFileBytes }: Running, home: string): Promise<num
 async function bytesIn(path: string, except?: string): Promise<number> {
   try {
     const found = await lstat(path);
-    if (!found.isDirectory()) return found.size;
+    // Versions of a dataset share files through hard links.
+    if (!found.isDirectory()) return Math.ceil(found.size / Math.max(1, found.nlink));
     let bytes = 0;
     for (const name of await readdir(path)) if (name !== except) bytes += await bytesIn(join(path, name));
     return bytes;

@@ -129,7 +129,7 @@ export interface FileBytes {
 }
 
 /** Returns the original to store with the dataset. With one file, this is that file. With several, it is a ZIP archive of them. */
-export function originalOf(inputs: readonly InputFile[], earlier: readonly FileBytes[] = []): FileBytes {
+export function originalOf(inputs: readonly InputFile[], earlier: readonly FileBytes[] = [], zipOptions = {}): FileBytes {
   const [input] = inputs as [InputFile];
   const { name } = earlier[0] ?? input;
   const count = earlier.length + inputs.length;
@@ -142,7 +142,7 @@ export function originalOf(inputs: readonly InputFile[], earlier: readonly FileB
       // The ZIP library yazl ignores errors of its input streams, so we forward them to the output.
       const fail = (error: Error) => output.destroy(unreadable('path' in file ? file.path : file.name, error) as Error);
       const open = () => Readable.from('path' in file ? storedPieces(file) : file.pieces()).on('error', fail);
-      zip.addReadStreamLazy(taken.has(file.name) ? `${index + 1}/${file.name}` : file.name, (done) => done(null, open()));
+      zip.addReadStreamLazy(taken.has(file.name) ? `${index + 1}/${file.name}` : file.name, zipOptions, (done) => done(null, open()));
       taken.add(file.name);
     }
     zip.end();

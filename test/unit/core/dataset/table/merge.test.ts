@@ -2,9 +2,10 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { numberCells, timeCells } from '../../../../../core/dataset/table/cells.ts';
+import { compareVersions } from '../../../../../core/dataset/table/changes.ts';
 import { BLOCK_ROWS } from '../../../../../core/dataset/table/constants.ts';
 import type { Cells } from '../../../../../core/dataset/table/exported.ts';
-import { type InputTable, type MergeRules, mergeTables } from '../../../../../core/dataset/table/merge.ts';
+import { type InputTable, type KeptBlocks, type MergeRules, mergeTables } from '../../../../../core/dataset/table/merge.ts';
 import { type Column, EMPTY } from '../../../../../core/dataset/table/table.ts';
 
 type Cell = bigint | string;
@@ -128,4 +129,57 @@ test('takes the kind of a column from the table in which it has values', async (
   const [empty, filled] = [tableOf([time([1n]), text('flow', [''])]), tableOf([time([2n]), number('flow', [7n])])];
   expect((await merge(empty, filled)).cells[1]).toEqual([EMPTY, 7n]);
   expect((await merge(filled, empty)).cells[1]).toEqual([EMPTY, 7n]);
+});
+
+test('gives the same table and the same changes if it keeps the first blocks', async () => {
+  const rows = 2 * BLOCK_ROWS + 3;
+  const seconds = Array.from({ length: rows }, (_, row) => 2n * BigInt(row));
+  const comparable = (filled: readonly Filled[]) => ({
+    ...tableOf(filled),
+    texts: expect.unreachable,
+    integers: async function* (position: number) {
+      yield BigInt64Array.from(filled[position]?.cells as bigint[]);
+    },
+  });
+  const anyCase = fc.record({
+    second: fc.constantFrom(2 * BLOCK_ROWS, 2 * BLOCK_ROWS + 1, 4 * BLOCK_ROWS, 2 * rows - 4, 2 * rows - 2, 2 * rows),
+    // Only the first block holds the reading that decides whether the added one fits.
+    extreme: fc.constantFrom(0n, 0n, -(2n ** 31n), 2n ** 31n),
+    value: fc.constantFrom(7n, 7n, 2n ** 31n - 3n, 2n ** 31n - 2n, -(2n ** 31n)),
+    decimals: fc.constantFrom(1, 1, 1, 2),
+    replaces: fc.boolean(),
+  });
+  let keptRuns = 0;
+  const property = fc.asyncProperty(anyCase, async ({ second, extreme, value, decimals, replaces }) => {
+    const before = [
+      time(seconds),
+      number('flow', seconds.with(5, extreme), 1),
+      text(
+        'state',
+        seconds.map((each) => (each === 4n ? 'on' : '')),
+      ),
+    ];
+    const stored = tableOf(before, [{ position: 1, cells: 2, isExact: true, firstRow: 9, lastRow: BLOCK_ROWS + 9 }]);
+    const added = tableOf([time([BigInt(second)]), number('flow', [value], decimals), text('state', [''])]);
+    const { filled, cells, sizes: _, ...whole } = await merge(stored, added, { replaces });
+
+    const blocks: (readonly Cells[])[] = [];
+    let kept: KeptBlocks = { blocks: 0, keepsRest: false };
+    const keep = async (found: KeptBlocks) => {
+      kept = found;
+    };
+    const merged = await mergeTables(stored, added, { replaces, isSparse: false, matched: [] }, (block) => blocks.push(block), keep);
+    expect(merged).toEqual({ ...whole, keptBlocks: kept.blocks });
+    if (kept.blocks === 0) return;
+    keptRuns++;
+    for (const [at, column] of before.entries()) {
+      const joined = [...column.cells.slice(0, kept.blocks * BLOCK_ROWS), ...blocks.flatMap((block): Cell[] => [...(block[at] ?? [])])];
+      expect(joined.join()).toBe(cells[at]?.join());
+      if (kept.keepsRest) expect(joined.slice(0, rows).join()).toBe(column.cells.join());
+    }
+    const changesOf = async (skipped: number) => (await compareVersions(comparable(before), comparable(filled), skipped)).changes;
+    expect(await changesOf(kept.blocks)).toEqual(await changesOf(0));
+  });
+  await fc.assert(property, { seed: 150, numRuns: 30 });
+  expect(keptRuns).toBeGreaterThan(8);
 });
