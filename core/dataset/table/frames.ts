@@ -68,39 +68,62 @@ function encodeAnyIntegers(cells: BigInt64Array): Uint8Array {
 /** @throws MalformedTable */
 export function decodeIntegers(planes: Uint8Array, rows: number): BigInt64Array {
   requireTable(planes.length === PLANES * rows, 'a frame of integers must have 8 bytes per row');
-  const cells = new BigInt64Array(rows);
-  const view = new DataView(cells.buffer);
+  const halves = new Int32Array(2 * rows);
+  requireTable(sumSteps(planes, rows, halves), 'the magnitude of an integer must be below 2^63');
+  return new BigInt64Array(halves.buffer);
+}
+
+/** Writes the low and the high half of each cell. Returns false if a cell is out of range. All arithmetic stays within 32 bits. */
+function sumSteps(planes: Uint8Array, rows: number, halves: Int32Array): boolean {
+  const emptyHigh = EMPTY_HIGH | 0;
+  const wideRows = countWideRows(planes, rows);
   let high = 0;
   let low = 0;
   for (let row = 0; row < rows; row++) {
-    const codeLow = wordAt(planes, row, rows);
-    const codeHigh = wordAt(planes, row + 4 * rows, rows);
+    let codeLow = (planes[row] as number) | ((planes[row + rows] as number) << 8);
+    let codeHigh = 0;
+    if (row < wideRows) {
+      codeLow |= pairAt(planes, row + 2 * rows, rows) << 16;
+      codeHigh = pairAt(planes, row + 4 * rows, rows) | (pairAt(planes, row + 6 * rows, rows) << 16);
+    }
     if ((codeLow | codeHigh) === 0) {
-      view.setInt32(8 * row + 4, EMPTY_HIGH, true);
+      halves[2 * row + 1] = emptyHigh;
       continue;
     }
     const zigzagLow = (codeLow - 1) | 0;
     const zigzagHigh = codeLow === 0 ? (codeHigh - 1) | 0 : codeHigh;
     // The step is half of the zigzag number. If that number is odd, all bits of the step are inverted.
-    const sign = -(zigzagLow & 1);
-    const sum = low + ((((zigzagLow >>> 1) | (zigzagHigh << 31)) ^ sign) >>> 0);
-    low = sum >>> 0;
-    high += ((zigzagHigh >>> 1) ^ sign) + (sum - low) / HALF;
-    requireTable(Math.abs(high) < -EMPTY_HIGH || (high === EMPTY_HIGH && low > 0), 'the magnitude of an integer must be below 2^63');
-    view.setUint32(8 * row, low, true);
-    view.setInt32(8 * row + 4, high, true);
+    const sign = (zigzagLow << 31) >> 31;
+    const stepLow = ((zigzagLow >>> 1) | (zigzagHigh << 31)) ^ sign;
+    const stepHigh = (zigzagHigh >>> 1) ^ sign;
+    const nextLow = (low + stepLow) | 0;
+    const carry = ((low & stepLow) | ((low | stepLow) & ~nextLow)) >>> 31;
+    const nextHigh = (high + stepHigh + carry) | 0;
+    // A sum has overflowed if its sign differs from the signs of both terms.
+    if (((high ^ nextHigh) & (stepHigh ^ nextHigh)) < 0 || (nextHigh === emptyHigh && nextLow === 0)) return false;
+    low = nextLow;
+    high = nextHigh;
+    halves[2 * row] = low;
+    halves[2 * row + 1] = high;
   }
-  return cells;
+  return true;
 }
 
-/** Collects one byte from each of four planes. */
-function wordAt(planes: Uint8Array, first: number, rows: number): number {
-  return (
-    (planes[first] as number) |
-    ((planes[first + rows] as number) << 8) |
-    ((planes[first + 2 * rows] as number) << 16) |
-    ((planes[first + 3 * rows] as number) << 24)
-  );
+/** Collects one byte from each of two planes. */
+function pairAt(planes: Uint8Array, first: number, rows: number): number {
+  return (planes[first] as number) | ((planes[first + rows] as number) << 8);
+}
+
+/** Returns a row from which on all codes fit in two bytes. Usually only the first code is wider, because it holds a whole value. */
+function countWideRows(planes: Uint8Array, rows: number): number {
+  const view = new DataView(planes.buffer, planes.byteOffset, planes.length);
+  let wideRows = rows % 4;
+  for (let begin = 2 * rows; begin < planes.length; begin += rows) {
+    let end = rows;
+    while (end > wideRows && view.getInt32(begin + end - 4) === 0) end -= 4;
+    wideRows = end;
+  }
+  return wideRows;
 }
 
 /** Concatenates the texts, each prefixed with its length. */

@@ -3,11 +3,14 @@
  * check a sale must agree on whether the data is valid. Bytes after the first frame are ignored, and a truncated frame yields the data that
  * it has. Newer versions of Node would otherwise continue with the next frame, or throw.
  */
+import { setImmediate } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { constants, type ZstdOptions, zstdDecompress } from 'node:zlib';
+import { constants, type ZstdOptions, zstdDecompress, zstdDecompressSync } from 'node:zlib';
 import { requireTable } from '../../dataset/table/table.ts';
 
-const decompress = promisify(zstdDecompress);
+const decompressInPool = promisify(zstdDecompress);
+/** Up to this size, a trip to the thread pool costs several times as much as the decompression. */
+const SMALL_BYTES_MAX = 1 << 18;
 
 /** The layout is that of RFC 8878, section 3.1.1. */
 const MAGIC = 0xfd2fb528;
@@ -20,6 +23,9 @@ const REPEATED_BYTE_BLOCK = 1;
 export async function unpackFrame(bytes: Uint8Array, options: ZstdOptions): Promise<Uint8Array> {
   const frame = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   requireTable(frame.length > MAGIC_BYTES && frame.readUInt32LE(0) === MAGIC, 'a frame must begin with a zstd header');
+  const decompress = (options.maxOutputLength ?? Infinity) <= SMALL_BYTES_MAX ? zstdDecompressSync : decompressInPool;
+  // Let other work run, such as a cancellation.
+  await setImmediate();
   return decompress(frame.subarray(0, frameEnd(frame)), { ...options, finishFlush: constants.ZSTD_e_flush });
 }
 
