@@ -10,7 +10,8 @@ import { recordedUnit } from './conversion.ts';
 import type { Take } from './cut-choice.ts';
 import { type BlockTable, blankRowsIn, blocksWithin, type CutPlan, invalidPart, millisecondsOf } from './cut-plan.ts';
 import { type Cells, zoneOf } from './exported.ts';
-import { powerOfTen, roundDivide } from './integers.ts';
+import { EMPTY_HIGH } from './frames.ts';
+import { ceilDivide, powerOfTen, roundDivide } from './integers.ts';
 import { intervalStart } from './intervals.ts';
 import { type Column, EMPTY, INTEGER_END, type Table } from './table.ts';
 
@@ -44,7 +45,7 @@ export async function* cutBlocks(
     for (const { source, cutter } of cutters) {
       const isText = table.columns[source]?.kind === 'text';
       const cells = isText ? await table.textBlock(source, block) : await table.integerBlock(source, block);
-      cutter.add(cells.slice(begin, end), intervals);
+      cutter.add(cells instanceof BigInt64Array ? cells.subarray(begin, end) : cells.slice(begin, end), intervals);
     }
     onBlock?.(block * BLOCK_ROWS + end - firstRow, endRow - firstRow);
     yield* finished();
@@ -110,17 +111,22 @@ function intervalFinder(
   const position = table.columns.findIndex(({ kind }) => kind === 'time');
   const { decimals } = table.columns[position] as Column;
   const zone = zoneOf(table.columns);
+  const scale = powerOfTen(decimals);
   let last: number | undefined;
+  /** Stored times before this one are known to lie in the last interval. */
+  let knownEnd = EMPTY;
   return async (block, begin, end) => {
     const times = await table.integerBlock(position, block);
     const blank = await blankRowsIn(table, readings, block);
     const found: Intervals = { rows: [], startsMs: [] };
     for (let row = begin; row < end; row++) {
       // Skip a row in which no chosen column has a value. It neither begins an interval nor adds to one.
-      if (blank[row] === 1) continue;
+      if (blank[row] === 1 || (times[row] as bigint) < knownEnd) continue;
       const start = intervalStart(millisecondsOf(times[row] as bigint, decimals), everyMs, zone);
       if (start === last) continue;
       last = start;
+      // Midnight or a change of the clocks can end an interval early.
+      if (intervalStart(start + everyMs - 1, everyMs, zone) === start) knownEnd = ceilDivide(BigInt(start + everyMs) * scale, 1000n);
       found.rows.push(row - begin);
       found.startsMs.push(start);
     }
@@ -206,7 +212,9 @@ function intervalCutter(column: Column, output: Output): Cutter {
 
 /** Makes one cell out of the cells of an interval. */
 interface Reducer {
-  add(cells: Cells, begin: number, end: number): void;
+  /** Sets the cells to which `add` refers. */
+  load(cells: Cells): void;
+  add(begin: number, end: number): void;
   /** Returns the cell, and begins the next interval. */
   next(): bigint | string;
   describe(): Column;
@@ -221,14 +229,15 @@ function reducingCutter(reducer: Reducer, output: Output): Cutter {
   return {
     output,
     add: (cells, intervals) => {
+      reducer.load(cells);
       let begin = 0;
       // Without intervals, each row is an interval of its own.
       for (const row of intervals?.rows ?? cells.keys()) {
-        reducer.add(cells, begin, row);
+        reducer.add(begin, row);
         close();
         begin = row;
       }
-      reducer.add(cells, begin, cells.length);
+      reducer.add(begin, cells.length);
     },
     finish: () => {
       close();
@@ -239,9 +248,13 @@ function reducingCutter(reducer: Reducer, output: Output): Cutter {
 
 /** Texts have neither a mean nor an order, so an interval keeps its last text. */
 function lastText(column: Column): Reducer {
+  let cells: Cells = [];
   let text = '';
   return {
-    add: (cells, begin, end) => {
+    load: (loaded) => {
+      cells = loaded;
+    },
+    add: (begin, end) => {
       for (let row = begin; row < end; row++) text = (cells[row] as string) || text;
     },
     next: () => {
@@ -262,8 +275,13 @@ class NumberReducer implements Reducer {
    */
   readonly #factor: bigint;
   readonly #divisor: bigint;
-  /** The sum of the interval's values for a mean, and otherwise the value that is taken. */
-  #held = 0n;
+  /** The low and the high half of each loaded cell. */
+  #halves: Int32Array = new Int32Array();
+  /** For a mean, the sums of the halves in this block, which are exact. Otherwise the halves of the value that is taken. */
+  #high = 0;
+  #low = 0;
+  /** For a mean, the sum of the interval's values in earlier blocks. */
+  #carried = 0n;
   #count = 0;
   #isRounded: boolean;
   #least: bigint | undefined;
@@ -277,22 +295,50 @@ class NumberReducer implements Reducer {
     this.#isRounded = original.rounded;
   }
 
-  add(cells: Cells, begin: number, end: number): void {
-    const take = this.#take;
-    let accumulator = this.#held;
+  load(cells: Cells): void {
+    const { buffer, byteOffset, length } = cells as BigInt64Array;
+    this.#halves = new Int32Array(buffer, byteOffset, 2 * length);
+    if (this.#take === 'mean') this.#carried = this.#drain();
+  }
+
+  add(begin: number, end: number): void {
+    const halves = this.#halves;
+    const isMean = this.#take === 'mean';
+    const isLast = this.#take === 'last';
+    const direction = this.#take === 'min' ? -1 : 1;
+    let high = this.#high;
+    let low = this.#low;
+    let count = this.#count;
     for (let row = begin; row < end; row++) {
-      const value = cells[row] as bigint;
-      if (value === EMPTY) continue;
-      if (this.#count++ === 0 || take === 'last') accumulator = value;
-      else if (take === 'mean') accumulator += value;
-      else if (take === 'min' ? value < accumulator : value > accumulator) accumulator = value;
+      const cellLow = (halves[2 * row] as number) >>> 0;
+      const cellHigh = halves[2 * row + 1] as number;
+      if (cellLow === 0 && cellHigh === EMPTY_HIGH) continue;
+      count++;
+      if (isMean) {
+        high += cellHigh;
+        low += cellLow;
+      } else if (count === 1 || isLast || direction * (cellHigh - high || cellLow - low) > 0) {
+        high = cellHigh;
+        low = cellLow;
+      }
     }
-    this.#held = accumulator;
+    this.#high = high;
+    this.#low = low;
+    this.#count = count;
+  }
+
+  /** Returns the sum or the taken value, and resets it. */
+  #drain(): bigint {
+    const held = this.#carried + (BigInt(this.#high) << 32n) + BigInt(this.#low);
+    this.#carried = 0n;
+    this.#high = 0;
+    this.#low = 0;
+    return held;
   }
 
   next(): bigint {
     if (this.#count === 0) return EMPTY;
-    const top = this.#held * this.#factor;
+    const top = this.#drain() * this.#factor;
     const bottom = this.#take === 'mean' ? this.#divisor * BigInt(this.#count) : this.#divisor;
     const value = roundDivide(top, bottom);
     this.#count = 0;

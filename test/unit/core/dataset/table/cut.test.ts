@@ -1,11 +1,13 @@
 /** Tests the cut of a table against plain calculations, across blocks and changes of the clock. */
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { english } from '../../../../../core/base/sentence.ts';
 import { Zone } from '../../../../../core/dataset/import/time/zones.ts';
 import { BLOCK_ROWS } from '../../../../../core/dataset/table/constants.ts';
 import { cutBlocks, cutInto, cutView, firstCells } from '../../../../../core/dataset/table/cut.ts';
-import { type CutChoice, takes } from '../../../../../core/dataset/table/cut-choice.ts';
+import { type CutChoice, type Take, takes } from '../../../../../core/dataset/table/cut-choice.ts';
 import { type BlockTable, countBlankRows, planCut } from '../../../../../core/dataset/table/cut-plan.ts';
+import { greater, lesser, roundDivide } from '../../../../../core/dataset/table/integers.ts';
 import { intervalEnd, intervalStart } from '../../../../../core/dataset/table/intervals.ts';
 import { EMPTY } from '../../../../../core/dataset/table/table.ts';
 import type { FilledColumn } from '../../../../kit/tables/small-table.ts';
@@ -120,11 +122,27 @@ test('rounds a half to the even step, and says so only if a value changed', asyn
   ]);
 });
 
-test('computes the mean of integers that no floating-point number holds', async () => {
-  const large = 2n ** 62n;
-  const table = tableOf(times([0, 1, 2]), numbers('count', [large + 1n, large + 2n, large + 6n]));
-  const [, means] = await firstCells(table, await planCut(table, { every: { ms: MINUTE, take: 'mean' } }), 1);
-  expect(means?.[0]).toBe(large + 3n);
+test('thins like exact arithmetic, across the end of a block and near the limits of the integers', async () => {
+  const base = fc.constantFrom(EMPTY + 1n, -(2n ** 32n) - 2n, -2n, 2n ** 31n - 2n, 2n ** 53n - 2n, -EMPTY - 2n ** 31n - 1n);
+  const offsets = fc.array(fc.option(fc.oneof(fc.bigInt(0n, 4n), fc.bigInt(0n, 2n ** 31n))), { maxLength: 30 });
+  const seconds = Array.from({ length: BLOCK_ROWS + 30 }, (_, row) => row);
+  const check = async (least: bigint, added: (bigint | null)[], every: number, take: Take) => {
+    const first = BLOCK_ROWS - 5;
+    const values = [least, ...added.map((offset) => (offset === null ? null : least + offset))];
+    const cells = seconds.map((row) => values[row - first] ?? null);
+    const table = tableOf(times(seconds), numbers('a', cells));
+    const [, taken = []] = await firstCells(table, await planCut(table, { every: { ms: 1000 * every, take } }), 40);
+    const filled = seconds.filter((row) => cells[row] !== null);
+    const expected = [...Map.groupBy(filled, (row) => Math.floor(row / every)).values()].map((rows) => {
+      const found = rows.map((row) => cells[row] as bigint);
+      const sum = found.reduce((total, value) => total + value);
+      return { mean: roundDivide(sum, BigInt(found.length)), min: found.reduce(lesser), max: found.reduce(greater), last: found.at(-1) }[
+        take
+      ];
+    });
+    expect([...taken]).toEqual(expected);
+  };
+  await fc.assert(fc.property(base, offsets, fc.integer({ min: 1, max: 20 }), fc.constantFrom(...takes), check), { numRuns: 40 });
 });
 
 test('has no row for an interval without readings, and leaves out rows without a time', async () => {
@@ -227,5 +245,7 @@ describe('intervals', () => {
     );
     expect((await cut(table, { every: { ms: HOUR, take: 'min' } })).cells[1]).toEqual(halves.filter((row) => row % 2 === 0));
     expect((await cut(table, { every: { ms: DAY, take: 'max' } })).cells).toEqual([[midnight], [49]]);
+    // The day has 25 hours, so the first interval has eight hours, and the last one has three.
+    expect((await cut(table, { every: { ms: 7 * HOUR, take: 'min' } })).cells[1]).toEqual([0, 16, 30, 44]);
   });
 });
