@@ -19,14 +19,15 @@ import type { TableBlocks } from '../table-file.ts';
 import { openCells, readTableDocument } from '../table-folder.ts';
 import { findRowCounters } from './row-counters.ts';
 import { type Block, type Chunk, type Range, readingsOf, type Series, type Subject } from './subject.ts';
-import { summariesIn } from './summaries.ts';
+import { Summaries, summariesIn } from './summaries.ts';
 
 type ReadableTable = Omit<TableBlocks, 'close'>;
 
 /** Describes a dataset's table for the viewer. The table must stay open while the result is used. */
 export async function tableSubject(table: ReadableTable, folder: KeyedFolder): Promise<Subject> {
   const timeColumn = table.columns.findIndex(({ kind }) => kind === 'time');
-  const ranges = timeColumn < 0 ? null : await timeRanges(table, timeColumn);
+  const summaries = summariesIn(folder);
+  const ranges = timeColumn < 0 ? null : await cachedTimeRanges(table, timeColumn, summaries);
   const time = ranges === null ? null : timeColumn;
   const counters = await findRowCounters(table);
   const series = table.columns.flatMap(({ kind, title, unit }, position): Series[] => {
@@ -48,28 +49,43 @@ export async function tableSubject(table: ReadableTable, folder: KeyedFolder): P
     zone: table.columns[timeColumn]?.zone ?? null,
     series,
     chunks: Array.from({ length: blockCount(table.rows) }, (_, number) => chunkOf(number)),
-    summaries: summariesIn(folder),
+    summaries,
   };
 }
 
+/** Returns the time range of each block, or null if the times cannot be the axis. A cache spares later views the reading of all times. */
+async function cachedTimeRanges(table: ReadableTable, time: number, folder: KeyedFolder) {
+  const cache = new Summaries(folder, false);
+  const node = { number: 0, endNumber: blockCount(table.rows), from: 0, to: 0, stamp: '', children: [] };
+  const cached = cache.get(node, 'times');
+  const ranges = cached ?? Float64Array.from(await timeRanges(table, time));
+  if (cached === undefined) await cache.set(node, 'times', ranges, table.rows > BLOCK_ROWS);
+  if (ranges.length === 0) return null;
+  return Array.from({ length: blockCount(table.rows) }, (_, block) => {
+    const [from = 0, to = 0, untimed] = ranges.subarray(3 * block);
+    return { from, to, hasUntimedRows: untimed === 1 };
+  });
+}
+
 /**
- * Returns the time range of each block. Returns null if the times cannot serve as the chart's axis, because they are unsorted or too large
- * for a date. Both can happen: version 1 of the table format does not sort its rows, and a table can store times beyond the calendar.
+ * Returns three numbers for each block: the start and the end of its time range, and 1 if it has rows without a time.
+ * Returns none if the times cannot serve as the chart's axis, because they are unsorted or too large for a date.
+ * Both can happen: version 1 of the table format does not sort its rows, and a table can store times beyond the calendar.
  */
-async function timeRanges(table: ReadableTable, time: number) {
-  const ranges: (Range & { readonly hasUntimedRows: boolean })[] = [];
+async function timeRanges(table: ReadableTable, time: number): Promise<number[]> {
+  const ranges: number[] = [];
   let previous = -Infinity;
   let last = Infinity;
   for (let block = 0; block < blockCount(table.rows); block++) {
     const times = timesOf(table.columns[time] as Column, await table.block(time, block));
     for (const at of times) {
-      if (at < previous) return null;
+      if (at < previous) return [];
       previous = at;
     }
     last = times.findLast(Number.isFinite) ?? last;
     const from = Math.min(times[0] as number, last);
-    if (Math.max(-from, last + 1) > 1000 * secondsMax) return null;
-    ranges.push({ from, to: Math.floor(last) + 1, hasUntimedRows: previous === Infinity });
+    if (Math.max(-from, last + 1) > 1000 * secondsMax) return [];
+    ranges.push(from, Math.floor(last) + 1, Number(previous === Infinity));
   }
   return ranges;
 }

@@ -16,11 +16,11 @@ import { JournalWriter } from '../../../../../../core/features/sources/journal/j
 import { journalChunks, journalSubject } from '../../../../../../core/features/sources/journals.ts';
 import { PERCENTILES, viewerDistribution, viewerTrace } from '../../../../../../core/platform/operations/viewer.ts';
 import { randomKey } from '../../../../../../core/platform/system/keyed-file.ts';
-import { writeTableFolder } from '../../../../../../core/platform/tables/table-folder.ts';
+import { readTableDocument, withTable, writeTableFolder } from '../../../../../../core/platform/tables/table-folder.ts';
 import { distributionOf } from '../../../../../../core/platform/tables/viewer/distribution.ts';
-import type { Chunk, Series } from '../../../../../../core/platform/tables/viewer/subject.ts';
+import type { Chunk, Series, Subject } from '../../../../../../core/platform/tables/viewer/subject.ts';
 import { deleteSummaries, forgetSummaries } from '../../../../../../core/platform/tables/viewer/summaries.ts';
-import { periodBlocks } from '../../../../../../core/platform/tables/viewer/tables.ts';
+import { periodBlocks, tableSubject } from '../../../../../../core/platform/tables/viewer/tables.ts';
 import { Viewer } from '../../../../../../core/platform/tables/viewer/viewer.ts';
 import { openTableViewer } from '../../../../../../core/program/table-worker/table-viewer.ts';
 import { keyed } from '../../../../../kit/crypto/folder-keys.ts';
@@ -252,6 +252,18 @@ describe('a dataset', () => {
     expect((await traceOf(viewer)).statistics).toMatchObject({ count: 20_000, coverage: 100 });
     expect(await viewer.rows({ ...all, offset: 39_999, count: 5 })).toMatchObject({ totalRows: 40_000, rows: [['', '39999']] });
     expect(await viewer.rows({ ...extent, offset: 39_999, count: 5 })).toMatchObject({ totalRows: 20_000, rows: [] });
+  });
+
+  test.each([
+    ['sorted', (row: number) => (row < 20_000 ? T + row : null)],
+    ['unsorted', (row: number) => T - row],
+  ])('reads no block when a table with %s times is opened again', async (_, timeAt) => {
+    const folder = await stored([time], [integers(counted(40_000).map(timeAt))]);
+    const { columns, rows } = await readTableDocument(folder);
+    const outlineOf = ({ axis, chunks }: Subject) => ({ axis, chunks: chunks.map(({ blocks: _, ...chunk }) => chunk) });
+    const first = await withTable(folder, (table) => tableSubject(table, folder));
+    const again = await tableSubject({ columns, rows, block: () => Promise.reject(new Error('a block was read')) }, folder);
+    expect(outlineOf(again)).toEqual(outlineOf(first));
   });
 
   test('counts rows if it has no times, and refuses a chart of texts or of an unknown series', async () => {
