@@ -142,8 +142,8 @@ export function wholePeriodOf({ before, after }: Pick<Changes, 'before' | 'after
   return { firstMs: Math.min(before.period.firstMs, after.period.firstMs), lastMs: Math.max(before.period.lastMs, after.period.lastMs) };
 }
 
-async function sizeOf(table: BlockTable): Promise<Changes['before']> {
-  return { rows: table.rows, period: (await planCut(table, {})).period };
+export async function sizeOf(table: BlockTable): Promise<Changes['before']> {
+  return { rows: table.rows, period: table.columns.some(isTime) ? (await planCut(table, { columns: [] })).period : null };
 }
 
 /** Pairs the positions of the columns other than the time. */

@@ -57,19 +57,21 @@ export function unitChanges(from: UnitInSi, to: UnitInSi, ownDecimals: number): 
 }
 
 /** Returns the least and the greatest integer of a column, or nothing if all its cells are empty. */
-export async function endsOf(cells: AsyncIterable<BigInt64Array> | Iterable<BigInt64Array>): Promise<readonly bigint[]> {
-  const ends = BigInt64Array.of(INTEGER_END - 1n, EMPTY);
-  for await (const block of cells) extendEnds(ends, block);
-  return ends[1] === EMPTY ? [] : [...ends];
+export async function endsOf(cells: AsyncIterable<BigInt64Array>): Promise<readonly bigint[]> {
+  let ends: readonly bigint[] = [];
+  for await (const block of cells) ends = extendEnds(ends, block);
+  return ends;
 }
 
-/** The ends stay in a typed array, so that the engine compares 64-bit integers and makes no bigints. */
-function extendEnds(ends: BigInt64Array, block: BigInt64Array): void {
+/** Returns the least and the greatest of `known` and a block's integers. A typed array lets the engine compare them without making bigints. */
+export function extendEnds(known: readonly bigint[], block: BigInt64Array): readonly bigint[] {
+  const ends = BigInt64Array.of(known[0] ?? INTEGER_END - 1n, known[1] ?? EMPTY);
   for (let row = 0; row < block.length; row++) {
     const integer = block[row] as bigint;
     if (integer < (ends[0] as bigint) && integer !== EMPTY) ends[0] = integer;
     if (integer > (ends[1] as bigint)) ends[1] = integer;
   }
+  return ends[1] === EMPTY ? [] : [...ends];
 }
 
 function product([a, b]: Fraction, [c, d]: Fraction): Fraction {

@@ -12,7 +12,7 @@ import { unitForPeople } from '../units/for-people.ts';
 import { isSameUnit } from '../units/spelling.ts';
 import { BLOCK_ROWS, COLUMNS_MAX, ROWS_MAX, SPREAD_MAX } from './constants.ts';
 import { recordedUnit } from './conversion.ts';
-import { endsOf } from './converted.ts';
+import { extendEnds } from './converted.ts';
 import type { BlockTable } from './cut-plan.ts';
 import { type Cells, UNKNOWN_ZONE } from './exported.ts';
 import { decimalText } from './facts.ts';
@@ -24,8 +24,12 @@ import { isFineRounding, precisionOf, timeStepOf } from './rounding.ts';
 import { CELL_BYTES } from './size-limit.ts';
 import { type Column, EMPTY, INTEGER_END } from './table.ts';
 
+/** The least and the greatest integer of each column, or nothing for a column without any. */
+export type ColumnEnds = (readonly bigint[])[];
+
 export interface InputTable extends BlockTable {
   readonly outliers: readonly ColumnOutliers[];
+  readonly ends?: ColumnEnds | undefined;
 }
 
 export interface MergeRules {
@@ -84,7 +88,7 @@ export async function mergeTables(
   added: InputTable,
   rules: MergeRules,
   put: TableDestination['put'],
-  keep?: (kept: KeptBlocks) => Promise<void>,
+  keep?: (kept: KeptBlocks, ends: ColumnEnds) => Promise<void>,
 ): Promise<Merged> {
   const pairs = pairColumns(stored, added);
   const [storedTime, addedTime] = [stored, added].map(({ columns }) => columns.find(isTime));
@@ -95,7 +99,8 @@ export async function mergeTables(
   const kept = mayKeep ? await findKeptBlocks(stored, added, rules) : { blocks: 0, keepsRest: false };
   const keptRows = kept.blocks * BLOCK_ROWS;
   const rowRules = { decimals, dropsSurplus, firstRows: [keptRows, 0] } as const;
-  for (const pair of pairs) if (pair.stored && !isTimePair(pair)) await addBlocksToRange(pair.stored, kept.blocks);
+  const ends: ColumnEnds = [];
+  for (const pair of kept.blocks > 0 ? pairs : []) ends.push(await addKeptBlocks(pair.stored as Side, kept));
   let gap = 0n;
   let lastTime: bigint | undefined;
   for await (const block of mergeRows(stored, added, { ...rowRules, pairs: 'timed' })) {
@@ -110,7 +115,7 @@ export async function mergeTables(
   if (kept.blocks > 0) {
     if (!pairs.every((pair, position) => keepsFormat(pair.stored, columns[position] as Column)))
       return mergeTables(stored, added, rules, put);
-    await keep?.(kept);
+    await keep?.(kept, ends);
   }
 
   const outliers = pairs.map((pair, position): ColumnOutliers => {
@@ -155,12 +160,17 @@ async function findKeptBlocks(stored: InputTable, added: InputTable, { replaces 
   return { blocks: 0, keepsRest: false };
 }
 
-async function addBlocksToRange(side: Side, blocks: number): Promise<void> {
+/** Adds the kept blocks to a stored column's range, and returns their ends. If all readings stay, the table's known ends stand for them. */
+async function addKeptBlocks(side: Side, { blocks, keepsRest }: KeptBlocks): Promise<readonly bigint[]> {
   const { table, position, column } = side;
+  const known = keepsRest ? table.ends?.[position] : undefined;
+  let ends = known ?? [];
   for (let block = 0; block < blocks; block++) {
     if (column.kind === 'text') side.hasValues ||= (await table.textBlock(position, block)).some(isValue);
-    else for (const end of await endsOf([await table.integerBlock(position, block)])) addToRange(side, end);
+    else if (known === undefined) ends = extendEnds(ends, await table.integerBlock(position, block));
   }
+  for (const end of ends) addToRange(side, end);
+  return ends;
 }
 
 function keepsFormat(side: Side | undefined, { kind, decimals }: Column): side is Side {

@@ -11,8 +11,8 @@ import { say } from '../../base/sentence.ts';
 import { isValueName } from '../../dataset/import/columns/series.ts';
 import { type ImportOptions, overlaps } from '../../dataset/import/options.ts';
 import { ask, type Question } from '../../dataset/import/plan.ts';
-import { compareVersions } from '../../dataset/table/changes.ts';
-import { type Period, planCut, titleList } from '../../dataset/table/cut-plan.ts';
+import { compareVersions, sizeOf } from '../../dataset/table/changes.ts';
+import { type Period, titleList } from '../../dataset/table/cut-plan.ts';
 import { isZoneUnknown } from '../../dataset/table/exported.ts';
 import { columnsDiffer, type InputTable, type Merged, mergeTables, otherUnit } from '../../dataset/table/merge.ts';
 import type { ColumnOutliers } from '../../dataset/table/outliers.ts';
@@ -28,7 +28,7 @@ import type { KeyedFolder } from './keyed-folder.ts';
 import { joinOriginals } from './original-files.ts';
 import { type Segment, shareBeginning } from './segments.ts';
 import type { TableFile } from './table-file.ts';
-import { cellsFile, openCells, readTableDocument, withTable, writeTableFolder } from './table-folder.ts';
+import { cellsFile, openCells, readColumnEnds, readTableDocument, withTable, writeTableFolder } from './table-folder.ts';
 
 /** What the home's documents say about the version that gains the files. */
 export interface EarlierVersion {
@@ -121,7 +121,7 @@ async function merge(join: Join, addedFolder: KeyedFolder, imported: ImportedTab
   const before = await readTableDocument(join.stored);
   await using stored = await openCells(join.stored, before, signal);
   await using added = await openCells(addedFolder, imported, signal);
-  const [storedPeriod, addedPeriod] = [(await planCut(stored, {})).period, report.source.period];
+  const [storedPeriod, addedPeriod] = [(await sizeOf(stored)).period, report.source.period];
   const { overlap, matches = {}, names: givenNames } = choices.answers ?? {};
   const { isEachFileSensor, ...answers } = report.answers;
   // A heading that the owner renames in this update gets its new title in the stored rows too.
@@ -141,12 +141,14 @@ async function merge(join: Join, addedFolder: KeyedFolder, imported: ImportedTab
 
   const folder = tables.importedFiles(datasetId);
   const rules = { replaces: overlap === 'correction', isSparse: report.hasSeries, matched: Object.values(matches).map(titleOf) };
-  const inputs = [asInput(stored, columns, earlier.outliers), asInput(added, added.columns, report.source.outliers ?? [])] as const;
+  const storedInput = { ...asInput(stored, columns, earlier.outliers), ends: readColumnEnds(join.stored) };
+  const inputs = [storedInput, asInput(added, added.columns, report.source.outliers ?? [])] as const;
   const isAppended = storedPeriod !== null && addedPeriod !== null && storedPeriod.lastMs < addedPeriod.firstMs;
   let merged!: Merged;
-  const fill: Parameters<typeof writeTableFolder>[1] = async ({ put }, cells) => {
+  const fill: Parameters<typeof writeTableFolder>[1] = async ({ put }, cells, ends) => {
     let segments: Segment[] = [];
-    merged = await mergeTables(...inputs, rules, put, async ({ blocks, keepsRest }) => {
+    merged = await mergeTables(...inputs, rules, put, async ({ blocks, keepsRest }, keptEnds) => {
+      ends.push(...keptEnds);
       const bytes = stored.offsets[blocks * columns.length] as number;
       segments = await shareBeginning(cellsFile(join.stored, before), cells, bytes, keepsRest);
     });

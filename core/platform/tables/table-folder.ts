@@ -15,7 +15,9 @@ import { say } from '../../base/sentence.ts';
 import type { TableDestination, TableFacts } from '../../dataset/import/rows/filled-table.ts';
 import type { CommitWatch } from '../../dataset/table/commitment.ts';
 import { BLOCK_ROWS } from '../../dataset/table/constants.ts';
-import { isZoneUnknown } from '../../dataset/table/exported.ts';
+import { extendEnds } from '../../dataset/table/converted.ts';
+import { type Cells, isZoneUnknown } from '../../dataset/table/exported.ts';
+import type { ColumnEnds } from '../../dataset/table/merge.ts';
 import { columnShape, encodeManifest, type Manifest } from '../../dataset/table/payload.ts';
 import { checkedSealSchema } from '../rules/market/sealed-payload.ts';
 import type { TransferOptions } from '../rules/messages/service-ports.ts';
@@ -36,6 +38,8 @@ const tableName = 'table';
 const originalName = 'original';
 /** The note with the positions of a large table's frames. Without it, opening the table reads the whole file. */
 const offsetsName = 'frame-offsets';
+/** The note with the {@link ColumnEnds} of a large table. Without it, adding readings decodes all numbers. */
+const endsName = 'column-ends';
 const scratchName = 'scratch';
 const nameBytesMax = 255;
 
@@ -118,21 +122,31 @@ type Filled = TableFacts & {
   readonly shared?: Pick<TableDocument, 'segments' | 'original' | 'joined'>;
 };
 
-/** Writes a table and its original file to a new folder. If an error occurs, this function deletes the folder. */
+/**
+ * Writes a table and its original file to a new folder. If an error occurs, this function deletes the folder.
+ * `fill` may begin the file `cells` with an earlier table's blocks, and must then give their ends to `ends`.
+ */
 export async function writeTableFolder(
   folder: KeyedFolder,
-  fill: (destination: TableDestination, cells: KeyedFile) => Promise<Filled>,
+  fill: (destination: TableDestination, cells: KeyedFile, ends: ColumnEnds) => Promise<Filled>,
   original: Original | null,
   signal: AbortSignal | undefined,
 ): Promise<TableDocument> {
   const { path } = folder;
+  const ends: ColumnEnds = [];
   await rm(path, { recursive: true, force: true });
   try {
     await writing(path, () => mkdir(path, { recursive: true, mode: 0o700 }));
     const { columns, rows, isInFileOrder, shared } = await writeCells(folder, async (file) => {
       const scratch = await KeyedFile.create(join(path, scratchName), randomKey());
       try {
-        return await writeFrames(file, (put) => fill({ put, scratch: cancellable(scratch, signal) }, file));
+        return await writeFrames(file, (putFrames) => {
+          const put = (block: readonly Cells[]) => {
+            for (const [at, cells] of block.entries()) ends[at] = cells instanceof BigInt64Array ? extendEnds(ends[at] ?? [], cells) : [];
+            putFrames(block);
+          };
+          return fill({ put, scratch: cancellable(scratch, signal) }, file, ends);
+        });
       } finally {
         await scratch.close();
         await rm(join(path, scratchName));
@@ -145,6 +159,7 @@ export async function writeTableFolder(
     if (rows > BLOCK_ROWS) {
       await using table = await openCells(folder, document, signal);
       await writeNote(folder, offsetsName, table.offsets.join());
+      await writeNote(folder, endsName, JSON.stringify(ends.map((each) => each.map(String))));
     }
     await writeTableDocument(folder, document);
     return document;
@@ -152,6 +167,11 @@ export async function writeTableFolder(
     await rm(path, { recursive: true, force: true });
     throw error;
   }
+}
+
+export function readColumnEnds(folder: KeyedFolder): ColumnEnds | undefined {
+  const ends: string[][] | null = JSON.parse(readNote(folder, endsName) ?? 'null');
+  return ends?.map((each) => each.map(BigInt));
 }
 
 /** Creates the file of a folder's cells. */

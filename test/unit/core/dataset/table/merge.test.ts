@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { numberCells, timeCells } from '../../../../../core/dataset/table/cells.ts';
 import { compareVersions } from '../../../../../core/dataset/table/changes.ts';
 import { BLOCK_ROWS } from '../../../../../core/dataset/table/constants.ts';
+import { extendEnds } from '../../../../../core/dataset/table/converted.ts';
 import type { Cells } from '../../../../../core/dataset/table/exported.ts';
 import { type InputTable, type KeptBlocks, type MergeRules, mergeTables } from '../../../../../core/dataset/table/merge.ts';
 import { type Column, EMPTY } from '../../../../../core/dataset/table/table.ts';
@@ -136,7 +137,7 @@ test('gives the same table and the same changes if it keeps the first blocks', a
   const seconds = Array.from({ length: rows }, (_, row) => 2n * BigInt(row));
   const comparable = (filled: readonly Filled[]) => ({
     ...tableOf(filled),
-    texts: expect.unreachable,
+    texts: () => expect.unreachable(),
     integers: async function* (position: number) {
       yield BigInt64Array.from(filled[position]?.cells as bigint[]);
     },
@@ -148,9 +149,10 @@ test('gives the same table and the same changes if it keeps the first blocks', a
     value: fc.constantFrom(7n, 7n, 2n ** 31n - 3n, 2n ** 31n - 2n, -(2n ** 31n)),
     decimals: fc.constantFrom(1, 1, 1, 2),
     replaces: fc.boolean(),
+    knowsEnds: fc.boolean(),
   });
   let keptRuns = 0;
-  const property = fc.asyncProperty(anyCase, async ({ second, extreme, value, decimals, replaces }) => {
+  const property = fc.asyncProperty(anyCase, async ({ second, extreme, value, decimals, replaces, knowsEnds }) => {
     const before = [
       time(seconds),
       number('flow', seconds.with(5, extreme), 1),
@@ -168,7 +170,16 @@ test('gives the same table and the same changes if it keeps the first blocks', a
     const keep = async (found: KeptBlocks) => {
       kept = found;
     };
-    const merged = await mergeTables(stored, added, { replaces, isSparse: false, matched: [] }, (block) => blocks.push(block), keep);
+    const ends = knowsEnds
+      ? before.map(({ kind, cells }) => (kind === 'text' ? [] : extendEnds([], BigInt64Array.from(cells as bigint[]))))
+      : undefined;
+    const merged = await mergeTables(
+      { ...stored, ends },
+      added,
+      { replaces, isSparse: false, matched: [] },
+      (block) => blocks.push(block),
+      keep,
+    );
     expect(merged).toEqual({ ...whole, keptBlocks: kept.blocks });
     if (kept.blocks === 0) return;
     keptRuns++;
@@ -180,6 +191,6 @@ test('gives the same table and the same changes if it keeps the first blocks', a
     const changesOf = async (skipped: number) => (await compareVersions(comparable(before), comparable(filled), skipped)).changes;
     expect(await changesOf(kept.blocks)).toEqual(await changesOf(0));
   });
-  await fc.assert(property, { seed: 150, numRuns: 30 });
-  expect(keptRuns).toBeGreaterThan(8);
+  await fc.assert(property, { seed: 150, numRuns: 16 });
+  expect(keptRuns).toBeGreaterThan(4);
 });

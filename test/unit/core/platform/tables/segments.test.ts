@@ -27,7 +27,7 @@ import { HomeTables } from '../../../../../core/platform/tables/home-tables.ts';
 import { fileIn } from '../../../../../core/platform/tables/keyed-folder.ts';
 import { type Segment, segmentedFile, shareBeginning } from '../../../../../core/platform/tables/segments.ts';
 import { copyTable } from '../../../../../core/platform/tables/table-copy.ts';
-import { payloadOf } from '../../../../../core/platform/tables/table-folder.ts';
+import { payloadOf, readColumnEnds } from '../../../../../core/platform/tables/table-folder.ts';
 import { restoreBackup, saveBackup } from '../../../../../core/program/backup/backup.ts';
 import { encodeTable } from '../../../../../core/program/evidence/table.ts';
 import { keyed, testKeys } from '../../../../kit/crypto/folder-keys.ts';
@@ -114,6 +114,7 @@ test('a version takes little room, and reads like one import of all its files', 
   const whole = await imported(minutes(0, ends[3]));
   const evidenceOf = async (each: Hex) => hashOf(await buffer(encodeTable(tables.ownFiles(each), seed)));
   expect([await payloadHash(id), await evidenceOf(id)]).toEqual([await payloadHash(whole), await evidenceOf(whole)]);
+  expect(readColumnEnds(tables.ownFiles(id))).toEqual(readColumnEnds(tables.ownFiles(whole)) ?? 'a note');
 
   const { original, columns } = await tables.document(id);
   const { bytes: size, ...saved } = await tables.saveOwn(id, at('saved.zip'), {});
