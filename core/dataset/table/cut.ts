@@ -212,9 +212,8 @@ function intervalCutter(column: Column, output: Output): Cutter {
 
 /** Makes one cell out of the cells of an interval. */
 interface Reducer {
-  /** Sets the cells to which `add` refers. */
-  load(cells: Cells): void;
-  add(begin: number, end: number): void;
+  /** Starts a block of cells. Returns a function that adds some of its rows to the interval. */
+  load(cells: Cells): (begin: number, end: number) => void;
   /** Returns the cell, and begins the next interval. */
   next(): bigint | string;
   describe(): Column;
@@ -229,15 +228,15 @@ function reducingCutter(reducer: Reducer, output: Output): Cutter {
   return {
     output,
     add: (cells, intervals) => {
-      reducer.load(cells);
+      const add = reducer.load(cells);
       let begin = 0;
       // Without intervals, each row is an interval of its own.
       for (const row of intervals?.rows ?? cells.keys()) {
-        reducer.add(begin, row);
+        add(begin, row);
         close();
         begin = row;
       }
-      reducer.add(begin, cells.length);
+      add(begin, cells.length);
     },
     finish: () => {
       close();
@@ -248,13 +247,9 @@ function reducingCutter(reducer: Reducer, output: Output): Cutter {
 
 /** Texts have neither a mean nor an order, so an interval keeps its last text. */
 function lastText(column: Column): Reducer {
-  let cells: Cells = [];
   let text = '';
   return {
-    load: (loaded) => {
-      cells = loaded;
-    },
-    add: (begin, end) => {
+    load: (cells) => (begin, end) => {
       for (let row = begin; row < end; row++) text = (cells[row] as string) || text;
     },
     next: () => {
@@ -275,8 +270,6 @@ class NumberReducer implements Reducer {
    */
   readonly #factor: bigint;
   readonly #divisor: bigint;
-  /** The low and the high half of each loaded cell. */
-  #halves: Int32Array = new Int32Array();
   /** For a mean, the sums of the halves in this block, which are exact. Otherwise the halves of the value that is taken. */
   #high = 0;
   #low = 0;
@@ -295,14 +288,14 @@ class NumberReducer implements Reducer {
     this.#isRounded = original.rounded;
   }
 
-  load(cells: Cells): void {
+  load(cells: Cells): (begin: number, end: number) => void {
     const { buffer, byteOffset, length } = cells as BigInt64Array;
-    this.#halves = new Int32Array(buffer, byteOffset, 2 * length);
+    const halves = new Int32Array(buffer, byteOffset, 2 * length);
     if (this.#take === 'mean') this.#carried = this.#drain();
+    return (begin, end) => this.#add(halves, begin, end);
   }
 
-  add(begin: number, end: number): void {
-    const halves = this.#halves;
+  #add(halves: Int32Array, begin: number, end: number): void {
     const isMean = this.#take === 'mean';
     const isLast = this.#take === 'last';
     const direction = this.#take === 'min' ? -1 : 1;

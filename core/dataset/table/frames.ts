@@ -65,17 +65,10 @@ function encodeAnyIntegers(cells: BigInt64Array): Uint8Array {
   return planes;
 }
 
-/** @throws MalformedTable */
+/** All arithmetic stays within 32 bits, which is fastest. @throws MalformedTable */
 export function decodeIntegers(planes: Uint8Array, rows: number): BigInt64Array {
   requireTable(planes.length === PLANES * rows, 'a frame of integers must have 8 bytes per row');
   const halves = new Int32Array(2 * rows);
-  requireTable(sumSteps(planes, rows, halves), 'the magnitude of an integer must be below 2^63');
-  return new BigInt64Array(halves.buffer);
-}
-
-/** Writes the low and the high half of each cell. Returns false if a cell is out of range. All arithmetic stays within 32 bits. */
-function sumSteps(planes: Uint8Array, rows: number, halves: Int32Array): boolean {
-  const emptyHigh = EMPTY_HIGH | 0;
   const wideRows = countWideRows(planes, rows);
   let high = 0;
   let low = 0;
@@ -87,7 +80,7 @@ function sumSteps(planes: Uint8Array, rows: number, halves: Int32Array): boolean
       codeHigh = pairAt(planes, row + 4 * rows, rows) | (pairAt(planes, row + 6 * rows, rows) << 16);
     }
     if ((codeLow | codeHigh) === 0) {
-      halves[2 * row + 1] = emptyHigh;
+      halves[2 * row + 1] = EMPTY_HIGH;
       continue;
     }
     const zigzagLow = (codeLow - 1) | 0;
@@ -100,13 +93,14 @@ function sumSteps(planes: Uint8Array, rows: number, halves: Int32Array): boolean
     const carry = ((low & stepLow) | ((low | stepLow) & ~nextLow)) >>> 31;
     const nextHigh = (high + stepHigh + carry) | 0;
     // A sum has overflowed if its sign differs from the signs of both terms.
-    if (((high ^ nextHigh) & (stepHigh ^ nextHigh)) < 0 || (nextHigh === emptyHigh && nextLow === 0)) return false;
+    if (((high ^ nextHigh) & (stepHigh ^ nextHigh)) < 0 || (nextLow === 0 && nextHigh === EMPTY_HIGH))
+      requireTable(false, 'the magnitude of an integer must be below 2^63');
     low = nextLow;
     high = nextHigh;
     halves[2 * row] = low;
     halves[2 * row + 1] = high;
   }
-  return true;
+  return new BigInt64Array(halves.buffer);
 }
 
 /** Collects one byte from each of two planes. */

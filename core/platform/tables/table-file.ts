@@ -103,7 +103,11 @@ export class TableFile implements Table, TableBlocks {
   /** Reads one block of a number or time column. */
   async integerBlock(position: number, block: number): Promise<BigInt64Array> {
     const rows = blockRows(this.rows, block);
-    return decodeIntegers(await this.#frame(block, position, INTEGER_BYTES * rows), rows);
+    const planes = await this.#frame(block, position, INTEGER_BYTES * rows);
+    const cells = decodeIntegers(planes, rows);
+    // Freeing the memory at once spares full garbage collections. A shorter frame may lie in Node's shared buffer pool.
+    if (rows === BLOCK_ROWS) (planes.buffer as ArrayBuffer).transfer(0);
+    return cells;
   }
 
   /** Reads one block of a text column. */
