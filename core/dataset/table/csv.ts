@@ -19,6 +19,7 @@ import {
   zoneOf,
 } from './exported.ts';
 import { decimalText } from './facts.ts';
+import { rowWriter } from './row-bytes.ts';
 import { type Column, EMPTY, type Table } from './table.ts';
 
 export interface CsvStyle {
@@ -29,6 +30,10 @@ export interface CsvStyle {
 }
 
 const byteOrderMark = '\uFEFF';
+const DATE_SECONDS_MAX = 8.64e12;
+const twoDigits = Array.from({ length: 60 }, (_, number) => String(number).padStart(2, '0'));
+/** Formatting a date is slow, and a time usually has the hour of the time before it. */
+let lastHour = { hour: Number.NaN, text: '' };
 
 /** Yields the bytes of the CSV file, one block of rows at a time. */
 export async function* csvOf(table: Table | BlockTable, { decimalComma = false, names }: CsvStyle = {}): AsyncGenerator<Uint8Array> {
@@ -37,47 +42,36 @@ export async function* csvOf(table: Table | BlockTable, { decimalComma = false, 
   const titles = (names ?? uniqueNames(exportedNames(table.columns, decimalComma), ' ')).map(quoted);
   // Without the byte order mark, spreadsheet programs assume an older encoding instead of UTF-8.
   yield utf8(`${decimalComma ? byteOrderMark : ''}${titles.join(delimiter)}\n`);
-  for await (const block of shortBlocks('blocks' in table ? table.blocks() : blocksOf(table))) {
-    const columns = block.map((cells, position) => textsOf(table.columns[position] as Column, cells, decimalComma, zone));
-    // Readers skip empty lines, so the empty cell of a table with one column needs quotes.
-    const lines = Array.from({ length: block[0]?.length ?? 0 }, (_, row) => columns.map((cells) => cells[row]).join(delimiter) || '""');
-    yield utf8(`${lines.join('\n')}\n`);
+  // Readers skip empty lines, so the empty cell of a table with one column needs quotes.
+  const empty = table.columns.length === 1 ? '""' : '';
+  const write = rowWriter(table.columns, { start: '', delimiter, end: '\n', before: '', after: '', mark: decimalComma ? ',' : '.', empty });
+  function prepared(cells: Cells, position: number): Cells {
+    const column = table.columns[position] as Column;
+    if (!(cells instanceof BigInt64Array)) return cells.map((text) => quoted(text) || empty);
+    if (column.kind === 'number') return cells;
+    const shown = decimalComma ? { ...column, zone: UNKNOWN_ZONE } : column;
+    const texts = Array.from(cells, (integer) => (integer === EMPTY ? empty : timeWithOffset(shown, integer, zone)));
+    return decimalComma ? texts.map((text) => text.replace('T', ' ').replace('.', ',')) : texts;
   }
+  for await (const block of shortBlocks('blocks' in table ? table.blocks() : blocksOf(table))) yield write(block.map(prepared));
 }
 
-function textsOf(column: Column, cells: Cells, decimalComma: boolean, zone: Zone | null): readonly string[] {
-  if (!(cells instanceof BigInt64Array)) return cells.map(quoted);
-  const texts = Array.from(cells, (integer) => {
-    if (column.kind !== 'time' || integer === EMPTY) return cellText(column, integer);
-    if (!decimalComma) return timeWithOffset(column, integer, zone);
-    return cellText(column, toLocalTime(integer, column.decimals, zone).local)
-      .replace('T', ' ')
-      .replace('Z', '');
-  });
-  return decimalComma ? texts.map((text) => text.replace('.', ',')) : texts;
-}
-
-/** Formats a time in ISO 8601, as the zone's local time with its UTC offset. */
-export function timeWithOffset(column: Column, integer: bigint, zone: Zone | null): string {
-  const { local, offset } = toLocalTime(integer, column.decimals, zone);
-  return cellText(column, local).replace('Z', isoOffset(offset));
+/** Formats a time in ISO 8601, as the zone's local time with its UTC offset. A time too large for a date becomes a number. */
+export function timeWithOffset(column: Pick<Column, 'decimals' | 'zone'>, integer: bigint, zone: Zone | null): string {
+  const { seconds, fraction, offset } = toLocalTime(integer, column.decimals, zone);
+  if (Math.abs(seconds) > DATE_SECONDS_MAX) return decimalText(integer, column.decimals);
+  const hour = Math.floor(seconds / 3600);
+  if (hour !== lastHour.hour) lastHour = { hour, text: new Date(3_600_000 * hour).toISOString().slice(0, -'00:00.000Z'.length) };
+  const rest = seconds - 3600 * hour;
+  const digits = column.decimals > 0 ? `.${String(fraction).padStart(column.decimals, '0')}` : '';
+  const suffix = column.zone === UNKNOWN_ZONE ? '' : isoOffset(offset);
+  return `${lastHour.text}${twoDigits[Math.floor(rest / 60)]}:${twoDigits[rest % 60]}${digits}${suffix}`;
 }
 
 /** Formats a number or time cell. An empty cell becomes an empty string, and a time of an unknown zone has no `Z`. */
-export function cellText({ kind, decimals, zone }: Pick<Column, 'kind' | 'decimals' | 'zone'>, integer: bigint): string {
+export function cellText(column: Pick<Column, 'kind' | 'decimals' | 'zone'>, integer: bigint): string {
   if (integer === EMPTY) return '';
-  if (kind !== 'time') return decimalText(integer, decimals);
-  return zone === UNKNOWN_ZONE ? isoText(integer, decimals).replace('Z', '') : isoText(integer, decimals);
-}
-
-/** Formats fixed-point seconds since 1970 as an ISO 8601 time in UTC. */
-function isoText(integer: bigint, decimals: number): string {
-  const [seconds = '0', fraction] = decimalText(integer, decimals).split('.');
-  const whole = BigInt(seconds) - (integer < 0n && fraction !== undefined && /[1-9]/.test(fraction) ? 1n : 0n);
-  const rest = integer - whole * 10n ** BigInt(decimals);
-  const time = new Date(Number(whole) * 1000);
-  if (Number.isNaN(time.getTime())) return decimalText(integer, decimals);
-  return time.toISOString().replace('.000Z', `${decimals > 0 ? `.${String(rest).padStart(decimals, '0')}` : ''}Z`);
+  return column.kind === 'time' ? timeWithOffset(column, integer, null) : decimalText(integer, column.decimals);
 }
 
 export function startsLikeFormula(text: string): boolean {

@@ -7,7 +7,7 @@ import { english, type Sentence, say } from '../../base/sentence.ts';
 import { COLUMNS_MAX } from './constants.ts';
 import { endsOf } from './converted.ts';
 import { completePlan, type ExportPlan, type PlannedColumn, planColumn, type RequestedColumn } from './export-plan.ts';
-import { blocksOf, type Cells, type ExportFormat, nameForPeople, zoneName } from './exported.ts';
+import { blocksOf, type Cells, type ExportFormat, emptyCells, nameForPeople, shortBlocks, zoneName } from './exported.ts';
 import { decimalText } from './facts.ts';
 import { greater, powerOfTen } from './integers.ts';
 import { roundingNote } from './rounding.ts';
@@ -41,11 +41,6 @@ interface Joined {
   span: Span | null;
 }
 
-/**
- * The maximum number of cells in one output block.
- * A purchase's own blocks can become too large, because the joined table may have many more columns.
- */
-const BLOCK_CELLS = 1 << 18;
 /** The most purchases that one note names. */
 const NAMED_MAX = 50;
 
@@ -64,7 +59,7 @@ export async function planJoined(purchases: readonly Purchase[], format: ExportF
   const first = joined.flatMap(({ role }, index) => (role === 'asked' || (role === 'time' && isTimeRequested) ? index + 2 : []));
   const rows = purchases.reduce((sum, purchase) => sum + purchase.rows, 0);
   const blocks = () => joinedBlocks(purchases, joined);
-  return completePlan({ planned, rows, blocks }, { format, forPeople: true, first, keyOf: (name) => name.toLowerCase() }, signal);
+  return completePlan({ planned, rows, blocks }, { format, forPeople: true, first, keyOf: (name) => name.toLowerCase() });
 }
 
 /** Reads each purchase, and assigns each of its columns to a column of the joined table. */
@@ -191,17 +186,13 @@ function byPurchase(notes: readonly (readonly Sentence[])[]): Sentence[] {
 }
 
 async function* joinedBlocks(purchases: readonly Purchase[], joined: readonly Joined[]): AsyncGenerator<readonly Cells[]> {
-  const rowsMax = Math.ceil(BLOCK_CELLS / (joined.length + 2));
   for (const [index, purchase] of purchases.entries()) {
     const table = await purchase.open();
     try {
-      for await (const block of blocksOf(table)) {
-        const length = block[0]?.length ?? 0;
-        for (let start = 0; start < length; start += rowsMax) {
-          const rows = Math.min(rowsMax, length - start);
-          const cells = joined.map((each) => cellsOf(each, each.sources.get(index), block, start, rows));
-          yield [new Array<string>(rows).fill(purchase.seller), new BigInt64Array(rows).fill(BigInt(index + 1)), ...cells];
-        }
+      for await (const block of shortBlocks(blocksOf(table), joined.length + 2)) {
+        const rows = block[0]?.length ?? 0;
+        const cells = joined.map((each) => cellsOf(each, each.sources.get(index), block, rows));
+        yield [new Array<string>(rows).fill(purchase.seller), new BigInt64Array(rows).fill(BigInt(index + 1)), ...cells];
       }
     } finally {
       await table.close();
@@ -209,9 +200,9 @@ async function* joinedBlocks(purchases: readonly Purchase[], joined: readonly Jo
   }
 }
 
-function cellsOf({ head, span }: Joined, source: Source | undefined, block: readonly Cells[], start: number, rows: number): Cells {
-  if (source === undefined) return head.kind === 'text' ? new Array<string>(rows).fill('') : new BigInt64Array(rows).fill(EMPTY);
-  const cells = (block[source.position] as Cells).slice(start, start + rows);
+function cellsOf({ head, span }: Joined, source: Source | undefined, block: readonly Cells[], rows: number): Cells {
+  if (source === undefined) return emptyCells(head.kind, rows);
+  const cells = block[source.position] as Cells;
   if (!(cells instanceof BigInt64Array)) return cells;
   const converted = source.change === null ? cells : cells.map(source.change.convert);
   const factor = powerOfTen((span as Span).decimals - source.decimals);

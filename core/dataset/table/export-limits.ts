@@ -1,12 +1,13 @@
 /**
- * Before a table is exported to CSV, Excel or Parquet, this module finds the cells that the format cannot store in its usual way, such as
+ * When a table is exported to CSV, Excel or Parquet, this module finds the cells that the format cannot store in its usual way, such as
  * numbers with more than 15 digits. It returns notes for the user, and tells the writer which columns need a different type.
  */
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { Zone } from '../import/time/zones.ts';
+import { endsOf } from './converted.ts';
 import { startsLikeFormula } from './csv.ts';
-import { type BlockTable, type Cells, type ExportFormat, plainText, toLocalTime, ZONE_SECONDS_MAX, zoneOf } from './exported.ts';
-import { floorDivide, powerOfTen } from './integers.ts';
+import { type Cells, type ExportFormat, plainText, toLocalTime, ZONE_SECONDS_MAX, zoneOf } from './exported.ts';
+import { powerOfTen } from './integers.ts';
 import { type Column, EMPTY } from './table.ts';
 
 export interface ColumnLimits {
@@ -25,31 +26,40 @@ const fragileDigits = /^[+-]?(?:0\d+|\d{16,})$/;
 /** A kind of cell that needs a note. */
 interface Limit {
   readonly finds: (cell: bigint | string) => boolean;
+  /** No cell of a smaller magnitude meets the limit. */
+  readonly magnitudeMin?: bigint;
   readonly isLong?: true;
   /** The limit does not apply to a column that is saved with another type. */
   readonly isUnlessLong?: true;
   note(rows: number): Sentence;
 }
 
-/** Reads the table once, and returns the limits of each column. `names` are the columns' names in the exported file. */
-export async function limitsOf(
-  table: BlockTable,
-  names: readonly string[],
-  format: ExportFormat,
-  signal?: AbortSignal,
-): Promise<ColumnLimits[]> {
-  const zone = zoneOf(table.columns);
-  const tallies = table.columns.map((column, position) =>
-    columnLimits(column, names[position] as string, format, zone).map((limit) => ({ ...limit, rows: 0 })),
-  );
-  for await (const block of table.blocks()) {
-    signal?.throwIfAborted();
-    for (const [position, cells] of block.entries()) for (const tally of tallies[position] ?? []) tally.rows += count(cells, tally.finds);
+/** Counts the cells that meet a limit, block by block. */
+export class LimitCounter {
+  readonly #tallies: readonly (Limit & { rows: number })[][];
+
+  /** `names` are the columns' names in the exported file. */
+  constructor(columns: readonly Column[], names: readonly string[], format: ExportFormat) {
+    const zone = zoneOf(columns);
+    this.#tallies = columns.map((column, position) =>
+      columnLimits(column, names[position] as string, format, zone).map((limit) => ({ ...limit, rows: 0 })),
+    );
   }
-  return tallies
-    .map((all) => all.filter(({ rows }) => rows > 0))
-    .map((met) => met.filter(({ isUnlessLong }) => !isUnlessLong || !met.some(({ isLong }) => isLong)))
-    .map((met) => ({ isLong: met.some(({ isLong }) => isLong), notes: met.map(({ note, rows }) => note(rows)) }));
+
+  /** Counts a block. Returns whether a column is long, in this block or an earlier one. */
+  async add(block: readonly Cells[]): Promise<boolean> {
+    for (const [position, cells] of block.entries())
+      for (const tally of this.#tallies[position] ?? []) tally.rows += await count(cells, tally);
+    return this.#tallies.flat().some(({ isLong, rows }) => isLong && rows > 0);
+  }
+
+  /** Returns the limits of each column, for the blocks so far. */
+  limits(): ColumnLimits[] {
+    return this.#tallies
+      .map((all) => all.filter(({ rows }) => rows > 0))
+      .map((met) => met.filter(({ isUnlessLong }) => !isUnlessLong || !met.some(({ isLong }) => isLong)))
+      .map((met) => ({ isLong: met.some(({ isLong }) => isLong), notes: met.map(({ note, rows }) => note(rows)) }));
+  }
 }
 
 function columnLimits({ kind, decimals }: Column, name: string, format: ExportFormat, zone: Zone | null): Limit[] {
@@ -61,7 +71,7 @@ function columnLimits({ kind, decimals }: Column, name: string, format: ExportFo
     if (format === 'xlsx') return say`"${name}" is saved as text, because Excel keeps only 15 digits of a number.`;
     return say`"${name}" has more than 15 digits. The file has them all, but spreadsheets keep only 15.`;
   };
-  return [{ finds: (cell) => hasManyDigits(cell as bigint), isLong: true, note }];
+  return [{ finds: (cell) => hasManyDigits(cell as bigint), magnitudeMin: DIGITS_END, isLong: true, note }];
 }
 
 /** Whether a spreadsheet would round a number with these digits. */
@@ -90,7 +100,7 @@ function localTimeLimits(decimals: number, name: string, format: ExportFormat, z
 }
 
 function isRepeated(integer: bigint, decimals: number, zone: Zone): boolean {
-  const clock = Number(floorDivide(toLocalTime(integer, decimals, zone).local, powerOfTen(decimals)));
+  const clock = toLocalTime(integer, decimals, zone).seconds;
   return Math.abs(clock) <= ZONE_SECONDS_MAX && zone.offsetsOf(clock).length > 1;
 }
 
@@ -112,7 +122,8 @@ function csvTextLimits(name: string): Limit[] {
   ];
 }
 
-function count(cells: Cells, finds: (cell: bigint | string) => boolean): number {
+async function count(cells: Cells, { finds, magnitudeMin }: Limit): Promise<number> {
+  if (magnitudeMin && (await endsOf([cells as BigInt64Array])).every((end) => end < magnitudeMin && -end < magnitudeMin)) return 0;
   let found = 0;
   for (const cell of cells) if (cell !== EMPTY && finds(cell)) found++;
   return found;

@@ -10,7 +10,6 @@ import { isSameUnit } from '../units/spelling.ts';
 import { unitInName } from '../units/titles.ts';
 import { type UnitChange, unitChange } from './converted.ts';
 import { startsLikeFormula } from './csv.ts';
-import { limitsOf } from './export-limits.ts';
 import {
   blocksOf,
   type ExportedTable,
@@ -44,7 +43,7 @@ export interface PlannedColumn {
   readonly notes: readonly Sentence[];
 }
 
-export interface ExportPlan extends ExportedTable {
+export interface ExportPlan extends Omit<ExportedTable, 'long'> {
   readonly planned: readonly PlannedColumn[];
 }
 
@@ -55,7 +54,7 @@ export interface ExportStyle {
   readonly asked: readonly RequestedColumn[];
 }
 
-export async function planExport(source: Table, { format, forPeople, asked }: ExportStyle, signal?: AbortSignal): Promise<ExportPlan> {
+export async function planExport(source: Table, { format, forPeople, asked }: ExportStyle): Promise<ExportPlan> {
   const requestedAt = (position: number) => asked.find((each) => each.position === position);
   const planned = await Promise.all(source.columns.map((_, position) => planColumn(source, position, requestedAt(position))));
   async function* blocks() {
@@ -68,7 +67,7 @@ export async function planExport(source: Table, { format, forPeople, asked }: Ex
   // Requested columns get their names first.
   // The owner's proof covers only those columns, so another column must not take a name that the buyer looks for.
   const first = asked.map(({ position }) => position);
-  return completePlan({ planned, rows: source.rows, blocks }, { format, forPeople, first }, signal);
+  return completePlan({ planned, rows: source.rows, blocks }, { format, forPeople, first });
 }
 
 interface Naming extends Omit<ExportStyle, 'asked'> {
@@ -78,12 +77,11 @@ interface Naming extends Omit<ExportStyle, 'asked'> {
   readonly keyOf?: (name: string) => string;
 }
 
-/** Names the columns, and notes what the format changes. */
-export async function completePlan(
+/** Names the columns, and notes the names that had to change. */
+export function completePlan(
   { planned, rows, blocks }: Pick<ExportPlan, 'planned' | 'rows' | 'blocks'>,
   { format, forPeople, first, keyOf }: Naming,
-  signal?: AbortSignal,
-): Promise<ExportPlan> {
+): ExportPlan {
   const table = { columns: planned.map(({ column }) => column), rows, blocks };
   const preferredNames = exportedNames(
     table.columns,
@@ -97,14 +95,8 @@ export async function completePlan(
     keyOf,
   );
   const names = preferredNames.map((_, position) => unique[order.indexOf(position)] as string);
-  const limits = await limitsOf(table, names, format, signal);
-  const notesAt = (at: number) => [...nameNotes(names[at] as string, preferredNames[at] as string, format), ...(limits[at]?.notes ?? [])];
-  return {
-    ...table,
-    names,
-    long: limits.map(({ isLong }) => isLong),
-    planned: planned.map((each, position) => ({ ...each, notes: [...each.notes, ...notesAt(position)] })),
-  };
+  const notesAt = (at: number) => nameNotes(names[at] as string, preferredNames[at] as string, format);
+  return { ...table, names, planned: planned.map((each, position) => ({ ...each, notes: [...each.notes, ...notesAt(position)] })) };
 }
 
 /** Plans one column. If it cannot get the requested name and unit, `column` is the same object as `recorded`. */

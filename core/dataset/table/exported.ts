@@ -6,7 +6,7 @@ import { Zone } from '../import/time/zones.ts';
 import { unitForPeople } from '../units/for-people.ts';
 import { isSameUnit, readUnit } from '../units/spelling.ts';
 import { unitInName } from '../units/titles.ts';
-import { floorDivide } from './integers.ts';
+import { floorDivide, powerOfTen } from './integers.ts';
 import { blockCount } from './payload.ts';
 import { type Column, EMPTY, type Table } from './table.ts';
 
@@ -91,11 +91,11 @@ export async function* blocksOf(table: Table): AsyncGenerator<readonly Cells[]> 
 
 const FORMATTED_CELLS_MAX = 1 << 19;
 
-/** Splits the blocks of a wide table into fewer rows. Formatting a whole block could otherwise delay a cancellation by many seconds. */
-export async function* shortBlocks(blocks: AsyncIterable<readonly Cells[]>): AsyncGenerator<readonly Cells[]> {
+/** Splits the blocks of a table with `width` columns into fewer rows. A whole block could delay a cancellation by many seconds. */
+export async function* shortBlocks(blocks: AsyncIterable<readonly Cells[]>, width?: number): AsyncGenerator<readonly Cells[]> {
   for await (const block of blocks) {
     const rows = block[0]?.length ?? 0;
-    const step = Math.ceil(FORMATTED_CELLS_MAX / block.length);
+    const step = Math.ceil(FORMATTED_CELLS_MAX / (width ?? block.length));
     if (rows <= step) yield block;
     else for (let first = 0; first < rows; first += step) yield block.map((cells) => cells.slice(first, first + step));
   }
@@ -120,12 +120,13 @@ export function zoneName(columns: readonly Column[]): string {
   return zoneOf(columns)?.name.replace(/^[+-]/, 'UTC$&') ?? 'UTC';
 }
 
-/** Converts a UTC time to the zone's local time. Also returns the zone's offset in minutes east of UTC. */
-export function toLocalTime(integer: bigint, decimals: number, zone: Zone | null): { readonly local: bigint; readonly offset: number } {
-  const second = 10n ** BigInt(decimals);
-  const seconds = Number(floorDivide(integer, second));
-  const offset = zone === null || Math.abs(seconds) > ZONE_SECONDS_MAX ? 0 : Math.round(zone.offsetAt(seconds) / 60);
-  return { local: integer + BigInt(offset * 60) * second, offset };
+/** Returns a time's whole seconds in the zone, the digits after the seconds, and the zone's offset in minutes east of UTC. */
+export function toLocalTime(integer: bigint, decimals: number, zone: Zone | null): Record<'seconds' | 'fraction' | 'offset', number> {
+  const second = powerOfTen(decimals);
+  const whole = floorDivide(integer, second);
+  const utc = Number(whole);
+  const offset = zone === null || Math.abs(utc) > ZONE_SECONDS_MAX ? 0 : Math.round(zone.offsetAt(utc) / 60);
+  return { seconds: utc + 60 * offset, fraction: Number(integer - whole * second), offset };
 }
 
 /** Whether two names differ at most in their letter case, which is not worth a note. A unit's case counts, as in mW and MW. */

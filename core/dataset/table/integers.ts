@@ -25,9 +25,11 @@ export function greatestCommonDivisor(a: bigint, b: bigint): bigint {
   return left;
 }
 
+const powersOfTen = Array.from({ length: 40 }, (_, exponent) => 10n ** BigInt(exponent));
+
 /** Returns 10^exponent. The exponent must not be negative. */
 export function powerOfTen(exponent: number): bigint {
-  return 10n ** BigInt(exponent);
+  return powersOfTen[exponent] ?? 10n ** BigInt(exponent);
 }
 
 export function greater(a: bigint, b: bigint): bigint {

@@ -6,6 +6,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { csvOf } from '../../../dataset/table/csv.ts';
 import { type Purchase, planJoined } from '../../../dataset/table/export-joined.ts';
+import { LimitCounter } from '../../../dataset/table/export-limits.ts';
 import { type ExportPlan, planExport } from '../../../dataset/table/export-plan.ts';
 import type { ExportedTable, ExportFormat } from '../../../dataset/table/exported.ts';
 import type { Table } from '../../../dataset/table/table.ts';
@@ -15,7 +16,7 @@ import type { TransferOptions } from '../../rules/messages/service-ports.ts';
 import { replacing } from '../../system/atomic-file.ts';
 import { copyToNewFile, notWritten } from '../copy-to-new-file.ts';
 import { describeExport } from './data-package.ts';
-import { parquetOf } from './parquet.ts';
+import { parquetOfValues, valuesOf } from './parquet.ts';
 import { requireSheetRows, workbookOf } from './workbook.ts';
 
 export interface Exported {
@@ -61,7 +62,7 @@ export async function exportTable(table: Table, target: ExportTarget, source: st
   const { format, forPeople = false, asked } = target;
   requirePossible(target, table.rows);
   const style = { format, forPeople, asked: asked === undefined ? [] : askedColumns(asked, table.columns) };
-  return writePlanned(await planExport(table, style, options.signal), target, [source], options);
+  return writePlanned(await planExport(table, style), target, [source], options);
 }
 
 /** A purchase for {@link exportJoined}. `positions` are those of the requested columns. */
@@ -97,22 +98,37 @@ export async function writePlanned(
   sources: readonly string[],
   { onProgress, ...options }: TransferOptions,
 ): Promise<Exported> {
-  async function* blocks() {
+  const counter = new LimitCounter(plan.columns, plan.names, format);
+  const retry = new Error('a long column needs a second attempt with another type');
+  let hasWrongTypes = false;
+  // Most tables have no long column, so the first attempt assumes the usual types. If it finds one, it only finishes counting.
+  async function* blocks(isFirst: boolean) {
     let done = 0;
     for await (const block of plan.blocks()) {
+      options.signal?.throwIfAborted();
+      if (isFirst) hasWrongTypes = (await counter.add(block)) && !format.startsWith('csv');
+      if (isFirst && hasWrongTypes) continue;
       yield block;
       done += block[0]?.length ?? 0;
       onProgress?.(done, plan.rows);
     }
+    if (isFirst && hasWrongTypes) throw retry;
   }
-  const write = (outputPath: string) => copyToNewFile(bytesOf({ ...plan, blocks }, format), outputPath, 0, options);
+  const long = () => counter.limits().map(({ isLong }) => isLong);
+  const attempt = (outputPath: string, isFirst: boolean) =>
+    copyToNewFile(bytesOf({ ...plan, long: long(), blocks: () => blocks(isFirst) }, format), outputPath, 0, options);
+  const write = (outputPath: string) =>
+    attempt(outputPath, true).catch((error: Error) => (error.cause === retry ? attempt(outputPath, false) : Promise.reject(error)));
   const copied = await (replaces ? replacing(path, write) : write(path));
+  const limits = counter.limits();
+  const planned = plan.planned.map((each, position) => ({ ...each, notes: [...each.notes, ...(limits[position]?.notes ?? [])] }));
   const decimalComma = format === 'csv-comma';
-  const file = { ...copied, path, decimalComma, plan, sources, format: decimalComma ? 'csv' : format } as const;
-  return { ...copied, description: await describeExport(file), notes: plan.planned.flatMap(({ notes }) => notes) };
+  const file = { ...copied, path, decimalComma, plan: { ...plan, planned }, sources, format: decimalComma ? 'csv' : format } as const;
+  return { ...copied, description: await describeExport(file), notes: planned.flatMap(({ notes }) => notes) };
 }
 
 function bytesOf(table: ExportedTable, format: ExportFormat): AsyncIterable<Uint8Array> {
   if (format === 'xlsx') return workbookOf(table);
-  return format === 'parquet' ? parquetOf(table) : csvOf(table, { decimalComma: format === 'csv-comma', names: table.names });
+  if (format === 'parquet') return parquetOfValues(table, valuesOf(table));
+  return csvOf(table, { decimalComma: format === 'csv-comma', names: table.names });
 }

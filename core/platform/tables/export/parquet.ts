@@ -4,6 +4,8 @@
  */
 import { ByteWriter, ParquetWriter, type SchemaElement } from 'hyparquet-writer';
 import { say } from '../../../base/sentence.ts';
+import { POWERS } from '../../../dataset/import/columns/numbers.ts';
+import { distancesFrom } from '../../../dataset/table/cells.ts';
 import { type Cells, type ExportedTable, UNKNOWN_ZONE } from '../../../dataset/table/exported.ts';
 import { decimalText } from '../../../dataset/table/facts.ts';
 import { powerOfTen } from '../../../dataset/table/integers.ts';
@@ -15,20 +17,13 @@ const GROUP_CELLS = 1 << 20;
 
 type Values = readonly (readonly unknown[])[];
 
-/**
- * Yields the bytes of the Parquet file. With `doubles`, columns of whole numbers are stored as DOUBLE instead of INT64.
- * @throws AppError `EXPORT_NOT_POSSIBLE`
- */
-export function parquetOf(table: ExportedTable, { doubles = false } = {}): AsyncGenerator<Uint8Array> {
-  return parquetOfValues(table, valuesOf(table, { doubles }), { doubles });
-}
-
-/** Yields each block of a table as the values that Parquet stores. */
+/** Yields each block as the values that Parquet stores. `doubles` makes whole numbers DOUBLE. @throws AppError `EXPORT_NOT_POSSIBLE` */
 export async function* valuesOf(table: Omit<ExportedTable, 'names'>, { doubles = false } = {}): AsyncGenerator<Values> {
   for await (const block of table.blocks())
     yield block.map((cells, position) => storedValues(table.columns[position] as Column, cells, table.long[position] === true, doubles));
 }
 
+/** Yields the bytes of the Parquet file. */
 export async function* parquetOfValues(
   { columns, names, long }: Pick<ExportedTable, 'columns' | 'names' | 'long'>,
   blocks: AsyncIterable<Values>,
@@ -82,16 +77,23 @@ function timestampDecimals(decimals: number): number {
 }
 
 function storedValues({ kind, decimals }: Column, cells: Cells, isLong: boolean, doubles: boolean): unknown[] {
-  const factor = 10n ** BigInt(timestampDecimals(decimals) - Math.max(decimals, 0));
-  return Array.from<bigint | string, unknown>(cells, exportedValue);
+  if (!(cells instanceof BigInt64Array)) return cells.map((text) => (text === '' ? null : text));
+  if (kind === 'number' && !isLong && (decimals !== 0 || doubles)) return doublesOf(cells, decimals);
+  const factor = powerOfTen(kind === 'time' ? timestampDecimals(decimals) - decimals : Math.max(-decimals, 0));
+  const values = Array.from(cells, (cell) => (cell === EMPTY ? null : cell * factor));
+  if (kind === 'time' && values.some((time) => time !== null && (time >= INTEGER_END || time <= -INTEGER_END)))
+    throw notPossible(say`The table has times that a Parquet file cannot hold.`);
+  return values;
+}
 
-  function exportedValue(cell: bigint | string): unknown {
-    if (typeof cell === 'string') return cell === '' ? null : cell;
-    if (cell === EMPTY) return null;
-    if (isLong) return cell * powerOfTen(Math.max(-decimals, 0));
-    if (kind === 'number') return decimals === 0 && !doubles ? cell : Number(decimalText(cell, decimals));
-    const time = cell * factor;
-    if (time >= INTEGER_END || time <= -INTEGER_END) throw notPossible(say`The table has times that a Parquet file cannot hold.`);
-    return time;
+/** Returns the nearest floating-point numbers. One division rounds correctly if its operands are exact, as 10^22 still is. */
+function doublesOf(cells: BigInt64Array, decimals: number): (number | null)[] {
+  const integers = distancesFrom(0n, cells);
+  const values = new Array<number | null>(cells.length);
+  for (let row = 0; row < values.length; row++) {
+    const integer = integers[row] as number;
+    if (Number.isSafeInteger(integer) && decimals >= 0 && decimals <= 22) values[row] = integer / (POWERS[decimals] as number);
+    else values[row] = Number.isNaN(integer) ? null : Number(decimalText(cells[row] as bigint, decimals));
   }
+  return values;
 }

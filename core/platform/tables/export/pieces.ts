@@ -3,6 +3,7 @@
  * integers with a count of decimal places, which can differ from piece to piece. Each column is therefore rescaled to one common precision.
  */
 import { type Sentence, say } from '../../../base/sentence.ts';
+import { endsOf } from '../../../dataset/table/converted.ts';
 import { completePlan, type PlannedColumn } from '../../../dataset/table/export-plan.ts';
 import type { Cells } from '../../../dataset/table/exported.ts';
 import { floorDivide, greater, powerOfTen } from '../../../dataset/table/integers.ts';
@@ -29,7 +30,7 @@ interface Span {
 const DECIMALS_MAX = decimalsOf.number[1];
 
 /**
- * Writes the file. `pieces` is called three times, and must yield the same data each time.
+ * Writes the file. `pieces` is called several times, and must yield the same data each time.
  * @throws AppError `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `EXPORT_NOT_POSSIBLE`
  */
 export async function exportPieces(
@@ -44,7 +45,7 @@ export async function exportPieces(
   let rows = 0;
   for await (const { columns, block } of pieces()) {
     rows += block[0]?.length ?? 0;
-    for (const [at, column] of columns.entries()) spans[at] = extended(spans[at], column, block[at] ?? []);
+    for (const [at, column] of columns.entries()) spans[at] = await extended(spans[at], column, block[at] ?? []);
   }
   requirePossible(target, rows);
   const planned = spans.map(plannedOf);
@@ -53,25 +54,23 @@ export async function exportPieces(
       if (block[0]?.length === 0) continue;
       yield block.map((cells, at) => {
         const places = (planned[at] as PlannedColumn).column.decimals - (columns[at] as Column).decimals;
-        return places !== 0 && cells instanceof BigInt64Array
-          ? cells.map((cell) => (cell === EMPTY ? cell : shifted(cell, places)))
-          : cells;
+        if (places === 0 || !(cells instanceof BigInt64Array)) return cells;
+        return cells.map((cell) => (cell === EMPTY ? cell : shifted(cell, places)));
       });
     }
   }
-  const plan = await completePlan({ planned, rows, blocks }, { format, forPeople, first: [] }, options.signal);
+  const plan = completePlan({ planned, rows, blocks }, { format, forPeople, first: [] });
   const { notes, description } = await writePlanned(plan, target, [source], options);
   return { rows, notes, description };
 }
 
-function extended(span: Span | undefined, column: Column, cells: Cells): Span {
+async function extended(span: Span | undefined, column: Column, cells: Cells): Promise<Span> {
   const { finest = column, rounded = null, magnitude = 0n } = span ?? {};
-  const largest =
-    cells instanceof BigInt64Array ? cells.reduce((most, cell) => (cell === EMPTY ? most : greater(most, greater(cell, -cell))), 0n) : 0n;
+  const [least = 0n, greatest = 0n] = cells instanceof BigInt64Array ? await endsOf([cells]) : [];
   return {
     finest: column.decimals > finest.decimals ? column : finest,
     rounded: column.rounded && (rounded === null || column.decimals < rounded.decimals) ? column : rounded,
-    magnitude: greater(magnitude, shifted(largest, DECIMALS_MAX - column.decimals)),
+    magnitude: greater(magnitude, shifted(greater(-least, greatest), DECIMALS_MAX - column.decimals)),
   };
 }
 

@@ -2,11 +2,12 @@
 
 import { Readable } from 'node:stream';
 import { ZipFile } from 'yazl';
+import { DAY_SECONDS } from '../../../base/durations.ts';
 import { say } from '../../../base/sentence.ts';
 import type { Zone } from '../../../dataset/import/time/zones.ts';
 import { cellText, timeWithOffset } from '../../../dataset/table/csv.ts';
-import { type ExportedTable, shortBlocks, toLocalTime, zoneOf } from '../../../dataset/table/exported.ts';
-import { decimalText } from '../../../dataset/table/facts.ts';
+import { type Cells, type ExportedTable, shortBlocks, toLocalTime, zoneOf } from '../../../dataset/table/exported.ts';
+import { rowWriter } from '../../../dataset/table/row-bytes.ts';
 import { type Column, EMPTY } from '../../../dataset/table/table.ts';
 import { notPossible } from './refusals.ts';
 
@@ -15,7 +16,6 @@ const ROWS_MAX = 1_048_575;
 const TEXT_LENGTH_MAX = 32_767;
 /** The number of days from Excel's day 0 to 1 January 1970. */
 const DAYS_TO_1970 = 25_569;
-const SECONDS_A_DAY = 86_400;
 /** Excel's day number for 1 March 1900. Excel wrongly treats 1900 as a leap year, so its dates are correct only from that day on. */
 const FIRST_DAY = 61;
 /** Excel's day number for 1 January 10000, which Excel cannot show. */
@@ -26,6 +26,7 @@ const main = 'http://schemas.openxmlformats.org/spreadsheetml/2006/main';
 const relations = 'http://schemas.openxmlformats.org/officeDocument/2006/relationships';
 const packaged = 'http://schemas.openxmlformats.org/package/2006';
 const spreadsheet = 'application/vnd.openxmlformats-officedocument.spreadsheetml';
+const rowSyntax = { start: '<row>', delimiter: '', end: '</row>', before: '<c><v>', after: '</v></c>', mark: '.', empty: '<c/>' };
 /**
  * The files that are the same in every workbook.
  * Cell style 1 is for column titles, style 2 is for times, and style 3 is for times with fractional seconds.
@@ -59,7 +60,7 @@ export function workbookOf(table: ExportedTable): AsyncIterable<Uint8Array> {
   return output;
 }
 
-async function* sheetOf(table: ExportedTable): AsyncGenerator<Buffer> {
+async function* sheetOf(table: ExportedTable): AsyncGenerator<Uint8Array> {
   const { columns } = table;
   const zone = zoneOf(columns);
   const widths = columns.map(
@@ -69,25 +70,23 @@ async function* sheetOf(table: ExportedTable): AsyncGenerator<Buffer> {
   yield Buffer.from(
     `${header}\n<worksheet xmlns="${main}"><sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/></sheetView></sheetViews><cols>${widths.join('')}</cols><sheetData><row>${titles.join('')}</row>`,
   );
-  for await (const block of shortBlocks(table.blocks())) {
-    const cells = block.map((column, position) =>
-      column instanceof BigInt64Array
-        ? Array.from(column, (integer) => (table.long[position] ? longCell : numberCell)(columns[position] as Column, integer, zone))
-        : column.map((text) => textCell(text)),
-    );
-    const rows = Array.from({ length: block[0]?.length ?? 0 }, (_, row) => `<row>${cells.map((column) => column[row]).join('')}</row>`);
-    yield Buffer.from(rows.join(''));
+  function prepared(cells: Cells, position: number): Cells {
+    const column = columns[position] as Column;
+    if (!(cells instanceof BigInt64Array)) return cells.map((text) => textCell(text));
+    if (column.kind === 'number' && !table.long[position]) return cells;
+    return Array.from(cells, (integer) => (table.long[position] ? longCell : timeCell)(column, integer, zone));
   }
+  const write = rowWriter(columns, rowSyntax);
+  for await (const block of shortBlocks(table.blocks())) yield write(block.map(prepared));
   yield Buffer.from('</sheetData></worksheet>');
 }
 
-function numberCell(column: Column, integer: bigint, zone: Zone | null): string {
+function timeCell(column: Column, integer: bigint, zone: Zone | null): string {
   if (integer === EMPTY) return '<c/>';
-  const value = decimalText(column.kind === 'time' ? toLocalTime(integer, column.decimals, zone).local : integer, column.decimals);
-  if (column.kind === 'number') return `<c><v>${value}</v></c>`;
-  const days = Number(value) / SECONDS_A_DAY + DAYS_TO_1970;
+  const { seconds, fraction } = toLocalTime(integer, column.decimals, zone);
+  const days = (1000 * seconds + (1000 * fraction) / 10 ** column.decimals) / 1000 / DAY_SECONDS + DAYS_TO_1970;
   if (days < FIRST_DAY || days >= END_DAY) return textCell(cellText(column, integer));
-  return `<c s="${Number.isInteger(Number(value)) ? 2 : 3}"><v>${days}</v></c>`;
+  return `<c s="${fraction === 0 ? 2 : 3}"><v>${days}</v></c>`;
 }
 
 /** Writes a number or a time as text, which keeps all its digits. */

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { english } from '../../../../../../core/base/sentence.ts';
+import { BLOCK_ROWS } from '../../../../../../core/dataset/table/constants.ts';
 import type { ExportFormat } from '../../../../../../core/dataset/table/exported.ts';
 import { type ExportTarget, exportTable } from '../../../../../../core/platform/tables/export/export-table.ts';
 import type { RequirementSlot } from '../../../../../../core/proofs/conditions/requirement.ts';
@@ -150,6 +151,14 @@ describe('the limits of a format', () => {
       ['', '2.5'],
     ]);
     expect(notes).toEqual([expect.stringContaining(note)]);
+  });
+
+  test.each(['xlsx', 'parquet'] as const)('do not cut long numbers that first appear in later blocks of %s', async (format) => {
+    const empty = new Array<null>(BLOCK_ROWS).fill(null);
+    const first = number('First', '', 4, 15n, ...empty, 1234567890123456789n, ...empty);
+    const { rows, notes } = await saved([first, number('Second', '', 4, 25n, ...empty, ...empty, 1234567890123456781n)], format);
+    expect(rows.flat().filter(Boolean)).toEqual(['First', 'Second', '0.0015', '0.0025', '123456789012345.6789', '123456789012345.6781']);
+    expect(notes).toHaveLength(2);
   });
 
   test('are Excel dates if a column of microseconds has only whole milliseconds', async () => {
