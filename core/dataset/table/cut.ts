@@ -212,8 +212,7 @@ function intervalCutter(column: Column, output: Output): Cutter {
 
 /** Makes one cell out of the cells of an interval. */
 interface Reducer {
-  /** Starts a block of cells. Returns a function that adds some of its rows to the interval. */
-  load(cells: Cells): (begin: number, end: number) => void;
+  add(cells: Cells, begin: number, end: number): void;
   /** Returns the cell, and begins the next interval. */
   next(): bigint | string;
   describe(): Column;
@@ -228,15 +227,14 @@ function reducingCutter(reducer: Reducer, output: Output): Cutter {
   return {
     output,
     add: (cells, intervals) => {
-      const add = reducer.load(cells);
       let begin = 0;
       // Without intervals, each row is an interval of its own.
       for (const row of intervals?.rows ?? cells.keys()) {
-        add(begin, row);
+        reducer.add(cells, begin, row);
         close();
         begin = row;
       }
-      add(begin, cells.length);
+      reducer.add(cells, begin, cells.length);
     },
     finish: () => {
       close();
@@ -249,7 +247,7 @@ function reducingCutter(reducer: Reducer, output: Output): Cutter {
 function lastText(column: Column): Reducer {
   let text = '';
   return {
-    load: (cells) => (begin, end) => {
+    add: (cells, begin, end) => {
       for (let row = begin; row < end; row++) text = (cells[row] as string) || text;
     },
     next: () => {
@@ -270,11 +268,8 @@ class NumberReducer implements Reducer {
    */
   readonly #factor: bigint;
   readonly #divisor: bigint;
-  /** For a mean, the sums of the halves in this block, which are exact. Otherwise the halves of the value that is taken. */
-  #high = 0;
-  #low = 0;
-  /** For a mean, the sum of the interval's values in earlier blocks. */
-  #carried = 0n;
+  /** The sum of the interval's values for a mean, and otherwise the value that is taken. */
+  #held = 0n;
   #count = 0;
   #isRounded: boolean;
   #least: bigint | undefined;
@@ -288,50 +283,35 @@ class NumberReducer implements Reducer {
     this.#isRounded = original.rounded;
   }
 
-  load(cells: Cells): (begin: number, end: number) => void {
-    const { buffer, byteOffset, length } = cells as BigInt64Array;
-    const halves = new Int32Array(buffer, byteOffset, 2 * length);
-    if (this.#take === 'mean') this.#carried = this.#drain();
-    return (begin, end) => this.#add(halves, begin, end);
-  }
-
-  #add(halves: Int32Array, begin: number, end: number): void {
-    const isMean = this.#take === 'mean';
-    const isLast = this.#take === 'last';
-    const direction = this.#take === 'min' ? -1 : 1;
-    let high = this.#high;
-    let low = this.#low;
-    let count = this.#count;
-    for (let row = begin; row < end; row++) {
-      const cellLow = (halves[2 * row] as number) >>> 0;
-      const cellHigh = halves[2 * row + 1] as number;
-      if (cellLow === 0 && cellHigh === EMPTY_HIGH) continue;
-      count++;
-      if (isMean) {
-        high += cellHigh;
-        low += cellLow;
-      } else if (count === 1 || isLast || direction * (cellHigh - high || cellLow - low) > 0) {
-        high = cellHigh;
-        low = cellLow;
+  add(cells: Cells, begin: number, end: number): void {
+    const take = this.#take;
+    if (take === 'mean') this.#sum(cells as BigInt64Array, begin, end);
+    else
+      for (let row = begin; row < end; row++) {
+        const value = cells[row] as bigint;
+        if (value === EMPTY) continue;
+        if (this.#count++ === 0 || take === 'last' || (take === 'min' ? value < this.#held : value > this.#held)) this.#held = value;
       }
-    }
-    this.#high = high;
-    this.#low = low;
-    this.#count = count;
   }
 
-  /** Returns the sum or the taken value, and resets it. */
-  #drain(): bigint {
-    const held = this.#carried + (BigInt(this.#high) << 32n) + BigInt(this.#low);
-    this.#carried = 0n;
-    this.#high = 0;
-    this.#low = 0;
-    return held;
+  /** Sums the low and the high halves of the cells separately. Within one block, both sums are exact as JavaScript numbers. */
+  #sum({ buffer, byteOffset }: BigInt64Array, begin: number, end: number): void {
+    const halves = new Int32Array(buffer, byteOffset, 2 * end);
+    const earlier = this.#count === 0 ? 0n : this.#held;
+    let low = 0;
+    let high = 0;
+    for (let at = 2 * begin; at < halves.length; at += 2) {
+      if (halves[at] === 0 && halves[at + 1] === EMPTY_HIGH) continue;
+      this.#count++;
+      low += (halves[at] as number) >>> 0;
+      high += halves[at + 1] as number;
+    }
+    this.#held = earlier + (BigInt(high) << 32n) + BigInt(low);
   }
 
   next(): bigint {
     if (this.#count === 0) return EMPTY;
-    const top = this.#drain() * this.#factor;
+    const top = this.#held * this.#factor;
     const bottom = this.#take === 'mean' ? this.#divisor * BigInt(this.#count) : this.#divisor;
     const value = roundDivide(top, bottom);
     this.#count = 0;

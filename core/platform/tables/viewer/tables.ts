@@ -26,8 +26,7 @@ type ReadableTable = Omit<TableBlocks, 'close'>;
 /** Describes a dataset's table for the viewer. The table must stay open while the result is used. */
 export async function tableSubject(table: ReadableTable, folder: KeyedFolder): Promise<Subject> {
   const timeColumn = table.columns.findIndex(({ kind }) => kind === 'time');
-  const summaries = summariesIn(folder);
-  const ranges = timeColumn < 0 ? null : await cachedTimeRanges(table, timeColumn, summaries);
+  const ranges = timeColumn < 0 ? null : await cachedTimeRanges(table, timeColumn, folder);
   const time = ranges === null ? null : timeColumn;
   const counters = await findRowCounters(table);
   const series = table.columns.flatMap(({ kind, title, unit }, position): Series[] => {
@@ -49,13 +48,13 @@ export async function tableSubject(table: ReadableTable, folder: KeyedFolder): P
     zone: table.columns[timeColumn]?.zone ?? null,
     series,
     chunks: Array.from({ length: blockCount(table.rows) }, (_, number) => chunkOf(number)),
-    summaries,
+    summaries: summariesIn(folder),
   };
 }
 
 /** Returns the time range of each block, or null if the times cannot be the axis. A cache spares later views the reading of all times. */
 async function cachedTimeRanges(table: ReadableTable, time: number, folder: KeyedFolder) {
-  const cache = new Summaries(folder, false);
+  const cache = new Summaries(summariesIn(folder), false);
   const node = { number: 0, endNumber: blockCount(table.rows), from: 0, to: 0, stamp: '', children: [] };
   const cached = cache.get(node, 'times');
   const ranges = cached ?? Float64Array.from(await timeRanges(table, time));
