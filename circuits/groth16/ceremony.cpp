@@ -17,21 +17,12 @@ EXPORT(combineG2) void combineG2(LinearCombinations<G2> *scratch, Point<Fq2> *ou
   scratch->compute(out, points, scalars, sumOf, n);
 }
 
-// Computes the sum of scalars[i] * points[i] over all n points. The call overwrites the scalars.
-template <class G, class F> static void sum(WindowSum<G> *scratch, Point<F> *out, u32 n, const char *points, Fr *scalars) {
-  const Windows windows = Windows::of(n < 8192 ? 8 : 13);
-  u64 bias[4];
-  windows.bias(bias);
-  for (u32 i = 0; i < n; i++) scalars[i] = withBias(scalars[i], bias);
-  Jacobian<F> total = Jacobian<F>::infinity();
-  for (int w = windows.count - 1; w >= 0; w--) {
-    for (int bit = 0; bit < windows.bits; bit++) total = total.twice();
-    total = total + scratch->sum(points, scalars, n, windows, w, (u32 *)(scratch + 1));
-  }
-  *out = total.affine();
+// Computes the sum of scalars[i] * points[i] over all n points.
+template <class G, class F> static void sum(WindowSum<G> *scratch, Point<F> *out, u32 n, Point<F> *points, Fr *scalars) {
+  *out = scratch->total({points, scalars, n}, n < 8192 ? 32 : 20);
 }
-EXPORT(sumG1) void sumG1(WindowSum<G1> *scratch, Point<Fq> *out, u32 n, char *points, Fr *scalars) { sum(scratch, out, n, points, scalars); }
-EXPORT(sumG2) void sumG2(WindowSum<G2> *scratch, Point<Fq2> *out, u32 n, char *points, Fr *scalars) { sum(scratch, out, n, points, scalars); }
+EXPORT(sumG1) void sumG1(WindowSum<G1> *scratch, Point<Fq> *out, u32 n, Point<Fq> *points, Fr *scalars) { sum(scratch, out, n, points, scalars); }
+EXPORT(sumG2) void sumG2(WindowSum<G2> *scratch, Point<Fq2> *out, u32 n, Point<Fq2> *points, Fr *scalars) { sum(scratch, out, n, points, scalars); }
 
 static bool isReduced(const Fq &x) { return x == Fq::reduced(x.v[0], x.v[1], x.v[2], x.v[3]); }
 static bool isReduced(const Fq2 &x) { return isReduced(x.a) && isReduced(x.b); }

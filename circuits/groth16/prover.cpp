@@ -31,26 +31,15 @@ EXPORT(proof) const Proof *proof(Prover *p) { return &p->proof; }
 
 // Lets tests call the prover's multi-scalar multiplication, which computes the sum of scalars[i] * points[i].
 // The points are encoded as in a proving key. The result is an affine point. Neither the scalars nor the result are in
-// Montgomery form. The call overwrites the scalars.
-template <class G> static void sumOf(const char *points, Fr *scalars, u32 n, int bits, void *memory, typename G::Number result[2]) {
-  typedef Jacobian<typename G::Number> J;
-  WindowSum<G> *window = (WindowSum<G> *)memory;
-  Windows windows = Windows::of(bits);
-  u64 bias[4];
-  windows.bias(bias);
-  for (u32 i = 0; i < n; i++) scalars[i] = withBias(scalars[i], bias);
-  J sum = J::infinity();
-  for (int w = windows.count - 1; w >= 0; w--) {
-    for (int k = 0; k < bits; k++) sum = sum.twice();
-    sum = sum + window->sum(points, scalars, n, windows, w, (u32 *)(window + 1));
-  }
-  auto affine = sum.affine();
-  result[0] = affine.x.plain(), result[1] = affine.y.plain();
+// Montgomery form.
+template <class G, class F> static void sumOf(Terms<F> terms, int windows, WindowSum<G> *scratch, F result[2]) {
+  const Point<F> sum = scratch->total(terms, windows);
+  result[0] = sum.x.plain(), result[1] = sum.y.plain();
 }
-EXPORT(sumSize) u32 sumSize(u32 n) { return sizeof(WindowSum<G2>) + n * sizeof(u32); }
-EXPORT(sumG1) void sumG1(const char *points, Fr *scalars, u32 n, int bits, void *memory, Fq *result) {
-  sumOf<G1>(points, scalars, n, bits, memory, result);
+EXPORT(sumSize) u32 sumSize() { return sizeof(Prover::Scratch); }
+EXPORT(sumG1) void sumG1(const Point<Fq> *points, const Fr *scalars, u32 n, int windows, WindowSum<G1> *scratch, Fq *result) {
+  sumOf({points, scalars, n}, windows, scratch, result);
 }
-EXPORT(sumG2) void sumG2(const char *points, Fr *scalars, u32 n, int bits, void *memory, Fq2 *result) {
-  sumOf<G2>(points, scalars, n, bits, memory, result);
+EXPORT(sumG2) void sumG2(const Point<Fq2> *points, const Fr *scalars, u32 n, int windows, WindowSum<G2> *scratch, Fq2 *result) {
+  sumOf({points, scalars, n}, windows, scratch, result);
 }

@@ -3,7 +3,8 @@
 #include "curve.h"
 
 struct Coefficient {
-  Fr plain, montgomery;
+  Fr stored;   // as in StoredEntry
+  Limbs limbs; // in the Montgomery form of lanes.h
 };
 
 // An entry of the matrix A or B. The entries take up half of the key file, but they have only a few distinct
@@ -83,11 +84,10 @@ private:
 
   // Returns a known coefficient with the value `stored`. If none is found, writes the coefficient at the address `free`.
   const Coefficient *shared(Fr stored, Coefficient *free) {
-    const Fr value = stored.plain();
-    const Coefficient **slot = known + (value.v[0] * 0x9e3779b97f4a7c15 >> (64 - hashBits));
+    const Coefficient **slot = known + (stored.v[0] * 0x9e3779b97f4a7c15 >> (64 - hashBits));
     for (int i = 0; i < probes && *slot; i++, slot++)
-      if ((*slot)->montgomery == value) return *slot;
-    *free = {value.plain(), value};
+      if ((*slot)->stored == stored) return *slot;
+    *free = {stored, Lanes<PrimeR>::limbs(stored.plain().half())};
     return *slot = free;
   }
 };

@@ -9,71 +9,94 @@
 //      the digit is negative.
 //   3. The window's sum is 1*bucket[1] + 2*bucket[2] + ...
 // A digit of zero needs no addition. Small scalars, such as 0 and 1, are therefore fast without any special code.
-//
-// The caller must first add a "bias" to each scalar. The bias is a number in which every digit is 2^(c-1).
-// To get a signed digit, digit() reads c bits of the biased scalar and subtracts 2^(c-1). So no window needs a carry
-// from another window.
-struct Windows {
-  int bits, count;
+struct Window {
+  int first, bits;
 
-  static Windows of(int bits) { return {bits, (255 + bits - 1) / bits}; }
+  // A scalar has 254 bits and a sign bit of 0. Divides these evenly into `count` windows, and returns window w.
+  static Window of(int w, int count) { return {255 * w / count, 255 * (w + 1) / count - 255 * w / count}; }
 
-  void bias(u64 k[4]) const {
-    k[0] = k[1] = k[2] = k[3] = 0;
-    for (int w = 0; w < count; w++) {
-      int at = w * bits + bits - 1;
-      if (at < 256) k[at / 64] |= (u64)1 << (at % 64);
-    }
-  }
-
-  int digit(const u64 s[4], int w) const {
-    int at = w * bits, i = at / 64, shift = at % 64;
-    u64 d = s[i] >> shift;
-    if (shift + bits > 64 && i < 3) d |= s[i + 1] << (64 - shift);
-    return (int)(d & (((u64)1 << bits) - 1)) - (at + bits <= 256 ? 1 << (bits - 1) : 0);
+  // Returns the window's bits as a signed number, plus the bit below them (Booth's recoding). That bit is the sign of
+  // the window below, so no window needs a carry from another window.
+  INLINE int digit(const Fr &scalar) const {
+    const int end = first + bits, byte = end > 64 ? (end - 57) / 8 : 0;
+    u64 word;
+    __builtin_memcpy(&word, (const char *)&scalar + byte, 8);
+    return ((int)((int64_t)(word << (64 + 8 * byte - end)) >> (63 - bits)) + 1) >> 1;
   }
 };
 
-inline Fr withBias(const Fr &x, const u64 bias[4]) {
-  Fr t;
-  u128 s = 0;
-  for (int i = 0; i < 4; i++) s += (u128)x.v[i] + bias[i], t.v[i] = (u64)s, s >>= 64;
-  return t;
+// A list of terms scalars[i] * points[i]. The points are encoded as in a proving key.
+template <class F> struct Terms {
+  const Point<F> *points;
+  const Fr *scalars;
+  u32 n;
+};
+
+// Returns the total of `count` windows. sumOf(w) returns the sum of window w.
+template <class SumOf> auto joinWindows(int count, SumOf sumOf) {
+  auto total = sumOf(count - 1);
+  for (int w = count - 2; w >= 0; w--) {
+    for (int bit = Window::of(w, count).bits; bit; bit--) total = total.twice();
+    total = total + sumOf(w);
+  }
+  return total;
 }
 
 template <class G> class WindowSum {
+public:
+  static const int maxBits = sizeof(typename G::Number) == sizeof(Fq) ? 15 : 13; // more buckets would not fit in the cache
+
+private:
   typedef typename G::Number F;
   typedef typename G::Vector V;
   typedef typename Adder<G>::Point P;
-  static const int ahead = 32, pieceSize = 8192, maxBuckets = 1 << 13, stretch = 16;
-  static const u32 negative = 1u << 31;
+  static const int batch = 1024, maxBuckets = 1 << (maxBits - 1), poolSize = maxBuckets + 2 * batch, stretch = 16;
   Adder<G> adder;
-  P pieces[2][pieceSize], bucket[maxBuckets], space[maxBuckets / 4];
-  u32 start[maxBuckets + 2];
-  volatile char touched;
-  struct Group {
-    u32 bucket, length;
-  } group[pieceSize];
+  P pool[poolSize], space[maxBuckets / 4];
+  P *unused[poolSize], *bucket[maxBuckets]; // both point into `pool`; an empty bucket is null
+  struct Addition {
+    u32 bucket;
+    P *sum, *operand;
+  } queued[batch];
+  int unusedCount, queuedCount;
 
-  // Adds up each group, and stores the sum in the group's bucket. A group is a run of consecutive points that belong to
-  // the same bucket. Each round adds the points in pairs, which halves the length of every group.
-  void sumGroups(int groups) {
-    P *from = pieces[0], *to = pieces[1];
-    for (bool more = true; more;) {
-      more = false;
-      P *in = from, *out = to;
-      for (int g = 0; g < groups; g++) {
-        u32 n = group[g].length;
-        for (u32 i = 0; i + 1 < n; i += 2, in += 2) adder.add(out++, in, in + 1);
-        if (n & 1) *out++ = *in++;
-        group[g].length = (n + 1) / 2;
-        more |= n > 2;
-      }
-      adder.flush();
-      P *t = from;
-      from = to, to = t;
+  // Puts a point into bucket b. If the bucket has a point already, both leave it and are queued for addition.
+  // The bucket can take more points meanwhile, so batches stay full even if all points belong to one bucket.
+  INLINE void put(u32 b, P *point) {
+    P *other = bucket[b];
+    bucket[b] = other ? nullptr : point;
+    if (other) queued[queuedCount++] = {b, other, point};
+  }
+
+  // Reads a byte from each cache line of a point. In a short loop, the processor waits for many lines at once.
+  static INLINE void prefetch(const P *point) {
+    const volatile char *bytes = (const char *)point;
+    UNROLL
+    for (u32 i = 0; i < sizeof(P); i += 64) (void)bytes[i];
+    (void)bytes[sizeof(P) - 1];
+  }
+
+  // Computes the queued additions, and puts their sums back. That may queue further additions.
+  void addQueued() {
+    const int count = queuedCount;
+    for (int i = 0; i < count; i++) prefetch(queued[i].sum);
+    for (int i = 0; i < count; i++) adder.add(queued[i].sum, queued[i].sum, queued[i].operand);
+    adder.flush();
+    queuedCount = 0;
+    for (int i = 0; i < count; i++) {
+      unused[unusedCount++] = queued[i].operand;
+      put(queued[i].bucket, queued[i].sum);
     }
-    for (int g = 0; g < groups; g++) bucket[group[g].bucket] = from[g];
+  }
+
+  void putAll(Terms<F> terms, Window window) {
+    const auto [points, scalars, n] = terms;
+    for (u32 i = 0; i < n; i++) {
+      const int digit = window.digit(scalars[i]);
+      if (!digit || !load(*unused[unusedCount - 1], (const char *)(points + i), digit < 0)) continue;
+      put(__builtin_abs(digit) - 1, unused[--unusedCount]);
+      while (queuedCount == batch) addQueued();
+    }
   }
 
   // Loads a point of the proving key, and negates it if `negate` is set. Returns false for the point at infinity.
@@ -85,52 +108,41 @@ template <class G> class WindowSum {
     return a || b;
   }
   static INLINE bool coordinates(Limbs &x, Limbs &y, const char *px, const char *py, bool negate) {
-    u64 a[4], b[4];
-    __builtin_memcpy(a, px, 32);
-    __builtin_memcpy(b, py, 32);
-    Words w[4] = {};
-    for (int i = 0; i < 4; i++) w[i][0] = a[i], w[i][1] = b[i];
+    Words w[4];
+    UNROLL
+    for (int i = 0; i < 4; i++) w[i] = Words{((const u64 *)px)[i], ((const u64 *)py)[i]};
     Lanes<PrimeQ> both = Lanes<PrimeQ>::of(w).centred();
+    const Doubles sign = {1, 1 - 2.0 * negate}; // the sign is random, so a branch would be slow
+    UNROLL
+    for (Doubles &limb : both.v) limb *= sign;
     x = both.get(0), y = both.get(1);
-    for (double &limb : y.v) limb *= 1 - 2 * negate; // the sign is random, so a branch would be slow
-    return b[0] | b[1] | b[2] | b[3];
+    return (w[0] | w[1] | w[2] | w[3])[1];
   }
 
-  // Prefetches the next points by reading a few bytes of each.
-  void touch(const char *points, const u32 *i, const u32 *end) {
-    if (end > i + ahead) end = i + ahead;
-    char t = 0;
-    for (; i < end; i++) {
-      const char *p = points + (u64)(*i & ~negative) * sizeof(Point<F>);
-      for (u32 k = 0; k < sizeof(Point<F>); k += 64) t ^= p[k];
-      t ^= p[sizeof(Point<F>) - 1];
-    }
-    touched = t;
+  static Jacobian<F> scalar(const P *p) {
+    return !p || p->isInfinity() ? Jacobian<F>::infinity() : Jacobian<F>{V::number(p->x), V::number(p->y), F::one()};
   }
 
-  static Jacobian<F> scalar(const P &p) {
-    return p.isInfinity() ? Jacobian<F>::infinity() : Jacobian<F>{V::number(p.x), V::number(p.y), F::one()};
-  }
-
-  // Returns 1*b[0] + 2*b[1] + ... + n*b[n-1], using running sums. Going backwards through b, `run` is the sum of the
-  // points so far, and `total` is the sum of all values of `run`.
+  // Returns 1*b[0] + 2*b[1] + ... + n*b[n-1] for the buckets b, using running sums. Going backwards through b, `run` is
+  // the sum of the points so far, and `total` is the sum of all values of `run`.
   // To batch the additions, b is split into stretches of 16 points, and all stretches are processed together. Within
   // each stretch, the points get the weights 1 to 16. In stretch s (counted from 0), each weight is then too small by
   // 16 * s. A recursive call on the sums of the stretches adds that missing part.
-  Jacobian<F> weighted(const P *b, int n, P *space) {
+  Jacobian<F> weighted(int n, P *space) {
     typedef Jacobian<F> J;
     if (n < 2 * stretch) {
       J run = J::infinity(), total = run;
-      for (int i = n - 1; i >= 0; i--) total = total + (run = run + scalar(b[i]));
+      for (int i = n - 1; i >= 0; i--) total = total + (run = run + scalar(bucket[i]));
       return total;
     }
     int count = (n + stretch - 1) / stretch;
     P *run = space, *total = space + count;
     __builtin_memset(space, 0, 2 * count * sizeof(P));
     for (int i = stretch - 1; i >= -1; i--) {
+      for (int b = i; i >= 0 && b < n; b += stretch) prefetch(bucket[b] ? bucket[b] : run);
       for (int s = 0; s < count; s++) {
         adder.add(total + s, total + s, run + s);
-        if (i >= 0 && s * stretch + i < n) adder.add(run + s, run + s, b + s * stretch + i);
+        if (i >= 0 && s * stretch + i < n && bucket[s * stretch + i]) adder.add(run + s, run + s, bucket[s * stretch + i]);
       }
       adder.flush();
     }
@@ -138,48 +150,27 @@ template <class G> class WindowSum {
       for (int s = 0; s < m / 2; s++) adder.add(total + s, total + s, total + (m + 1) / 2 + s);
       adder.flush();
     }
-    J places = weighted(run + 1, count - 1, space + 2 * count);
+    for (int s = 1; s < count; s++) bucket[s - 1] = run + s;
+    J places = weighted(count - 1, space + 2 * count);
     for (int i = 1; i < stretch; i *= 2) places = places.twice();
-    return places + scalar(total[0]);
+    return places + scalar(total);
   }
 
 public:
-  // Returns the sum of window w. `points` is encoded as in a proving key. `order` is scratch space for n indices.
-  Jacobian<F> sum(const char *points, const Fr *scalars, u32 n, Windows windows, int w, u32 *order) {
-    int buckets = 1 << (windows.bits - 1);
+  // Returns the sum of one window over `count` lists.
+  Jacobian<F> sum(const Terms<F> *lists, int count, Window window) {
+    const int buckets = 1 << (window.bits - 1), points = buckets + 2 * batch;
     adder.start();
-    // Sort the points by bucket with a counting sort.
-    __builtin_memset(start, 0, sizeof(u32) * (buckets + 2));
-    for (u32 i = 0; i < n; i++) {
-      int d = windows.digit(scalars[i].v, w);
-      if (d) start[(d < 0 ? -d : d) + 1]++;
-    }
-    for (int b = 1; b <= buckets; b++) start[b + 1] += start[b];
-    for (u32 i = 0; i < n; i++) {
-      int d = windows.digit(scalars[i].v, w);
-      if (d) order[start[d < 0 ? -d : d]++] = i | (d & negative);
-    }
-    // Now start[b] is where bucket b ends.
-    __builtin_memset(bucket, 0, buckets * sizeof(P));
-    P *piece = pieces[0];
-    int used = 0, groups = 0;
-    const u32 end = start[buckets];
-    for (int b = 1; b <= buckets; b++) {
-      u32 length = 0;
-      for (u32 i = b > 1 ? start[b - 1] : 0; i < start[b]; i++) {
-        // If the buffer `piece` is full, add up its points. Then refill it, starting with this bucket's sum so far.
-        if (used == pieceSize) {
-          if (length) group[groups++] = {(u32)b - 1, length};
-          sumGroups(groups);
-          groups = used = length = 0;
-          if (!bucket[b - 1].isInfinity()) piece[used++] = bucket[b - 1], length = 1;
-        }
-        if (i % ahead == 0) touch(points, order + i, order + end);
-        if (load(piece[used], points + (u64)(order[i] & ~negative) * sizeof(Point<F>), order[i] & negative)) used++, length++;
-      }
-      if (length) group[groups++] = {(u32)b - 1, length};
-    }
-    sumGroups(groups);
-    return weighted(bucket, buckets, space);
+    queuedCount = 0;
+    __builtin_memset(bucket, 0, buckets * sizeof(P *));
+    for (unusedCount = 0; unusedCount < points; unusedCount++) unused[unusedCount] = pool + unusedCount;
+    for (int i = 0; i < count; i++) putAll(lists[i], window);
+    while (queuedCount) addQueued();
+    return weighted(buckets, space);
+  }
+
+  // Returns the whole sum of one list, computed in `count` windows.
+  Point<F> total(Terms<F> terms, int count) {
+    return joinWindows(count, [&](int w) { return sum(&terms, 1, Window::of(w, count)); }).affine();
   }
 };

@@ -13,9 +13,9 @@ const MONTGOMERY = 1n << 256n;
 interface SumModule {
   readonly __heap_base: { readonly value: number };
   usable(): number;
-  sumSize(count: number): number;
-  sumG1(points: number, scalars: number, count: number, bits: number, memory: number, result: number): void;
-  sumG2(points: number, scalars: number, count: number, bits: number, memory: number, result: number): void;
+  sumSize(): number;
+  sumG1(points: number, scalars: number, count: number, windows: number, memory: number, result: number): void;
+  sumG2(points: number, scalars: number, count: number, windows: number, memory: number, result: number): void;
 }
 
 /** A term of the sum: a point times `scalar`. The point is `factor` times the generator. */
@@ -48,6 +48,7 @@ function memoized(multiply: (factor: bigint) => bigint[]): (factor: bigint) => b
 const groups = {
   G1: {
     coordinates: 2,
+    windowsMin: 17,
     multiple: memoized((factor) => {
       if (factor === 0n) return [0n, 0n];
       const { x, y } = bn254.G1.Point.BASE.multiply(factor).toAffine();
@@ -56,6 +57,7 @@ const groups = {
   },
   G2: {
     coordinates: 4,
+    windowsMin: 20,
     multiple: memoized((factor) => {
       if (factor === 0n) return [0n, 0n, 0n, 0n];
       const { x, y } = bn254.G2.Point.BASE.multiply(factor).toAffine();
@@ -67,7 +69,7 @@ type Group = keyof typeof groups;
 
 const positive = (value: bigint): bigint => ((value % ORDER) + ORDER) % ORDER;
 
-function sum(group: Group, terms: readonly Term[], bits: number): bigint[] {
+function sum(group: Group, terms: readonly Term[], windows: number): bigint[] {
   const { coordinates, multiple } = groups[group];
   const points = Math.ceil(exports.__heap_base.value / 64) * 64;
   const scalars = points + terms.length * coordinates * 32;
@@ -82,16 +84,16 @@ function sum(group: Group, terms: readonly Term[], bits: number): bigint[] {
       write(points + (index * coordinates + at) * 32, (value * MONTGOMERY) % FIELD);
     write(scalars + index * 32, scalar);
   }
-  expect(space + exports.sumSize(terms.length)).toBeLessThan(memory.buffer.byteLength);
-  exports[`sum${group}`](points, scalars, terms.length, bits, space, result);
+  expect(space + exports.sumSize()).toBeLessThan(memory.buffer.byteLength);
+  exports[`sum${group}`](points, scalars, terms.length, windows, space, result);
   return Array.from({ length: coordinates }, (_, at) =>
     [3, 2, 1, 0].reduce((value, word) => (value << 64n) | view.getBigUint64(result + 32 * at + 8 * word, true), 0n),
   );
 }
 
-function expectRight(group: Group, terms: readonly Term[], bits: number): void {
+function expectRight(group: Group, terms: readonly Term[], windows: number): void {
   const total = terms.reduce((value, { factor, scalar }) => value + factor * scalar, 0n);
-  expect(sum(group, terms, bits)).toEqual(groups[group].multiple(positive(total)));
+  expect(sum(group, terms, windows)).toEqual(groups[group].multiple(positive(total)));
 }
 
 describe.each(['G1', 'G2'] as const)('a sum in %s', (group) => {
@@ -102,18 +104,22 @@ describe.each(['G1', 'G2'] as const)('a sum in %s', (group) => {
     ['the generator itself', [{ factor: 1n, scalar: 1n }]],
     ['the largest scalar', [{ factor: 1n, scalar: ORDER - 1n }]],
     ['equal points', Array.from({ length: 9 }, () => ({ factor: 3n, scalar: 11n }))],
+    [
+      'more points than one batch holds',
+      Array.from({ length: 9000 }, (_, at) => ({ factor: BigInt((at % 7) - 2), scalar: BigInt(at % 3) })),
+    ],
     ['opposite points', [3n, -3n, 3n, -3n].map((factor) => ({ factor, scalar: 11n }))],
     ['opposite scalars', [5n, ORDER - 5n].map((scalar) => ({ factor: 3n, scalar }))],
     ['a point, its opposite, and infinity between them', [3n, 0n, -3n].map((factor) => ({ factor, scalar: 2n }))],
   ] satisfies [string, Term[]][])('the sum of %s is correct', (_, terms) => {
-    for (const bits of [4, 9, 14]) expectRight(group, terms, bits);
+    for (const windows of [groups[group].windowsMin, 29, 64]) expectRight(group, terms, windows);
   });
 
-  it('the sum of random terms and edge cases is correct for every digit size from 4 to 14 bits', () => {
+  it('the sum of random terms and edge cases is correct for digits of 4 to 15 bits', () => {
     const random = seededRandom('sums of multiples');
     const below = (limit: number): number => Buffer.from(random.bytes(4)).readUInt32LE() % limit;
     const large = (): bigint => BigInt(toHex(random.bytes(32))) % ORDER;
-    for (let bits = 4; bits <= 14; bits++) {
+    for (let windows = groups[group].windowsMin; windows <= 64; windows += 4) {
       const terms: Term[] = [];
       for (let index = 0; index < 400; index++) {
         const earlier = terms[below(Math.max(index, 1))] ?? { factor: 1n, scalar: 1n };
@@ -121,7 +127,7 @@ describe.each(['G1', 'G2'] as const)('a sum in %s', (group) => {
         const scalar = [0n, 1n, BigInt(below(2 ** 32)), earlier.scalar, ORDER - BigInt(1 + below(4)), large()][below(6)] as bigint;
         terms.push({ factor, scalar });
       }
-      expectRight(group, terms, bits);
+      expectRight(group, terms, windows);
     }
   });
 });
