@@ -48,6 +48,7 @@ const benches: Readonly<Record<string, Bench>> = {
   link: { title: 'Members behind a satellite link', arguments: [], namespaces: true },
   'chain-token': { title: 'A read of the chain, with and without a token', arguments: [] },
   trade: { title: 'Trades at the size of a plant, compared with DuckDB', arguments: [] },
+  tables: { title: 'Every job on a table, compared with DuckDB', arguments: [] },
   'wide-import': { title: 'Imports of very many files and columns', arguments: [] },
   quality: { title: 'Quality tests on large tables, compared with Pecos', arguments: [] },
   feeds: { title: 'Sources, feeds and subscriptions, compared with InfluxDB', arguments: [] },
