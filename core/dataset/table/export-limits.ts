@@ -4,7 +4,7 @@
  */
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { Zone } from '../import/time/zones.ts';
-import { endsOf } from './converted.ts';
+import { extendEnds } from './converted.ts';
 import { startsLikeFormula } from './csv.ts';
 import { type Cells, type ExportFormat, plainText, toLocalTime, ZONE_SECONDS_MAX, zoneOf } from './exported.ts';
 import { powerOfTen } from './integers.ts';
@@ -47,9 +47,8 @@ export class LimitCounter {
   }
 
   /** Counts a block. Returns whether a column is long, in this block or an earlier one. */
-  async add(block: readonly Cells[]): Promise<boolean> {
-    for (const [position, cells] of block.entries())
-      for (const tally of this.#tallies[position] ?? []) tally.rows += await count(cells, tally);
+  add(block: readonly Cells[]): boolean {
+    for (const [position, cells] of block.entries()) for (const tally of this.#tallies[position] ?? []) tally.rows += count(cells, tally);
     return this.#tallies.flat().some(({ isLong, rows }) => isLong && rows > 0);
   }
 
@@ -122,8 +121,8 @@ function csvTextLimits(name: string): Limit[] {
   ];
 }
 
-async function count(cells: Cells, { finds, magnitudeMin }: Limit): Promise<number> {
-  if (magnitudeMin && (await endsOf([cells as BigInt64Array])).every((end) => end < magnitudeMin && -end < magnitudeMin)) return 0;
+function count(cells: Cells, { finds, magnitudeMin }: Limit): number {
+  if (magnitudeMin && extendEnds([], cells as BigInt64Array).every((end) => end < magnitudeMin && -end < magnitudeMin)) return 0;
   let found = 0;
   for (const cell of cells) if (cell !== EMPTY && finds(cell)) found++;
   return found;

@@ -106,7 +106,7 @@ export async function writePlanned(
     let done = 0;
     for await (const block of plan.blocks()) {
       options.signal?.throwIfAborted();
-      if (isFirst) hasWrongTypes = (await counter.add(block)) && !format.startsWith('csv');
+      if (isFirst) hasWrongTypes = counter.add(block) && !format.startsWith('csv');
       if (isFirst && hasWrongTypes) continue;
       yield block;
       done += block[0]?.length ?? 0;

@@ -3,7 +3,7 @@
  * integers with a count of decimal places, which can differ from piece to piece. Each column is therefore rescaled to one common precision.
  */
 import { type Sentence, say } from '../../../base/sentence.ts';
-import { endsOf } from '../../../dataset/table/converted.ts';
+import { extendEnds } from '../../../dataset/table/converted.ts';
 import { completePlan, type PlannedColumn } from '../../../dataset/table/export-plan.ts';
 import type { Cells } from '../../../dataset/table/exported.ts';
 import { floorDivide, greater, powerOfTen } from '../../../dataset/table/integers.ts';
@@ -45,7 +45,7 @@ export async function exportPieces(
   let rows = 0;
   for await (const { columns, block } of pieces()) {
     rows += block[0]?.length ?? 0;
-    for (const [at, column] of columns.entries()) spans[at] = await extended(spans[at], column, block[at] ?? []);
+    for (const [at, column] of columns.entries()) spans[at] = extended(spans[at], column, block[at] ?? []);
   }
   requirePossible(target, rows);
   const planned = spans.map(plannedOf);
@@ -64,9 +64,9 @@ export async function exportPieces(
   return { rows, notes, description };
 }
 
-async function extended(span: Span | undefined, column: Column, cells: Cells): Promise<Span> {
+function extended(span: Span | undefined, column: Column, cells: Cells): Span {
   const { finest = column, rounded = null, magnitude = 0n } = span ?? {};
-  const [least = 0n, greatest = 0n] = cells instanceof BigInt64Array ? await endsOf([cells]) : [];
+  const [least = 0n, greatest = 0n] = cells instanceof BigInt64Array ? extendEnds([], cells) : [];
   return {
     finest: column.decimals > finest.decimals ? column : finest,
     rounded: column.rounded && (rounded === null || column.decimals < rounded.decimals) ? column : rounded,
