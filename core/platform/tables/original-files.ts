@@ -41,6 +41,13 @@ async function* piecesAt(location: KeyedPath, begin: number, size: number): Asyn
   yield* file.pieces(begin, begin + size);
 }
 
+/** Gives `target`, which must have the key of `source`, the same original files. Returns the fields for its description. */
+export async function linkOriginals(source: KeyedFolder, { original, joined }: Originals, target: KeyedFolder): Promise<Originals> {
+  const added = joined ? [addedName, ...joined.segments.map((_, index) => `${addedName}-${index}`)] : [];
+  for (const name of original ? [originalName, ...added] : []) await linkOrCopy(fileIn(source, name).path, fileIn(target, name).path);
+  return { original, ...(joined && { joined }) };
+}
+
 /** Gives `target` the original files of `source`, if it has any, followed by `inputs`. Returns the fields for its description. */
 export async function joinOriginals(
   source: KeyedFolder,

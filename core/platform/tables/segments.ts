@@ -3,7 +3,6 @@
  * A *segment* is a finished file of an earlier version, which is linked into the new version's folder. No such file ever changes.
  * Invariant: a folder has a name for each file that it needs, so no deletion, crash or copy of another folder can affect it.
  */
-import { createReadStream } from 'node:fs';
 import { link, mkdir, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { z } from 'zod';
@@ -50,6 +49,6 @@ export async function shareBeginning(source: KeyedPath, target: KeyedFile, bytes
 export function linkOrCopy(from: string, to: string): Promise<void> {
   return writing(to, async () => {
     await mkdir(dirname(to), { recursive: true, mode: 0o700 });
-    await link(from, to).catch(() => writeFile(to, createReadStream(from), { flag: 'wx', mode: 0o600, flush: true }));
+    await link(from, to).catch(() => writeFile(to, KeyedFile.pieces({ path: from, key: null }), { flag: 'wx', mode: 0o600, flush: true }));
   });
 }

@@ -25,7 +25,7 @@ import { KeyedFile } from '../../../../../core/platform/system/keyed-file.ts';
 import { cleanUpFolders } from '../../../../../core/platform/tables/home-folders.ts';
 import { HomeTables } from '../../../../../core/platform/tables/home-tables.ts';
 import { fileIn } from '../../../../../core/platform/tables/keyed-folder.ts';
-import { type Segment, segmentedFile, shareBeginning } from '../../../../../core/platform/tables/segments.ts';
+import { linkOrCopy, type Segment, segmentedFile, shareBeginning } from '../../../../../core/platform/tables/segments.ts';
 import { copyTable } from '../../../../../core/platform/tables/table-copy.ts';
 import { payloadOf, readColumnEnds } from '../../../../../core/platform/tables/table-folder.ts';
 import { restoreBackup, saveBackup } from '../../../../../core/program/backup/backup.ts';
@@ -208,15 +208,23 @@ test('a backup holds each shared file once, and a restore works with and without
   }
 });
 
-test('giving a version its zone keeps its files, and leaves the version before as it is', async () => {
+test('giving a version its zone keeps its original files shared, and leaves the version before as it is', async () => {
   const first = await imported(minutes(0, ends[0], { zone: '' }));
-  const id = await add(first, minutes(ends[0], ends[1], { zone: '' }));
+  const second = await add(first, minutes(ends[0], ends[1], { zone: '' }));
+  const id = await add(second, minutes(ends[1], ends[1] + 9, { zone: '' }));
   const { original } = await tables.document(id);
   await tables.prepareZone(id, { zone: '+01:00' }, {});
   await tables.finishZone(id);
   expect((await contentOf(id))[1]).toBe(original?.sha256);
+  expect(['original', 'added-0'].map((name) => statSync(join(tables.ownFolder(id), name)).nlink)).toEqual([3, 2]);
   expect((await tables.extent(first, {})).period?.[0]).toBe('2026-01-01');
   expect((await tables.extent(id, {})).period?.[0]).toBe('2025-12-31');
+});
+
+test('a file that was deleted meanwhile gives an error, and never an uncaught one', async () => {
+  // An uncaught error depends on which of the two files is opened first.
+  for (let attempt = 0; attempt < 100; attempt++)
+    await expect(linkOrCopy(at('gone'), at(`${attempt}`))).rejects.toMatchObject({ code: 'DISK_NOT_WRITABLE' });
 });
 
 test('a damaged segment is noticed', async () => {
