@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isAppError } from '../../core/base/app-error.ts';
 import { blockScanner } from '../../core/dataset/import/formats/block-scanner.ts';
-import { blockMemory, CleanBlock } from '../../core/dataset/import/formats/clean-block.ts';
+import { blockMemory, type CleanBlock, textBlock } from '../../core/dataset/import/formats/clean-block.ts';
 import { RecordSplitter } from '../../core/dataset/import/formats/records.ts';
 import type { ImportOptions } from '../../core/dataset/import/options.ts';
 import type { RowSource, TimePlan } from '../../core/dataset/import/plan.ts';
@@ -33,7 +33,7 @@ function blockSource(text: string, length: number, taken: { rows: number }): Row
       memory.bytes.set(Buffer.from(piece, 'latin1'));
       const count = scan(piece, memory);
       if (count === 0) splitter.push(piece);
-      else splitter.pushBlock(new CleanBlock(piece, memory, count, blocks.format.marks.length), take);
+      else splitter.pushBlock(textBlock(piece, memory, count, blocks.format.marks.length), take);
     }
     splitter.end();
   };

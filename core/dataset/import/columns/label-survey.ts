@@ -4,7 +4,7 @@
  * One pass therefore records when each label occurs, and a second collects rows from the times at which several labels overlap.
  */
 
-import { CleanBlock } from '../formats/clean-block.ts';
+import { type CleanBlock, cellsIn } from '../formats/clean-block.ts';
 import { ownText } from '../formats/records.ts';
 import { SAMPLE_ROWS } from '../layout/layout.ts';
 import type { Plan } from '../plan.ts';
@@ -71,9 +71,9 @@ export class LabelSurvey {
   add(cells: Cells | CleanBlock, time: Moment, row = 0): void {
     const seconds = secondsOf(time);
     for (const watched of this.#watched) {
-      const cell = cells instanceof CleanBlock ? cells.cell(row, watched.column) : (cells[watched.column] ?? '');
+      const cell = 'cell' in cells ? cells.cell(row, watched.column) : (cells[watched.column] ?? '');
       if (cell !== watched.cell && this.#change(watched, cell, seconds))
-        watched.firsts.push((cells instanceof CleanBlock ? cells.cells(row) : cells).map((each) => ownText(each.trim())));
+        watched.firsts.push(('cell' in cells ? cellsIn(cells, row) : cells).map((each) => ownText(each.trim())));
       const { span } = watched;
       span.rows++;
       if (seconds > span.last) span.last = seconds;

@@ -95,7 +95,8 @@ export class ColumnSummary {
       const digits = memory.digits[index] as number;
       const decimals = memory.decimals[index] as number;
       const value = decimals === NOT_PLAIN ? 0 : digits / (POWERS[decimals] as number);
-      if (decimals === NOT_PLAIN || this.notation.needsText(decimals, value)) this.add(block.cell(row, column), line + row);
+      if (decimals === NOT_PLAIN || this.notation.needsText(decimals, value))
+        this.add(block.cell(row, column), block.lines?.[row] ?? line + row);
       else {
         this.#row++;
         this.#addPlain(digits, decimals, value);

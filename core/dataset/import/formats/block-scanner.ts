@@ -2,7 +2,7 @@
 import { DIGITS_MAX } from '../columns/numbers.ts';
 import type { BlockFormat } from '../plan.ts';
 import { TimeReader } from '../time/reader.ts';
-import { type BlockMemory, CleanBlock, NOT_PLAIN, QUOTE, RETURN } from './clean-block.ts';
+import { type BlockMemory, type CleanBlock, NOT_PLAIN, QUOTE, RETURN, textBlock } from './clean-block.ts';
 
 const NEWLINE = 0x0a;
 const SPACE = 0x20;
@@ -10,9 +10,10 @@ const MINUS = 0x2d;
 const ZERO = 0x30;
 const NINE = 0x39;
 const ISO_TIME = /^\d{4}-\d\d-\d\d[T ](?:[01]\d|2[0-3]):\d\d:\d\d(?:Z|[+-]\d\d:\d\d)?$/;
-/** Where the minutes and the seconds begin in such a time. */
+/** Where the minutes, the seconds and the zone begin in such a time. */
 const MINUTES_AT = 14;
 const SECONDS_AT = 17;
+const ZONE_AT = 19;
 
 /**
  * Returns a function that parses the lines between the first and the last line feed of a piece, whose bytes are already in `memory`.
@@ -21,47 +22,50 @@ const SECONDS_AT = 17;
 export function blockScanner(format: BlockFormat): (text: string, memory: BlockMemory) => number {
   const width = format.marks.length;
   const marks = Int32Array.from(format.marks, (mark) => (mark === format.delimiter ? -1 : mark.charCodeAt(0)));
-  const reader = new TimeReader(format.time, format.mark);
-  const cells = new Array<string>(width).fill('');
-  const { parts, hasTightSpans } = format.time;
-  const dateColumn = parts.length === 1 && parts[0]?.part === 'date' && !hasTightSpans ? parts[0].column : -1;
+  const scanTimes = timeScanner(format);
   return (text, memory) => {
     const rows = scanCells(memory, text.indexOf('\n'), text.lastIndexOf('\n'), format.delimiter.charCodeAt(0), marks) / width;
-    const block = new CleanBlock(text, memory, rows, width);
-    // The index of the cell that the reader holds, if it is an ISO time. Other times of the same hour need not be parsed.
-    let known = -1;
+    return scanTimes(textBlock(text, memory, rows, width)) ? rows : 0;
+  };
+}
+
+/** Returns a function that fills the times of a block, and returns whether the block is clean. */
+export function timeScanner(format: BlockFormat): (block: CleanBlock) => boolean {
+  const reader = new TimeReader(format.time, format.mark);
+  const cells = new Array<string>(format.marks.length).fill('');
+  const { parts, hasTightSpans } = format.time;
+  const dateColumn = parts.length === 1 && parts[0]?.part === 'date' && !hasTightSpans ? parts[0].column : -1;
+  return (block) => {
+    const { memory, rows } = block;
+    // If the reader holds an ISO time, these are its parts. Other times of the same hour need not be parsed.
+    let known: { readonly hour: string; readonly zone: string; readonly seconds: number } | null = null;
     for (let row = 0; row < rows; row++) {
-      const index = row * width + dateColumn;
-      const shift = known < 0 ? Number.NaN : secondsBetween(memory, known, index);
+      const date = dateColumn < 0 ? '' : block.cell(row, dateColumn);
+      const isSameHour: boolean = date.slice(0, MINUTES_AT) === known?.hour && date.slice(ZONE_AT) === known.zone;
+      const shift = known && isSameHour ? secondsInHour(date) - known.seconds : Number.NaN;
       if (Number.isNaN(shift)) {
         for (const { column } of parts) cells[column] = block.cell(row, column);
-        if (reader.read(cells) !== 'time') return 0;
-        known = dateColumn >= 0 && ISO_TIME.test(cells[dateColumn] as string) ? index : -1;
+        if (reader.read(cells) !== 'time') return false;
+        known = ISO_TIME.test(date) ? { hour: date.slice(0, MINUTES_AT), zone: date.slice(ZONE_AT), seconds: secondsInHour(date) } : null;
       }
       memory.times[3 * row] = reader.seconds + (shift || 0);
       memory.times[3 * row + 1] = reader.nanos;
       memory.times[3 * row + 2] = reader.offset ?? Number.NaN;
     }
     // The user is told about spans and ambiguous zones, and only the reading of rows notes them.
-    return reader.hasSpans || reader.ambiguousZones.size > 0 ? 0 : rows;
+    return !reader.hasSpans && reader.ambiguousZones.size === 0;
   };
 }
 
-/** Returns the seconds from the ISO time in cell `known` to cell `index`, or NaN unless only their minutes and seconds differ. */
-function secondsBetween({ bytes, starts }: BlockMemory, known: number, index: number): number {
-  const from = starts[known] as number;
-  const to = starts[index] as number;
-  // The comparison includes the character that ends the cell, so the lengths must be equal too.
-  for (let at = (starts[known + 1] as number) - from - 1; at >= 0; at--)
-    if (bytes[from + at] !== bytes[to + at] && (at < MINUTES_AT || at === SECONDS_AT - 1 || at > SECONDS_AT + 1)) return Number.NaN;
-  const minutes = belowSixty(bytes, to + MINUTES_AT) - belowSixty(bytes, from + MINUTES_AT);
-  return 60 * minutes + belowSixty(bytes, to + SECONDS_AT) - belowSixty(bytes, from + SECONDS_AT);
+/** Reads the minutes and seconds of an ISO time. Returns NaN if they are invalid. */
+function secondsInHour(time: string): number {
+  return time[SECONDS_AT - 1] === ':' ? 60 * belowSixty(time, MINUTES_AT) + belowSixty(time, SECONDS_AT) : Number.NaN;
 }
 
 /** Reads two digits from 00 to 59. Returns NaN for anything else. */
-function belowSixty(bytes: Uint8Array, at: number): number {
-  const tens = (bytes[at] as number) - ZERO;
-  const ones = (bytes[at + 1] as number) - ZERO;
+function belowSixty(text: string, at: number): number {
+  const tens = text.charCodeAt(at) - ZERO;
+  const ones = text.charCodeAt(at + 1) - ZERO;
   return tens >= 0 && tens <= 5 && ones >= 0 && ones <= 9 ? 10 * tens + ones : Number.NaN;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The fast way to read delimited text (docs/spec/import.md, "Speed"). The whole lines in a piece of the text are a *clean block* if each
- * has a cell for every column and a valid time. block-scanner.ts parses such lines into typed arrays, and makes no string for a plain number.
+ * The fast way to read a table (docs/spec/import.md, "Speed"). Consecutive rows are a *clean block* if each has a cell for every column and
+ * a valid time. The block holds plain numbers in typed arrays. block-scanner.ts fills it from text, and typed-block.ts from typed values.
  * Invariant: a block has the same effect as its rows would have one by one. In any doubt, the lines are read as rows (records.ts).
  */
 
@@ -26,29 +26,29 @@ export const NOT_PLAIN = -1;
 export const RETURN = 0x0d;
 export const QUOTE = 0x22;
 
-export class CleanBlock {
-  readonly text: string;
+export interface CleanBlock {
   readonly memory: BlockMemory;
   readonly rows: number;
   readonly width: number;
+  /** The line of each row, if the lines need not follow each other. */
+  readonly lines?: readonly number[];
+  cell(row: number, column: number): string;
+}
 
-  constructor(text: string, memory: BlockMemory, rows: number, width: number) {
-    this.text = text;
-    this.memory = memory;
-    this.rows = rows;
-    this.width = width;
-  }
+export type TextBlock = CleanBlock & { readonly text: string };
 
-  cell(row: number, column: number): string {
-    const { text } = this;
-    const index = row * this.width + column;
-    const start = this.memory.starts[index] as number;
-    let end = (this.memory.starts[index + 1] as number) - 1;
+/** Returns the block of the whole lines in a piece of delimited text, which has been scanned into `memory`. */
+export function textBlock(text: string, memory: BlockMemory, rows: number, width: number): TextBlock {
+  const cell = (row: number, column: number): string => {
+    const index = row * width + column;
+    const start = memory.starts[index] as number;
+    let end = (memory.starts[index + 1] as number) - 1;
     if (text.charCodeAt(end - 1) === RETURN) end--;
     return text.charCodeAt(start) === QUOTE ? text.slice(start + 1, end - 1) : text.slice(start, end);
-  }
+  };
+  return { text, memory, rows, width, cell };
+}
 
-  cells(row: number): string[] {
-    return Array.from({ length: this.width }, (_, column) => this.cell(row, column));
-  }
+export function cellsIn(block: CleanBlock, row: number): string[] {
+  return Array.from({ length: block.width }, (_, column) => block.cell(row, column));
 }

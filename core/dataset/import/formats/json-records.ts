@@ -76,8 +76,12 @@ export async function readRecords(pieces: Pieces, skip: number, sink: RecordSink
         if (character === '\\') at++;
         if (character === QUOTE) textLength = -1;
         else requireCellLength(++textLength);
-      } else if (character === QUOTE) textLength = 0;
-      else if (character === '\n') line++;
+      } else if (character === QUOTE) {
+        // Most texts end at the next quote, and a piece is shorter than the limit for a cell.
+        const end = text.indexOf(QUOTE, at + 1);
+        if (end > 0 && text[end - 1] !== '\\') at = end;
+        else textLength = 0;
+      } else if (character === '\n') line++;
       else if (character === ',' && depth > 0) requireJsonValues(++values);
       else if (character === ':' && areKeysColumns) requireReadable(++(keys[depth] as number));
       else if (character === '{' || character === '[') {
@@ -331,7 +335,7 @@ function cellsOf(record: Json, names: readonly Json[] = []): Cells {
   const add = (name: string, value: Json): void => {
     requireNameLength(name.length);
     if (isObject(value)) {
-      for (const [key, part] of Object.entries(value)) add(name === '' ? key : `${name}.${key}`, part);
+      for (const key in value) add(name === '' ? key : `${name}.${key}`, value[key] as Json);
     } else cells.set(name, value);
   };
   if (Array.isArray(record))

@@ -4,7 +4,7 @@
  */
 import { TEXT_LENGTH_MAX } from '../limits.ts';
 import { rowTooLong, unclosedQuote } from '../refusals.ts';
-import { type CleanBlock, QUOTE } from './clean-block.ts';
+import { type CleanBlock, QUOTE, type TextBlock } from './clean-block.ts';
 
 /** Receives each row, and the number of the line on which the row starts. An empty line is a row without cells. */
 export type RowSink = (cells: readonly string[], line: number) => void;
@@ -46,7 +46,7 @@ export class RecordSplitter {
   }
 
   /** Works like {@link push} for the text around a block, but offers the block's own lines to `take`. */
-  pushBlock(block: CleanBlock, take: (block: CleanBlock, line: number) => boolean): void {
+  pushBlock(block: TextBlock, take: (block: CleanBlock, line: number) => boolean): void {
     const { text } = block;
     const begin = text.indexOf('\n') + 1;
     this.push(text.slice(0, begin));

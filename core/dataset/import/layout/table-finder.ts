@@ -4,7 +4,7 @@
  */
 
 import { classOf, timeName } from '../columns/cell-class.ts';
-import type { CleanBlock } from '../formats/clean-block.ts';
+import { type CleanBlock, cellsIn } from '../formats/clean-block.ts';
 import { ownText } from '../formats/records.ts';
 import type { BlockSink, Row, TableLines } from '../plan.ts';
 import { tooManyTables } from '../refusals.ts';
@@ -92,7 +92,7 @@ export class TableFinder {
     const table = this.#found.at(-1);
     if (table !== undefined) table.rows += last;
     this.#line += last;
-    this.add(block.cells(last), line + last);
+    this.add(cellsIn(block, last), line + last);
     return true;
   }
 

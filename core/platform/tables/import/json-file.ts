@@ -26,7 +26,7 @@ import { titleList } from '../../../dataset/table/cut-plan.ts';
 import { noChannelStart } from './format-refusals.ts';
 import { channelTable, mayListChannels } from './json-channels.ts';
 import { encodingDecisions, type TextFile, textOf } from './text-file.ts';
-import { type NumberMark, type TypedRow, typedRows, withMark } from './typed-numbers.ts';
+import { type NumberMark, typedRows, withMark } from './typed-numbers.ts';
 
 /** Whether a text starts like JSON. Leading comments and Markdown code fences are skipped. */
 export function isJson(text: string): boolean {
@@ -82,7 +82,7 @@ async function recordRows(file: TextFile, position: RecordLocation, isOnlyList: 
   };
   // A first pass collects the column names, because different records may have different keys.
   const names = new Set<string>();
-  const sample: TypedRow<ReadonlyMap<string, Json>>[] = [];
+  const sample: { readonly cells: ReadonlyMap<string, Json>; readonly line: number }[] = [];
   let records = 0;
   let values = 0;
   await each((cells, line) => {
@@ -90,22 +90,15 @@ async function recordRows(file: TextFile, position: RecordLocation, isOnlyList: 
     records++;
     values += cells.size;
     requireFilled(names.size, records * names.size - values);
-    if (sample.length < SAMPLE_ROWS) sample.push({ values: cells, line });
+    if (sample.length < SAMPLE_ROWS) sample.push({ cells, line });
   });
   if (sample.length === 0) throw noRows();
   const columns = [...names];
-  sample.splice(sampleRows(columns.length));
-  const columnIndexes = new Map(columns.map((name, position) => [name, position]));
-  const textsOf = (cells: ReadonlyMap<string, Json>, mark: NumberMark) => {
-    const texts = new Array<string>(columns.length).fill('');
-    for (const [name, value] of cells) {
-      // Ignore unknown keys, which appear if another program has appended to the file since the first pass.
-      const position = columnIndexes.get(name);
-      if (position !== undefined) texts[position] = cellText(value, mark);
-    }
-    return texts;
-  };
-  const source = { ...typedRows({ first: sample, each, textsOf }, importOptions), decisions: encodingDecisions(file) };
+  // This ignores unknown keys, which appear if another program has appended to the file since the first pass.
+  const valuesOf = (cells: ReadonlyMap<string, Json>) => columns.map((name) => cells.get(name) ?? null);
+  const first = sample.slice(0, sampleRows(columns.length)).map(({ cells, line }) => ({ values: valuesOf(cells), line }));
+  const eachRow = (visit: (values: readonly Json[], line: number) => void) => each((cells, line) => visit(valuesOf(cells), line));
+  const source = { ...typedRows<Json>({ first, each: eachRow, textOf: cellText }, importOptions), decisions: encodingDecisions(file) };
   const above = position.start > file.beginning.length ? '' : file.beginning.slice(0, position.start);
   // Among several lists, only the properties directly before a list are known to describe it.
   const before = isOnlyList ? above : above.slice(Math.max(above.lastIndexOf('{'), above.lastIndexOf('}')));
@@ -150,10 +143,9 @@ function tableRows(file: TextFile, { names, units, start, rows }: JsonTable, imp
   const each = async (visit: (values: readonly Json[], line: number) => void) => {
     for (const [row, values] of rows.entries()) visit(values, row + 1);
   };
-  const textsOf = (values: readonly Json[], mark: NumberMark) => values.map((value) => cellText(value, mark));
   const note = say`The keys of the values are read as seconds since the start, unless the file gives another unit of time.`;
   return {
-    ...typedRows({ first: sampleFrom(0), last: sampleFrom(Math.max(count, rows.length - count)), each, textsOf }, importOptions),
+    ...typedRows({ first: sampleFrom(0), last: sampleFrom(Math.max(count, rows.length - count)), each, textOf: cellText }, importOptions),
     decisions: [...encodingDecisions(file), ...(start === undefined ? [] : [note])],
     header: { names, units, titles: start === undefined ? [] : [{ line: 0, cells: ['Start', start] }] },
   };
@@ -161,7 +153,6 @@ function tableRows(file: TextFile, { names, units, start, rows }: JsonTable, imp
 
 function cellText(value: Json, mark: NumberMark): string {
   if (typeof value === 'string') return value;
-  if (typeof value === 'number') return withMark(String(value), mark);
   if (value instanceof LongNumber) return withMark(value.text, mark);
   const text = value === null ? '' : JSON.stringify(value);
   requireCellLength(text.length);

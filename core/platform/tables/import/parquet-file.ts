@@ -1,11 +1,10 @@
 /**
  * Reads the rows of a Parquet file that a user imports, one row group at a time.
- * The result is a `RowSource` as for CSV, so all cells become text, and numbers are written with the import's decimal mark.
+ * The result is a `RowSource` as for CSV, whose numbers are written with the import's decimal mark.
  */
 
 import { type FileMetaData, parquetMetadataAsync } from 'hyparquet';
 import { say } from '../../../base/sentence.ts';
-import type { RowSink } from '../../../dataset/import/formats/records.ts';
 import { sampleRows } from '../../../dataset/import/layout/layout.ts';
 import { PARQUET_FOOTER_BYTES_MAX, PARQUET_GROUP_BYTES_MAX } from '../../../dataset/import/limits.ts';
 import type { ImportOptions } from '../../../dataset/import/options.ts';
@@ -17,6 +16,7 @@ import { openBytes } from './input-bytes.ts';
 import type { SourceFile } from './input-file.ts';
 import { cellReaders } from './parquet/cells.ts';
 import { columnsOf, type ParquetColumns } from './parquet/columns.ts';
+import type { Cell } from './parquet/values.ts';
 import { type NumberMark, type TypedRow, typedRows, withMark } from './typed-numbers.ts';
 
 /** @throws AppError `DATASET_FILE_DAMAGED`, `DATASET_TOO_LARGE`, `DATASET_NOT_TEXT`, `DATASET_EMPTY`, and file system errors */
@@ -28,9 +28,8 @@ export async function parquetRows(source: SourceFile, importOptions: ImportOptio
   if (columns.length === 0 && causes[0] !== undefined) throw unsupported(say`${causes[0]} The file has no other column that can be read.`);
   if (groups.length === 0 || columns.length === 0) throw noRows();
   const isNumber = columns.map(({ isNested, leaves }) => !isNested && /number|duration/.test(leaves[0]?.type.kind ?? ''));
-  const textsOf = (cells: readonly string[], mark: NumberMark) =>
-    mark === '.' ? cells : cells.map((cell, column) => (isNumber[column] ? withMark(cell, mark) : cell));
-  const readRows = async (sink: RowSink, rowsMax: number, onRead?: SourceFile['onRead']): Promise<void> => {
+  const textOf = (cell: Cell, mark: NumberMark, column: number) => (isNumber[column] ? withMark(String(cell), mark) : String(cell));
+  const readRows = async (sink: (cells: readonly Cell[], line: number) => void, rowsMax: number, onRead?: SourceFile['onRead']) => {
     await using file = await openBytes(source);
     let row = 0;
     for (const group of groups) {
@@ -40,10 +39,10 @@ export async function parquetRows(source: SourceFile, importOptions: ImportOptio
       for (const end = Math.min(rowsMax, row + Number(group.num_rows)); row < end;) sink(nextRow(readers), ++row);
     }
   };
-  const first: TypedRow<readonly string[]>[] = [];
+  const first: TypedRow<Cell>[] = [];
   await readRows((values, line) => first.push({ values, line }), sampleRows(columns.length));
   const header = { names: columns.map(({ name }) => name), units: columns.map(({ unit }) => unit) };
-  return { ...typedRows({ first, each: (sink) => readRows(sink, total, source.onRead), textsOf }, importOptions), decisions, header };
+  return { ...typedRows({ first, each: (sink) => readRows(sink, total, source.onRead), textOf }, importOptions), decisions, header };
 }
 
 /** Returns the readable columns, and the row groups that have rows. `causes` explains why other columns cannot be read. */
@@ -61,7 +60,7 @@ async function readFooter(source: SourceFile): Promise<ParquetColumns & { readon
   }
 }
 
-function nextRow(readers: readonly (() => string)[]): readonly string[] {
+function nextRow(readers: readonly (() => Cell)[]): readonly Cell[] {
   try {
     return readers.map((next) => next());
   } catch (error) {

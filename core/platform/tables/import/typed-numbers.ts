@@ -5,6 +5,7 @@
  */
 import type { DecimalMark } from '../../../dataset/decimal.ts';
 import { decimalMarkOf } from '../../../dataset/import/columns/decimal-marks.ts';
+import { typedBlocks } from '../../../dataset/import/formats/typed-block.ts';
 import type { ImportOptions } from '../../../dataset/import/options.ts';
 import type { RowSource } from '../../../dataset/import/plan.ts';
 
@@ -16,24 +17,36 @@ export function withMark(number: string, mark: NumberMark): string {
   return mark === '.' ? number : number.replace('.', mark);
 }
 
-export interface TypedRow<Values> {
-  readonly values: Values;
+export interface TypedRow<Value> {
+  readonly values: readonly Value[];
   readonly line: number;
 }
 
-interface TypedTable<Values> {
-  readonly first: readonly TypedRow<Values>[];
-  readonly last?: readonly TypedRow<Values>[];
-  each(visit: (values: Values, line: number) => void): Promise<void>;
-  textsOf(values: Values, mark: NumberMark): readonly string[];
+/** All rows have the same number of values. */
+interface TypedTable<Value> {
+  readonly first: readonly TypedRow<Value>[];
+  readonly last?: readonly TypedRow<Value>[];
+  each(visit: (values: readonly Value[], line: number) => void): Promise<void>;
+  /** Returns the text of a value that is not a JavaScript number. */
+  textOf(value: Value, mark: NumberMark, column: number): string;
 }
 
 /** Turns the rows of a file that a program wrote into texts. The mark is a point, unless a text looks like a number with a comma. */
-export function typedRows<Values>({ first, last = [], each, textsOf }: TypedTable<Values>, { decimalMark = 'both' }: ImportOptions) {
-  const texts = first.map(({ values }) => textsOf(values, null));
+export function typedRows<Value>({ first, last = [], each, textOf }: TypedTable<Value>, { decimalMark = 'both' }: ImportOptions) {
+  const writer = (mark: NumberMark) => (value: Value | number, column: number) =>
+    typeof value === 'number' ? withMark(String(value), mark) : textOf(value, mark, column);
+  const texts = first.map(({ values }) => values.map(writer(null)));
   const isOpen = decimalMark === 'both' && texts.some((cells) => cells.some((cell) => /^-?[\d.]+,\d/.test(cell)));
   const decimals = isOpen ? decimalMarkOf(texts, ',') : ({ mark: decimalMark === ',' ? ',' : '.', open: null } as const);
-  const toRow = ({ values, line }: TypedRow<Values>) => ({ cells: textsOf(values, decimals.mark), line });
-  const rows: RowSource['rows'] = (sink) => each((values, line) => sink(textsOf(values, decimals.mark), line));
+  const write = writer(decimals.mark);
+  const toRow = ({ values, line }: TypedRow<Value>) => ({ cells: values.map(write), line });
+  const rows: RowSource['rows'] = async (sink, blocks) => {
+    const marks = blocks?.format.marks ?? [];
+    if (blocks === undefined || marks.length !== texts[0]?.length || marks.some((mark) => mark !== decimals.mark))
+      return each((values, line) => sink(values.map(write), line));
+    const { add, flush } = typedBlocks<Value>(blocks, sink, write);
+    await each(add);
+    flush();
+  };
   return { delimiter: ',', decimals, first: first.map(toRow), last: last.map(toRow), rows };
 }

@@ -1,4 +1,4 @@
-/** Reads the columns of a Parquet row group as text cells, for an import. Nested values, such as lists, become JSON. */
+/** Reads the columns of a Parquet row group as cells, for an import. Nested values, such as lists, become JSON. */
 
 import type { ColumnMetaData, RowGroup } from 'hyparquet';
 import { assembleColumn } from 'hyparquet/src/assemble.js';
@@ -9,7 +9,7 @@ import { groupTooLarge } from '../../../../dataset/import/refusals.ts';
 import type { InputBytes } from '../input-bytes.ts';
 import type { ParquetColumn } from './columns.ts';
 import { chunkBytes, decodedBytes, type Leaf, type Page, pagesOf } from './pages.ts';
-import type { ValueType } from './values.ts';
+import type { Cell, ValueType } from './values.ts';
 
 interface Chunk {
   readonly leaf: Leaf;
@@ -22,7 +22,7 @@ interface Chunk {
  * The size in the footer says little about memory, because a few bytes can encode millions of equal values.
  * So the headers of all pages are checked before a page is decoded.
  */
-export async function cellReaders(file: InputBytes, group: RowGroup, columns: readonly ParquetColumn[]): Promise<(() => string)[]> {
+export async function cellReaders(file: InputBytes, group: RowGroup, columns: readonly ParquetColumn[]): Promise<(() => Cell)[]> {
   const rows = Number(group.num_rows);
   const chunks = new Map<ParquetColumn, Chunk[]>(columns.map((column) => [column, []]));
   let memory = 0;
@@ -42,7 +42,7 @@ function otherLength(name: string): Error {
   return new Error(`the column "${name}" has a wrong number of rows`);
 }
 
-function cellsOf({ name, field, isNested }: ParquetColumn, chunks: readonly Chunk[], rows: number): () => string {
+function cellsOf({ name, field, isNested }: ParquetColumn, chunks: readonly Chunk[], rows: number): () => Cell {
   const stored = new Map<string, ReturnType<typeof entriesOf>>();
   for (const { leaf, chunk, bytes } of chunks) {
     const pages = pagesOf(bytes, chunk, leaf);
@@ -62,7 +62,7 @@ function cellsOf({ name, field, isNested }: ParquetColumn, chunks: readonly Chun
   };
 }
 
-function flatCells(pages: Iterator<Page, undefined>): () => string {
+function flatCells(pages: Iterator<Page, undefined>): () => Cell {
   let page: Page | undefined;
   let entry = 0;
   let value = 0;
@@ -73,7 +73,7 @@ function flatCells(pages: Iterator<Page, undefined>): () => string {
       value = 0;
     }
     const { definitionLevels } = page;
-    return entry++ < definitionLevels.length && definitionLevels[entry - 1] === 0 ? '' : page.text(value++);
+    return entry++ < definitionLevels.length && definitionLevels[entry - 1] === 0 ? '' : page.cell(value++);
   };
 }
 
@@ -83,12 +83,12 @@ function entriesOf(pages: Iterable<Page>, { schemaPath, type }: Leaf) {
   const definitions: number[] = [];
   const repetitions: number[] = [];
   const data: unknown[][] = [];
-  for (const { count, definitionLevels, repetitionLevels, values, text } of pages) {
+  for (const { count, definitionLevels, repetitionLevels, values, cell } of pages) {
     for (let entry = 0; entry < count; entry++) {
       definitions.push(definitionLevels[entry] ?? defined);
       repetitions.push(repetitionLevels[entry] ?? 0);
     }
-    data.push(Array.from({ length: values }, (_, value) => jsonValue(text(value), type)));
+    data.push(Array.from({ length: values }, (_, value) => jsonValue(String(cell(value)), type)));
   }
   return { skipped: 0, data, definitionLevels: Uint32Array.from(definitions), repetitionLevels: Uint32Array.from(repetitions) };
 }

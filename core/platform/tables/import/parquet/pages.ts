@@ -15,7 +15,7 @@ import { say } from '../../../../base/sentence.ts';
 import { requireCellLength } from '../../../../dataset/import/limits.ts';
 import { unsupported, wrongChecksum } from '../format-refusals.ts';
 import type { InputBytes } from '../input-bytes.ts';
-import { isUnsigned, type Stored, type ValueType } from './values.ts';
+import { type Cell, isUnsigned, type Stored, type ValueType } from './values.ts';
 
 /** A field that holds values. A column without nested fields has one leaf. */
 export interface Leaf {
@@ -35,7 +35,7 @@ export interface Page {
   readonly repetitionLevels: ArrayLike<number>;
   /** The number of entries that have a value. */
   readonly values: number;
-  text(value: number): string;
+  cell(value: number): Cell;
 }
 
 /**
@@ -113,14 +113,16 @@ export function* pagesOf(bytes: Uint8Array, chunk: ColumnMetaData, { schemaPath,
   const element = { ...field, ...stored };
   const { codec } = chunk;
   const decoder = { pathInSchema: path, type: element.type, element, schemaPath, codec, compressors, parsers: DEFAULT_PARSERS };
-  const textOf = (value: Stored | undefined): string => {
+  const cellOf = (value: Stored | undefined): Cell => {
     if (value === undefined) throw new Error(`a value of the column "${path.join('.')}" is not stored`);
     if (value instanceof Uint8Array) requireCellLength(value.length);
-    return type.text(value);
+    return type.cell(value);
   };
   const maxDefinitionLevel = getMaxDefinitionLevel(schemaPath);
   let dictionary: ArrayLike<Stored> = [];
-  let texts: string[] = [];
+  let cells: Cell[] = [];
+  /** The dictionary's cells that are numbers, and NaN for the others. */
+  let numbers = new Float64Array();
   for (const { header, stored: packed, count } of storedPages(bytes, chunk)) {
     const body = new Uint8Array(packed);
     if (header.crc && crc32(body) !== header.crc >>> 0)
@@ -130,7 +132,9 @@ export function* pagesOf(bytes: Uint8Array, chunk: ColumnMetaData, { schemaPath,
       const { buffer, byteOffset, length } = unpacked();
       const entries = { view: new DataView(buffer, byteOffset, length), offset: 0 };
       dictionary = readPlain(entries, element.type, header.dictionary_page_header.num_values, element.type_length);
-      texts = new Array(dictionary.length);
+      cells = new Array(dictionary.length);
+      if (type.kind === 'number')
+        numbers = Float64Array.from(Array.from(dictionary, cellOf), (cell) => (typeof cell === 'number' ? cell : Number.NaN));
     }
     if (count === 0) continue;
     const { encoding = '' } = header.data_page_header ?? header.data_page_header_v2 ?? {};
@@ -143,17 +147,21 @@ export function* pagesOf(bytes: Uint8Array, chunk: ColumnMetaData, { schemaPath,
     const { definitionLevels = [], repetitionLevels, dataPage } = page;
     if (definitionLevels.some((level) => level > maxDefinitionLevel))
       throw new Error(`a page of the column "${path.join('.')}" has invalid levels`);
-    const lookUp = (value: number): string => {
+    // Looking up a whole page at once is much quicker, because the dictionary then stays in the processor's cache.
+    const found = new Float64Array(encoding.endsWith('_DICTIONARY') && numbers.length > 0 ? dataPage.length : 0);
+    for (let value = 0; value < found.length; value++) found[value] = numbers[dataPage[value] as number] as number;
+    const lookUp = (value: number): Cell => {
+      if (value < found.length && !Number.isNaN(found[value])) return found[value] as number;
       const index = dataPage[value] as number;
-      texts[index] ??= textOf(dictionary[index]);
-      return texts[index];
+      cells[index] ??= cellOf(dictionary[index]);
+      return cells[index];
     };
     yield {
       count,
       definitionLevels: definitionLevels.length > count ? definitionLevels.slice(0, count) : definitionLevels,
       repetitionLevels: repetitionLevels.slice(0, count),
       values: dataPage.length,
-      text: encoding.endsWith('_DICTIONARY') ? lookUp : (value) => textOf(dataPage[value]),
+      cell: encoding.endsWith('_DICTIONARY') ? lookUp : (value) => cellOf(dataPage[value]),
     };
   }
 }

@@ -1,4 +1,4 @@
-/** Converts the stored values of a Parquet column to text, by the column's type. No number passes through a rounding step. */
+/** Converts the stored values of a Parquet column to cells, by the column's type. No number passes through a rounding step. */
 import { isUtf8 } from 'node:buffer';
 import type { SchemaElement, TimeUnit } from 'hyparquet';
 import { DEFAULT_PARSERS, parseFloat16 } from 'hyparquet/src/convert.js';
@@ -9,10 +9,13 @@ import type { Hints } from './writer-hints.ts';
 /** A value of one of Parquet's physical types. INT96 and both kinds of byte array are bytes. */
 export type Stored = boolean | number | bigint | Uint8Array;
 
+/** A number stands for the text that JavaScript writes for it. */
+export type Cell = string | number;
+
 export interface ValueType {
   /** A duration is a number of seconds. */
   readonly kind: 'number' | 'duration' | 'boolean' | 'text';
-  readonly text: (value: Stored) => string;
+  readonly cell: (value: Stored) => Cell;
 }
 
 const BILLION = 1_000_000_000n;
@@ -24,7 +27,7 @@ const JULIAN_DAY_OF_1970 = 2_440_588n;
 const NOT_A_TIME = -(2n ** 63n);
 const decimalsOf: Readonly<Record<TimeUnit, number>> = { MILLIS: 3, MICROS: 6, NANOS: 9 };
 
-/** Chooses the conversion to text for a column's type. Returns null for a type that we cannot read. */
+/** Chooses the conversion for a column's type. Returns null for a type that we cannot read. */
 export function valueTypeOf(element: SchemaElement, hints: Hints): ValueType | null {
   const { type, converted_type: converted = '', logical_type: logical } = element;
   // A file has the old converted type, the newer logical type, or both.
@@ -47,13 +50,13 @@ export function valueTypeOf(element: SchemaElement, hints: Hints): ValueType | n
       return text((value) => clockText(BigInt(value as number | bigint) * nanosEach) + zone);
     }
     case 'INTERVAL':
-      return { kind: 'duration', text: (value) => intervalText(value as Uint8Array) };
+      return { kind: 'duration', cell: (value) => intervalText(value as Uint8Array) };
     case 'DECIMAL': {
       const exponent = -((logical?.type === 'DECIMAL' ? logical.scale : element.scale) ?? 0);
       return number((value) => formatDecimal({ digits: value instanceof Uint8Array ? signedOf(value) : BigInt(value), exponent }));
     }
     case 'FLOAT16':
-      return number((value) => halfText(parseFloat16(value as Uint8Array) as number));
+      return number((value) => halfNumber(parseFloat16(value as Uint8Array) as number));
     case 'UUID':
       return text((value) => DEFAULT_PARSERS.uuidFromBytes(value as Uint8Array) as string);
     case 'GEOMETRY':
@@ -81,10 +84,11 @@ export function isUnsigned({ converted_type: converted, logical_type: logical }:
 }
 
 function unannotated({ type }: SchemaElement): ValueType {
-  if (type === 'BOOLEAN') return { kind: 'boolean', text: String };
+  if (type === 'BOOLEAN') return { kind: 'boolean', cell: String };
   if (type === 'FLOAT') return number((value) => shortest(value as number, Math.fround, 6));
   if (type === 'FIXED_LEN_BYTE_ARRAY') return text(hexText);
-  if (type !== 'BYTE_ARRAY') return number(String);
+  if (type !== 'BYTE_ARRAY')
+    return number((value) => (typeof value === 'number' || Number.isSafeInteger(Number(value)) ? Number(value) : String(value)));
   // Older writers do not mark string columns, so we treat the bytes as a string if they are printable UTF-8.
   return text((value) => {
     const decoded = bufferOf(value).toString();
@@ -92,17 +96,17 @@ function unannotated({ type }: SchemaElement): ValueType {
   });
 }
 
-function text(convert: ValueType['text']): ValueType {
-  return { kind: 'text', text: convert };
+function text(convert: ValueType['cell']): ValueType {
+  return { kind: 'text', cell: convert };
 }
 
-function number(convert: ValueType['text']): ValueType {
-  return { kind: 'number', text: convert };
+function number(convert: ValueType['cell']): ValueType {
+  return { kind: 'number', cell: convert };
 }
 
 function duration(decimals: number): ValueType {
   const toText = (value: Stored) => (value === NOT_A_TIME ? '' : formatDecimal({ digits: value as bigint, exponent: -decimals }));
-  return { kind: 'duration', text: toText };
+  return { kind: 'duration', cell: toText };
 }
 
 function bufferOf(value: Stored): Buffer {
@@ -119,18 +123,18 @@ function signedOf(bytes: Uint8Array): bigint {
   return bytes.length === 0 ? 0n : BigInt.asIntN(bytes.length * 8, BigInt(hexText(bytes)));
 }
 
-/** Returns the shortest decimal text, of at least `digits` digits, that `round` turns into `value`. */
-function shortest(value: number, round: (value: number) => number, digits: number): string {
+/** Returns the shortest decimal, of at least `digits` digits, that `round` turns into `value`. */
+function shortest(value: number, round: (value: number) => number, digits: number): number {
   const near = Number(value.toPrecision(digits));
-  return round(near) === value || Number.isNaN(value) ? String(near) : shortest(value, round, digits + 1);
+  return round(near) === value || Number.isNaN(value) ? near : shortest(value, round, digits + 1);
 }
 
 /**
- * Formats a 16-bit float.
+ * Converts a 16-bit float.
  * It is so imprecise that 20.12 and 20.125 are stored as the same number, so we prefer the exact value if it is short.
  */
-function halfText(value: number): string {
-  return Number(value.toPrecision(5)) === value ? String(value) : shortest(value, Math.f16round, 3);
+function halfNumber(value: number): number {
+  return Number(value.toPrecision(5)) === value ? value : shortest(value, Math.f16round, 3);
 }
 
 function int96Nanos(bytes: Uint8Array): bigint {
@@ -142,7 +146,7 @@ function int96Nanos(bytes: Uint8Array): bigint {
 
 function timestampText(nanos: bigint, offset: number | null): string {
   // Parquet has a wider range of years than `Date`, so we format the same day of a cycle near 1970.
-  const within = ((nanos % CYCLE_NANOS) + CYCLE_NANOS) % CYCLE_NANOS;
+  const within = nanos >= 0n && nanos < CYCLE_NANOS ? nanos : ((nanos % CYCLE_NANOS) + CYCLE_NANOS) % CYCLE_NANOS;
   const written = isoTime({ seconds: Number(within / BILLION), nanos: Number(within % BILLION) }, offset);
   if (within === nanos) return written;
   const year = Number(written.slice(0, 4)) + 400 * Number((nanos - within) / CYCLE_NANOS);

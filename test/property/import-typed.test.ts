@@ -1,0 +1,95 @@
+/** Checks that clean blocks of typed values give the same results as their texts. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import * as fc from 'fast-check';
+import { afterAll, expect, test } from 'vitest';
+import { blockScanner } from '../../core/dataset/import/formats/block-scanner.ts';
+import { blockMemory, type CleanBlock, NOT_PLAIN } from '../../core/dataset/import/formats/clean-block.ts';
+import { typedBlocks } from '../../core/dataset/import/formats/typed-block.ts';
+import type { BlockFormat, TimePlan } from '../../core/dataset/import/plan.ts';
+import { planOf } from '../../core/dataset/import/rows/rows.ts';
+import { jsonRows } from '../../core/platform/tables/import/json-file.ts';
+import { openTextFile } from '../../core/platform/tables/import/text-file.ts';
+import { importResult } from '../kit/tables/import-result.ts';
+import { textSource } from '../kit/tables/text-source.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-typed-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const nearLimits = fc.tuple(fc.constantFrom(0, 1e14, 1e15, -1e15, 2 ** 53), fc.integer({ min: -20, max: 20 })).map(([at, by]) => at + by);
+const digits = fc.oneof(nearLimits, fc.integer(), fc.maxSafeInteger(), fc.noBias(fc.integer({ min: -1e15, max: 1e15 })));
+const numbers = fc.oneof(
+  fc.double(),
+  fc.tuple(digits, fc.nat(18)).map(([whole, places]) => Number(`${whole}e-${places}`)),
+);
+
+test('a typed number has the digits that its text has in a block of CSV', () => {
+  const time = planOf(textSource('time,flow\n2026-01-01T00:00:00Z,1\n2026-01-01T00:00:01Z,2\n'), {}).time as TimePlan;
+  const format: BlockFormat = { delimiter: ',', mark: '.', marks: ['.', '.'], time };
+  const memory = blockMemory(100);
+  const scan = blockScanner(format);
+  const plainIn = ({ digits, decimals }: typeof memory) => (decimals[1] === NOT_PLAIN ? null : [digits[1], decimals[1]]);
+  let found: unknown;
+  const take = (block: CleanBlock) => {
+    found = [block.cell(0, 1), plainIn(block.memory)];
+    return true;
+  };
+  const { add, flush } = typedBlocks<string | number>({ format, take }, () => expect.unreachable(), String);
+  fc.assert(
+    fc.property(numbers, (value) => {
+      const text = `\n2026-01-01T00:00:00Z,${value}\n`;
+      memory.bytes.set(Buffer.from(text));
+      scan(text, memory);
+      add(['2026-01-01T00:00:00Z', value], 1);
+      flush();
+      expect(found).toEqual([String(value), plainIn(memory)]);
+    }),
+    { numRuns: 5000 },
+  );
+});
+
+const oddValue = fc.oneof(
+  numbers.map(String),
+  fc.constantFrom(
+    'null',
+    'true',
+    'NaN',
+    '-0',
+    '1.50',
+    '1e3',
+    '1e999',
+    '-999',
+    '"ERR"',
+    '"007"',
+    '"1,5"',
+    '""',
+    '"a\\"}"',
+    '[1]',
+    '{"a":1}',
+  ),
+  fc.constantFrom('"1234567890123456"', '12345678901234567', '1,"more":2'),
+);
+
+test('JSON gives the same table, notes and questions in blocks as row by row', async () => {
+  const path = join(folder, 'plant.json');
+  const sourceOf = async (records: readonly string[]) => {
+    writeFileSync(path, `[${records.join(',\n')}]`);
+    return jsonRows(await openTextFile({ path, key: null, onRead: () => undefined }), {});
+  };
+  const odd = fc.array(fc.tuple(fc.noBias(fc.nat(1499)), fc.noBias(fc.nat(4)), oddValue), { maxLength: 5 });
+  await fc.assert(
+    fc.asyncProperty(odd, fc.constantFrom(',', ',\n'), async (oddValues, comma) => {
+      const rows = Array.from({ length: 1500 }, (_, row) => [
+        JSON.stringify(new Date(Date.UTC(2026, 0, 1, 0, row))),
+        ...[(row % 97) / 4, 1 + (row % 89) / 8, row, '"on"'].map(String),
+      ]);
+      for (const [row, column, value] of oddValues) rows[row]?.splice(column, 1, value);
+      const names = ['time', 'flow', 'level', 'count', 'state'];
+      const records = rows.map((values) => `{${values.map((value, column) => `"${names[column]}":${value}`).join(comma)}}`);
+      const source = await sourceOf(records);
+      expect(await importResult(source)).toEqual(await importResult({ ...source, rows: (sink) => source.rows(sink) }));
+    }),
+    { numRuns: 15 },
+  );
+});
