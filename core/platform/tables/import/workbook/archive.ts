@@ -20,6 +20,8 @@ export interface XmlVisitor {
   open(tag: string, attributes: Attributes, parents: readonly string[]): void;
   text?(text: string, parents: readonly string[]): void;
   close?(tag: string): void;
+  /** Reads frequent simple elements many times quicker than the parser. `pattern` matches a whole element, which `take` may decline. */
+  readonly shortcut?: { readonly pattern: RegExp; take(match: RegExpExecArray): boolean };
 }
 
 export interface Relationship {
@@ -138,11 +140,13 @@ function encodingOf(beginning: Buffer): string {
   return /^<\?xml[^>]*encoding=["'](?!utf)([\w-]+)/i.exec(beginning.toString('latin1', 0, 100))?.[1] ?? unicodeOf(beginning);
 }
 
-function parserFor(visitor: XmlVisitor, onTag: () => void): SAXParser {
+function parserFor(visitor: XmlVisitor, onTag: () => void): { write(text: string): void; close(): void } {
+  let isAfterTag = false;
   const parents: string[] = [];
   const parser = new SAXParser(true, { position: false, strictEntities: true });
   parser.onopentag = ({ name, attributes }) => {
     onTag();
+    isAfterTag = true;
     requireDepth(parents.length + 1);
     const local: Record<string, string> = {};
     for (const attribute in attributes) if (!attribute.startsWith('xmlns')) local[withoutPrefix(attribute)] = String(attributes[attribute]);
@@ -151,12 +155,29 @@ function parserFor(visitor: XmlVisitor, onTag: () => void): SAXParser {
     parents.push(tag);
   };
   parser.onclosetag = () => {
+    isAfterTag = true;
     const tag = parents.pop() as string;
     visitor.close?.(tag);
   };
   parser.ontext = (text) => visitor.text?.(text, parents);
   parser.oncdata = parser.ontext;
-  return parser;
+  const write = (text: string): void => {
+    let at = 0;
+    for (const match of visitor.shortcut ? text.matchAll(visitor.shortcut.pattern) : []) {
+      // A match is an element only if the character before it ends a tag. Otherwise it may stand in a comment, for example.
+      if (match.index > at || at === 0) {
+        parser.write(text.slice(at, Math.max(0, match.index - 1)));
+        isAfterTag = false;
+        parser.write(text.charAt(match.index - 1));
+        at = match.index;
+      }
+      if (!isAfterTag || !visitor.shortcut?.take(match)) continue;
+      at += match[0].length;
+      onTag();
+    }
+    parser.write(text.slice(at));
+  };
+  return { write, close: () => parser.close() };
 }
 
 function withoutPrefix(name: string): string {

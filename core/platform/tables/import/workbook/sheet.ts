@@ -16,6 +16,7 @@ import { isCellText, isTrue } from './book.ts';
 const SHEET_COLUMNS_MAX = 16_384;
 /** A tag for merged cells is shorter than this, in characters. */
 const TAG_LENGTH_MAX = 200;
+const PLAIN_CELL = /<c r="(\w+)"(?: s="(\d+)")?(?: t="(\w+)")?>(?:<v>([\w .:+-]*)<\/v>|<is><t>([\w .:+-]*)<\/t><\/is>)<\/c>/g;
 
 export interface Cell {
   readonly line: number;
@@ -97,8 +98,15 @@ export async function readSheet(
       cells = null;
     }
   };
+  const take = (match: RegExpExecArray): boolean => {
+    if (cells === null || cell !== null) return false;
+    open('c', { r: match[1], s: match[2], t: match[3] }, []);
+    (cells.at(-1) as Cell).value = match[4] ?? match[5] ?? '';
+    close('c');
+    return true;
+  };
   const size = archive.sizeOf(part);
-  await archive.read(part, { open, text, close }, (bytesRead) => {
+  await archive.read(part, { open, text, close, shortcut: { pattern: PLAIN_CELL, take } }, (bytesRead) => {
     onRead?.(bytesRead, size);
     return isDone();
   });

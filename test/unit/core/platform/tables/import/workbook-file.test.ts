@@ -48,6 +48,13 @@ test('asks about short rows that a spreadsheet has taken over from a text file',
   expect(await read(rowsWith([60, 4]))).toMatchObject({ rows: 4, questions: [] });
 });
 
+test('reads simple cells among others, but not those in a comment or in character data', async () => {
+  const cell = (address: string, value: number) => `<c r="${address}"><v>${value}</v></c>`;
+  const quoted = `<c r="C1" t="str"><v><![CDATA[<b>${cell('D1', 4)}]]></v></c>`;
+  const content = workbookOf(sheet(`${cell('A1', 1)}<!-- <b>${cell('A1', 2)} -->${cell('B1', 3)}${quoted} ${cell('E1', 5)}${number(6)}`));
+  expect((await cellsIn(content)).rows).toEqual([['1', '3', `<b>${cell('D1', 4)}`, '', '5', '6']]);
+});
+
 describe('a workbook', () => {
   const texts = ['Electricity [kWh]', 'Date', 'Meter', 'Used', 'State', 'ok &amp; new'];
   const header =
