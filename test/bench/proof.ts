@@ -54,7 +54,7 @@ try {
     const ratio = (of: keyof Figures) => (QUALITY_CELLS / SEGMENT_CELLS) * (readings[name]![of] / quality[name]![of]);
     row(name, times(ratio('wall')), times(ratio('processor')));
   }
-  console.log("Goals: a tenth of snarkjs's time, 1.1 times rapidsnark's processor time, and 250 MB.");
+  console.log("Goals: a tenth of snarkjs's time, half of rapidsnark's time, and 500 MB.");
   console.log('The product may take 1.1 times as long as our prover alone.');
   console.log('A quality test must prove at least 0.35 times as many readings a second as `readings`.');
 } finally {

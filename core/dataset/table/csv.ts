@@ -4,7 +4,7 @@
  */
 
 import { utf8 } from '../../base/bytes.ts';
-import { isoOffset } from '../import/time/times.ts';
+import { isoClock, isoOffset } from '../import/time/times.ts';
 import type { Zone } from '../import/time/zones.ts';
 import {
   type BlockTable,
@@ -31,9 +31,6 @@ export interface CsvStyle {
 
 const byteOrderMark = '\uFEFF';
 const DATE_SECONDS_MAX = 8.64e12;
-const twoDigits = Array.from({ length: 60 }, (_, number) => String(number).padStart(2, '0'));
-/** Formatting a date is slow, and a time usually has the hour of the time before it. */
-let lastHour = { hour: Number.NaN, text: '' };
 
 /** Yields the bytes of the CSV file, one block of rows at a time. */
 export async function* csvOf(table: Table | BlockTable, { decimalComma = false, names }: CsvStyle = {}): AsyncGenerator<Uint8Array> {
@@ -60,12 +57,9 @@ export async function* csvOf(table: Table | BlockTable, { decimalComma = false, 
 export function timeWithOffset(column: Pick<Column, 'decimals' | 'zone'>, integer: bigint, zone: Zone | null): string {
   const { seconds, fraction, offset } = toLocalTime(integer, column.decimals, zone);
   if (Math.abs(seconds) > DATE_SECONDS_MAX) return decimalText(integer, column.decimals);
-  const hour = Math.floor(seconds / 3600);
-  if (hour !== lastHour.hour) lastHour = { hour, text: new Date(3_600_000 * hour).toISOString().slice(0, -'00:00.000Z'.length) };
-  const rest = seconds - 3600 * hour;
   const digits = column.decimals > 0 ? `.${String(fraction).padStart(column.decimals, '0')}` : '';
   const suffix = column.zone === UNKNOWN_ZONE ? '' : isoOffset(offset);
-  return `${lastHour.text}${twoDigits[Math.floor(rest / 60)]}:${twoDigits[rest % 60]}${digits}${suffix}`;
+  return `${isoClock(seconds)}${digits}${suffix}`;
 }
 
 /** Formats a number or time cell. An empty cell becomes an empty string, and a time of an unknown zone has no `Z`. */

@@ -346,12 +346,16 @@ const TWO_DIGITS = Array.from({ length: 60 }, (_, value) => String(value).padSta
 /** `Date` formats slowly, and consecutive times mostly share their hour. */
 let lastHour = { seconds: 0, text: '1970-01-01T00:' };
 
+/** Formats whole seconds since 1970 as a date and time in ISO 8601, without a zone. */
+export function isoClock(seconds: number): string {
+  const hour = Math.floor(seconds / 3600) * 3600;
+  if (hour !== lastHour.seconds) lastHour = { seconds: hour, text: new Date(hour * 1000).toISOString().slice(0, -'00:00.000Z'.length) };
+  return `${lastHour.text}${TWO_DIGITS[Math.floor((seconds - hour) / 60)]}:${TWO_DIGITS[(seconds - hour) % 60]}`;
+}
+
 /** Formats a time as ISO 8601, without a zone if `offset` is null. A fraction of a second gets six digits, or nine if needed. */
 export function isoTime({ seconds, nanos }: Moment, offset: number | null): string {
-  const wall = Math.floor(seconds + (offset ?? 0) * 60);
-  const hour = Math.floor(wall / 3600) * 3600;
-  if (hour !== lastHour.seconds) lastHour = { seconds: hour, text: new Date(hour * 1000).toISOString().slice(0, -10) };
-  const local = `${lastHour.text}${TWO_DIGITS[Math.floor((wall - hour) / 60)]}:${TWO_DIGITS[(wall - hour) % 60]}`;
+  const local = isoClock(Math.floor(seconds + (offset ?? 0) * 60));
   const digits = String(nanos).padStart(9, '0');
   const fraction = nanos === 0 ? '' : `.${nanos % 1000 === 0 ? digits.slice(0, 6) : digits}`;
   return local + fraction + (offset === null ? '' : isoOffset(offset));
