@@ -16,6 +16,7 @@ import { systemSealing } from '../../../core/platform/home/argon2id.ts';
 import { restoreBackup } from '../../../core/program/backup/backup.ts';
 import { unlockMemberHome } from '../../../core/program/home/home-opening.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
+import { reportLimits } from '../../../core/proofs/quality-report/report.ts';
 import { delegateHome, delegateKey } from '../../../electron/main/profiles/delegate-key.ts';
 import { type Service, serve, vouchsafe } from '../commands/command-line.ts';
 import { storyServices } from '../networks/story-network.ts';
@@ -92,9 +93,12 @@ export async function startReleasedHomes<Contents>(archive: HomesArchive, startN
     contents,
     run,
     json,
-    /** The commands must give the same values. They may add fields. */
+    /** The commands must give the same values. They may add fields. A quality report's `limits` describe today's tests, not the data. */
     async expectSameResults(commands: readonly ShownCommand[]): Promise<void> {
-      for (const { home, command, result } of commands) expect(await json(home, ...command), command.join(' ')).toMatchObject(result);
+      for (const { home, command, result } of commands) {
+        const expected = command[1] === 'quality' ? { ...result, limits: reportLimits.map(english) } : result;
+        expect(await json(home, ...command), command.join(' ')).toMatchObject(expected);
+      }
     },
     /** Keeps `vouchsafe run` running for `member` until the test ends. */
     async keepRunning(member: string): Promise<void> {
