@@ -29,7 +29,8 @@ const database = await duckdb();
 
 /** A job's arguments may depend on the run, because a command overwrites no file. */
 interface Job {
-  readonly name: string;
+  /** The job's row in docs/benchmarks.md. */
+  readonly figure: string;
   args(run: string): string[];
   readonly query?: string;
 }
@@ -82,42 +83,48 @@ async function timeJobs(name: keyof typeof shapes): Promise<void> {
 
   const oneDay = ['--from', '2025-01-02', '--until', '2025-01-02'];
   const hourly = "SELECT time_bucket(INTERVAL 1 HOUR, time), avg(COLUMNS('sensor')) FROM stored.t GROUP BY 1";
+  const exporting = (format: string) => ({
+    args: (run: string) => [...view, '--out', file(`${run}.${format}`)],
+    query: `${attach}; COPY stored.t TO '${file(`peer.${format}`)}'`,
+  });
+  const importing = (format: string) => ({
+    args: () => ['dataset', 'import', file(format)],
+    query: `CREATE TABLE t AS FROM '${file(format)}'`,
+  });
+  const onFilesOfDuckdb: Job[] = [
+    { figure: 'Import of .parquet', ...importing('parquet') },
+    { figure: 'Import of .json', ...importing('json') },
+  ];
   const jobs: Job[] = [
-    { name: 'Unlocking alone', args: () => ['dataset', 'list'] },
-    ...['csv', 'parquet'].map((format) => ({
-      name: `Export as .${format}`,
-      args: (run: string) => [...view, '--out', file(`${run}.${format}`)],
-      query: `${attach}; COPY stored.t TO '${file(`peer.${format}`)}'`,
-    })),
-    ...('missing' in database ? ['csv'] : ['csv', 'parquet', 'json']).map((format) => ({
-      name: `Import of .${format}`,
-      args: () => ['dataset', 'import', file(format)],
-      query: `CREATE TABLE t AS FROM '${file(format)}'`,
-    })),
-    { name: 'Import of .xlsx', args: () => ['dataset', 'import', file('xlsx')] },
+    { figure: 'Unlocking alone', args: () => ['dataset', 'list'] },
+    { figure: 'Export as .csv', ...exporting('csv') },
+    { figure: 'Export as .parquet', ...exporting('parquet') },
+    { figure: 'Import of .csv', ...importing('csv') },
+    ...('missing' in database ? [] : onFilesOfDuckdb),
+    { figure: 'Import of .xlsx', args: importing('xlsx').args },
     {
-      name: 'A part of hourly means',
+      figure: 'A part of hourly means',
       args: (run) => ['dataset', 'cut', datasetId, '--every', '1h', '--take', run === 'warm' ? 'max' : 'mean'],
       query: `${attach}; CREATE TABLE t AS ${hourly}`,
     },
-    { name: 'A view of one day', args: () => [...view, ...oneDay] },
-    { name: 'A part of one day', args: (run) => ['dataset', 'cut', datasetId, ...oneDay, '--rename', `sensor 1 [bar]=${run}`] },
-    { name: 'Import of one day', args: (run) => ['dataset', 'import', dayFile(run)] },
-    { name: 'Adding one day', args: (run) => ['dataset', 'add', datasetId, dayFile(run)] },
+    { figure: 'A view of one day', args: () => [...view, ...oneDay] },
+    { figure: 'A part of one day', args: (run) => ['dataset', 'cut', datasetId, ...oneDay, '--rename', `sensor 1 [bar]=${run}`] },
+    { figure: 'Import of one day', args: (run) => ['dataset', 'import', dayFile(run)] },
+    { figure: 'Adding one day', args: (run) => ['dataset', 'add', datasetId, dayFile(run)] },
   ];
   for (const job of jobs) {
     const [args, warmArgs] = [job.args('command'), job.args('warm')];
     const megabytes = megabytesIn(home);
     const { processor, largest } = await measure(() => command(home, args));
-    const disk = job.name === 'Adding one day' ? `; ${(megabytesIn(home) - megabytes).toFixed(1)} MB more disk` : '';
+    const disk = job.figure === 'Adding one day' ? `; ${(megabytesIn(home) - megabytes).toFixed(1)} MB more disk` : '';
     const before = process.cpuUsage();
     const children = (await measure(() => command(home, warmArgs, vouchsafe))).processor;
     const { user, system } = process.cpuUsage(before);
     const peer = job.query === undefined ? undefined : await duckdbSeconds(job.query);
     const result = `${processor.toFixed(1)} s, ${largest.megabytes} MB${disk}`;
     const compared = peer === undefined ? '' : `DuckDB ${peer.toFixed(1)} s, so ${(processor / peer).toFixed(1)} times`;
-    console.log(`  ${job.name.padEnd(24)}${result}; warm ${((user + system) / 1e6 + children).toFixed(1)} s   ${compared}`);
-    if (name === 'year') figure(job.name, result, compared);
+    console.log(`  ${job.figure.padEnd(24)}${result}; warm ${((user + system) / 1e6 + children).toFixed(1)} s   ${compared}`);
+    if (name === 'year') figure(job.figure, result, compared);
   }
 }
 

@@ -52,7 +52,9 @@ test('the page has each figure once, and the benchmarks report exactly those', (
     ([, name]) => name,
   );
   const code = projectFiles().filter((file) => file.startsWith('test/bench/'));
-  const reported = code.flatMap((file) => [...readProjectFile(file).matchAll(/\bfigure\(\s*(['"])(.+?)\1[,)]/g)].map(([, , name]) => name));
+  const reported = code.flatMap((file) =>
+    [...readProjectFile(file).matchAll(/\bfigure[(:]\s*(['"])(.+?)\1[,)]/g)].map(([, , name]) => name),
+  );
   expect(rows).toContain('One proof of 3,024 readings');
   expect(rows.toSorted()).toEqual(reported.toSorted());
 });
