@@ -8,11 +8,11 @@ import os from 'node:os';
 import path from 'node:path';
 import { bn254 } from '@noble/curves/bn254.js';
 import { numberToBytesLE } from '@noble/curves/utils.js';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { preparedKeys } from '../../circuits/prepared-keys.ts';
 import type { ArtifactFile } from '../../core/platform/proving/artifact-files.ts';
 import { loadPoseidon } from '../../core/platform/proving/poseidon.ts';
-import type { ProofEngine } from '../../core/platform/proving/proof-engine.ts';
+import { type ProofEngine, WITNESS_HEADER_BYTES } from '../../core/platform/proving/proof-engine.ts';
 import { createProver } from '../../core/platform/proving/prover.ts';
 import { createWasmProver } from '../../core/platform/proving/wasm-prover.ts';
 import { provingFiles, readingsExample } from './readings-example.ts';
@@ -80,6 +80,31 @@ describe('the key loader', () => {
   ])('refuses %s', async (_, key) => {
     await expect(engine.load(saved(key()))).rejects.toThrow('the fast prover cannot use this proving key');
   });
+});
+
+it('the fast prover erases the witness from its memory after a proof, also after a cancelled one', async () => {
+  const instances = vi.spyOn(WebAssembly, 'Instance');
+  const watched = createWasmProver() as ProofEngine;
+  const { memory } = instances.mock.calls[0]?.[1]?.['env'] as { memory: WebAssembly.Memory };
+  instances.mockRestore();
+  onTestFinished(() => watched.close());
+  await watched.load(files.provingKey);
+  const before = Buffer.from(new Uint8Array(memory.buffer));
+  const witness = await calculateWitness(circuit, statement.inputs);
+  const values = witness.subarray(WITNESS_HEADER_BYTES);
+  // Values derived from the witness have many forms, so every byte that a proof has changed must be zero.
+  const leftover = () => new Uint8Array(memory.buffer).findIndex((byte, address) => byte !== 0 && byte !== before[address]);
+
+  const proving = watched.prove(witness, new AbortController().signal);
+  expect(Buffer.from(memory.buffer).includes(values)).toBe(true);
+  await proving;
+  expect(leftover()).toBe(-1);
+
+  const stop = new AbortController();
+  const cancelled = watched.prove(witness, stop.signal);
+  stop.abort(new Error('cancelled'));
+  await expect(cancelled).rejects.toThrow('cancelled');
+  expect(leftover()).toBe(-1);
 });
 
 /** Returns a point of G2's curve that is outside the prime-order group, in the encoding of a key file. */
