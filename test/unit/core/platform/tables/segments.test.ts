@@ -29,8 +29,10 @@ import { linkOrCopy, type Segment, segmentedFile, shareBeginning } from '../../.
 import { copyTable } from '../../../../../core/platform/tables/table-copy.ts';
 import { payloadOf, readColumnEnds } from '../../../../../core/platform/tables/table-folder.ts';
 import { restoreBackup, saveBackup } from '../../../../../core/program/backup/backup.ts';
+import { backUpIfDue, setSchedule } from '../../../../../core/program/backup/scheduled-backups.ts';
 import { encodeTable } from '../../../../../core/program/evidence/table.ts';
 import { keyed, testKeys } from '../../../../kit/crypto/folder-keys.ts';
+import { cheapCost } from '../../../../kit/runner/cheap-passphrase.ts';
 import { unzip } from '../../../../kit/tables/zip.ts';
 
 vi.mock('node:fs/promises', async (importOriginal) => {
@@ -206,6 +208,26 @@ test('a backup holds each shared file once, and a restore works with and without
     expect(await contentsOf(ids.slice(1))).toEqual(contents.slice(1));
     expect((await tables.document(await add(ids[3] as Hex, minutes(ends[3], ends[3] + 9)))).rows).toBe(ends[3] + 9);
   }
+});
+
+test('a scheduled backup restores the later versions after the first is deleted', async () => {
+  const lock = { key: new Uint8Array(32) };
+  const passphrase = 'correct horse battery';
+  const home = await HomeStore.create(at('home'), lock);
+  await home.write('identity', { networkSigner: null });
+  const [first, ...later] = await versions(3);
+  const contents = await contentsOf(later);
+  mkdirSync(at('backups'));
+  await setSchedule(home, { folder: at('backups'), everyHours: 24, keep: 1, passphrase });
+  await tables.remove(first);
+  const signal = new AbortController().signal;
+  await backUpIfDue({ home: home.folder, open: async () => home, log: () => undefined, signal, cost: cheapCost });
+  await home.close();
+
+  const name = readdirSync(at('backups')).find((file) => file.endsWith('.vouchsafe-backup')) as string;
+  await restoreBackup(at('backups', name), passphrase, at('restored'), lock);
+  expect(bytesOf('restored')).toBeLessThanOrEqual(bytesOf('home'));
+  expect(await contentsOf(later, tablesIn('restored'))).toEqual(contents);
 });
 
 test('giving a version its zone keeps its original files shared, and leaves the version before as it is', async () => {
