@@ -49,7 +49,8 @@ function writeCsv(name: string, firstRow: number, rows: number, sensors: number)
 }
 
 async function command(home: string, args: readonly string[], run = vouchsafeProcess) {
-  const { code, output, errors } = await run([...args, '--home', home, '--json'], { passphrase });
+  const unlocks = !(args[0] === 'evidence' && args[1] === 'verify');
+  const { code, output, errors } = await run([...args, '--home', home, '--json'], unlocks ? { passphrase } : {});
   assert.equal(code, 0, `${args.join(' ')}: ${errors}`);
   return JSON.parse(output);
 }
