@@ -3,13 +3,17 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
+import type { FileMetaData } from 'hyparquet';
 import { afterAll, expect, test } from 'vitest';
+import { formatDecimal } from '../../core/dataset/decimal.ts';
 import { blockScanner } from '../../core/dataset/import/formats/block-scanner.ts';
 import { blockMemory, type CleanBlock, NOT_PLAIN } from '../../core/dataset/import/formats/clean-block.ts';
 import { typedBlocks } from '../../core/dataset/import/formats/typed-block.ts';
 import type { BlockFormat, TimePlan } from '../../core/dataset/import/plan.ts';
 import { planOf } from '../../core/dataset/import/rows/rows.ts';
 import { jsonRows } from '../../core/platform/tables/import/json-file.ts';
+import { valueTypeOf } from '../../core/platform/tables/import/parquet/values.ts';
+import { hintsOf } from '../../core/platform/tables/import/parquet/writer-hints.ts';
 import { openTextFile } from '../../core/platform/tables/import/text-file.ts';
 import { importResult } from '../kit/tables/import-result.ts';
 import { textSource } from '../kit/tables/text-source.ts';
@@ -44,6 +48,22 @@ test('a typed number has the digits that its text has in a block of CSV', () => 
       add(['2026-01-01T00:00:00Z', value], 1);
       flush();
       expect(found).toEqual([String(value), plainIn(memory)]);
+    }),
+    { numRuns: 5000 },
+  );
+});
+
+test('a decimal or unsigned number of Parquet has its exact digits', () => {
+  const hints = hintsOf({} as FileMetaData)('a', 0);
+  const integers = fc.oneof(digits.map(BigInt), fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n), fc.bigInt(-300n, 300n));
+  const unsigned = valueTypeOf({ name: 'a', type: 'INT64', converted_type: 'UINT_64' }, hints);
+  fc.assert(
+    fc.property(integers, fc.integer({ min: -2, max: 38 }), (integer, scale) => {
+      const decimal = valueTypeOf({ name: 'a', converted_type: 'DECIMAL', scale }, hints);
+      const bytes = Buffer.from(BigInt.asUintN(128, integer).toString(16).padStart(32, '0'), 'hex');
+      for (const stored of [integer, bytes, bytes.subarray(8)])
+        expect(String(decimal?.cell(stored))).toBe(formatDecimal({ digits: integer, exponent: -scale }));
+      expect(String(unsigned?.cell(integer))).toBe(String(BigInt.asUintN(64, integer)));
     }),
     { numRuns: 5000 },
   );

@@ -145,8 +145,7 @@ export function* pagesOf(bytes: Uint8Array, chunk: ColumnMetaData, { schemaPath,
       ? readDataPage(unpacked(), header.data_page_header, pageDecoder)
       : readDataPageV2(body, header, pageDecoder);
     const { definitionLevels = [], repetitionLevels, dataPage } = page;
-    if (definitionLevels.some((level) => level > maxDefinitionLevel))
-      throw new Error(`a page of the column "${path.join('.')}" has invalid levels`);
+    if (exceeds(definitionLevels, maxDefinitionLevel)) throw new Error(`a page of the column "${path.join('.')}" has invalid levels`);
     // Looking up a whole page at once is much quicker, because the dictionary then stays in the processor's cache.
     const found = new Float64Array(encoding.endsWith('_DICTIONARY') && numbers.length > 0 ? dataPage.length : 0);
     for (let value = 0; value < found.length; value++) found[value] = numbers[dataPage[value] as number] as number;
@@ -164,6 +163,12 @@ export function* pagesOf(bytes: Uint8Array, chunk: ColumnMetaData, { schemaPath,
       cell: encoding.endsWith('_DICTIONARY') ? lookUp : (value) => cellOf(dataPage[value]),
     };
   }
+}
+
+/** A loop is several times quicker than `some` of a typed array. */
+function exceeds(levels: ArrayLike<number>, levelMax: number): boolean {
+  for (let entry = 0; entry < levels.length; entry++) if ((levels[entry] as number) > levelMax) return true;
+  return false;
 }
 
 function requireKnownEncoding({ data_page_header: first }: PageHeader, encoding: string, maxDefinitionLevel: number): void {

@@ -3,6 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import type { SchemaElement, TimeUnit } from 'hyparquet';
 import { DEFAULT_PARSERS, parseFloat16 } from 'hyparquet/src/convert.js';
 import { formatDecimal } from '../../../../dataset/decimal.ts';
+import { POWERS } from '../../../../dataset/import/columns/numbers.ts';
 import { isoTime } from '../../../../dataset/import/time/times.ts';
 import type { Hints } from './writer-hints.ts';
 
@@ -39,7 +40,8 @@ export function valueTypeOf(element: SchemaElement, hints: Hints): ValueType | n
   if (type === 'INT96') return text((value) => timestampText(int96Nanos(value as Uint8Array), offset));
   // fastparquet stores a duration as a time of day.
   if (hints.durationDecimals !== null && type === 'INT64') return duration(name === 'TIME' ? decimals : hints.durationDecimals);
-  if (isUnsigned(element)) return number((value) => String(BigInt.asUintN(type === 'INT32' ? 32 : 64, BigInt(value as number | bigint))));
+  if (isUnsigned(element))
+    return number((value) => decimalCell(BigInt.asUintN(type === 'INT32' ? 32 : 64, BigInt(value as number | bigint)), 0));
   switch (name) {
     case 'TIMESTAMP':
       return text((value) => (value === NOT_A_TIME ? '' : timestampText((value as bigint) * nanosEach, offset)));
@@ -52,8 +54,8 @@ export function valueTypeOf(element: SchemaElement, hints: Hints): ValueType | n
     case 'INTERVAL':
       return { kind: 'duration', cell: (value) => intervalText(value as Uint8Array) };
     case 'DECIMAL': {
-      const exponent = -((logical?.type === 'DECIMAL' ? logical.scale : element.scale) ?? 0);
-      return number((value) => formatDecimal({ digits: value instanceof Uint8Array ? signedOf(value) : BigInt(value), exponent }));
+      const scale = (logical?.type === 'DECIMAL' ? logical.scale : element.scale) ?? 0;
+      return number((value) => decimalCell(value instanceof Uint8Array ? signedOf(value) : (value as number | bigint), scale));
     }
     case 'FLOAT16':
       return number((value) => halfNumber(parseFloat16(value as Uint8Array) as number));
@@ -119,8 +121,17 @@ function hexText(value: Stored): string {
 }
 
 /** Reads a big-endian integer in two's complement. */
-function signedOf(bytes: Uint8Array): bigint {
-  return bytes.length === 0 ? 0n : BigInt.asIntN(bytes.length * 8, BigInt(hexText(bytes)));
+function signedOf(bytes: Uint8Array): number | bigint {
+  let integer = (bytes[0] ?? 0) < 0x80 ? 0 : -1;
+  for (let at = 0; at < bytes.length; at++) integer = integer * 256 + (bytes[at] as number);
+  return Math.abs(integer) < 2 ** 52 ? integer : BigInt.asIntN(bytes.length * 8, BigInt(hexText(bytes)));
+}
+
+/** Returns a number if JavaScript writes it with the same digits: if it has at most 15 of them, and needs no exponent. */
+function decimalCell(digits: number | bigint, scale: number): Cell {
+  const value = Number(digits) / (POWERS[scale] ?? Number.NaN);
+  const isPlain = Math.abs(Number(digits)) < 1e15 && scale <= 22 && (value === 0 || Math.abs(value) >= 1e-6);
+  return isPlain ? value : formatDecimal({ digits: BigInt(digits), exponent: -scale });
 }
 
 /** Returns the shortest decimal, of at least `digits` digits, that `round` turns into `value`. */
