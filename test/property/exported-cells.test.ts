@@ -1,12 +1,13 @@
 /** Exports convert cells with JavaScript numbers. The results must be those of exact arithmetic, also near the limits of the integers. */
-import { text } from 'node:stream/consumers';
+import { arrayBuffer, text } from 'node:stream/consumers';
 import * as fc from 'fast-check';
+import { parquetReadObjects } from 'hyparquet';
 import { expect, test } from 'vitest';
 import { csvOf } from '../../core/dataset/table/csv.ts';
 import { blocksOf, UNKNOWN_ZONE } from '../../core/dataset/table/exported.ts';
 import { decimalText } from '../../core/dataset/table/facts.ts';
 import { decimalsOf, EMPTY, INTEGER_END } from '../../core/dataset/table/table.ts';
-import { valuesOf } from '../../core/platform/tables/export/parquet.ts';
+import { parquetOfValues, valuesOf } from '../../core/platform/tables/export/parquet.ts';
 import { type FilledColumn, tableOf } from '../kit/tables/small-table.ts';
 
 const runs = { numRuns: 500 };
@@ -59,11 +60,37 @@ test('CSV has a number for a time without a date', async () => {
   expect(lines).toEqual(['+275760-09-13T00:00:00.5Z', '8640000000001.0', '-922337203685477580.7']);
 });
 
+test('Parquet has the exact whole numbers and times, or refuses the times', async () => {
+  const column = fc.constantFrom(['number', 0, 1n], ['time', 0, 1000n], ['time', 4, 100n], ['time', 9, 1n]);
+  const property = fc.asyncProperty(cells, column, async (cells, [kind, decimals, factor]) => {
+    const table = tableOf([{ ...head, kind, decimals, cells }]);
+    const exact = cells.map((cell) => (cell === null ? null : cell * factor));
+    const values = Array.fromAsync(valuesOf({ ...table, long: [], blocks: () => blocksOf(table) }), (block) => [...(block[0] ?? [])]);
+    if (exact.every((cell) => cell === null || (cell > -INTEGER_END && cell < INTEGER_END))) expect(await values).toEqual([exact]);
+    else await expect(values).rejects.toMatchObject({ code: 'EXPORT_NOT_POSSIBLE' });
+  });
+  await fc.assert(property, runs);
+});
+
+test('Parquet keeps the order of blocks with and without empty cells', async () => {
+  const parts = fc.array(fc.array(fc.option(fc.integer()), { minLength: 1, maxLength: 3 }), { minLength: 1, maxLength: 4 });
+  const property = fc.asyncProperty(parts, fc.constantFrom(0, 2), async (parts, decimals) => {
+    async function* blocks() {
+      for (const part of parts) yield [BigInt64Array.from(part, (cell) => (cell === null ? EMPTY : BigInt(cell)))];
+    }
+    const table = { columns: [{ ...head, kind: 'number', decimals } as const], names: ['a'], long: [], rows: parts.flat().length, blocks };
+    const rows = await parquetReadObjects({ file: await arrayBuffer(parquetOfValues(table, valuesOf(table))) });
+    const exact = parts.flat().map((cell) => (cell === null ? null : decimals === 0 ? BigInt(cell) : cell / 100));
+    expect(rows.map(({ a }) => a)).toEqual(exact);
+  });
+  await fc.assert(property);
+});
+
 test('Parquet has the nearest floating-point number', async () => {
   const property = fc.asyncProperty(cells, places, async (cells, decimals) => {
     const table = tableOf([{ ...head, kind: 'number', decimals, cells }]);
     const blocks = await Array.fromAsync(valuesOf({ ...table, long: [], blocks: () => blocksOf(table) }, { doubles: true }));
-    expect(Array.from(blocks[0]?.[0] ?? [])).toEqual(cells.map((cell) => (cell === null ? null : Number(`${cell}e${-decimals}`))));
+    expect([...(blocks[0]?.[0] ?? [])]).toEqual(cells.map((cell) => (cell === null ? null : Number(`${cell}e${-decimals}`))));
   });
   await fc.assert(property, runs);
 });

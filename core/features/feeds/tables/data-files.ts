@@ -6,7 +6,7 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { type AsyncBuffer, type ColumnData, parquetMetadataAsync, parquetRead } from 'hyparquet';
 import { isAppError, isCancelled } from '../../../base/app-error.ts';
-import { parquetOfValues } from '../../../platform/tables/export/parquet.ts';
+import { parquetOfValues, type Values } from '../../../platform/tables/export/parquet.ts';
 import { compressors } from '../../../platform/tables/import/parquet/pages.ts';
 import { periodAt, periodRange } from '../../periods/rules/periods.ts';
 import { type HeldColumn, MACHINE_COLUMN, TIME_COLUMN } from './columns.ts';
@@ -17,7 +17,7 @@ import { type GrowingTarget, machineKey } from './shapes.ts';
 import type { StoredFile, TableAccess, TableStore } from './store.ts';
 
 /** Some rows, column by column. The first column has the times in microseconds. In a fleet, the second has the machines. */
-export type Block = readonly (readonly unknown[])[];
+type Block = readonly (readonly unknown[])[];
 
 export interface Content {
   readonly sha256: string | null;
@@ -183,7 +183,7 @@ export async function writeDataFile(
   store: TableStore,
   { name, periods }: { readonly name: string; readonly periods: FilePeriods },
   columns: readonly HeldColumn[],
-  blocks: AsyncIterable<Block>,
+  blocks: AsyncIterable<Values>,
 ): Promise<DataFile> {
   const hash = createHash('sha256');
   const statistics = new Statistics();
@@ -192,7 +192,7 @@ export async function writeDataFile(
     names: namesOf(columns),
     long: [],
   };
-  const counted = observed(blocks, ([times]) => statistics.count(times as bigint[]));
+  const counted = observed(blocks, ([times]) => statistics.count(times as Iterable<bigint>));
   const pieces = observed(parquetOfValues(layout, counted, { doubles: true }), (piece) => hash.update(piece));
   const stored = await store.write(name, pieces);
   return dataFile(stored, hash.digest('hex'), statistics, periods);

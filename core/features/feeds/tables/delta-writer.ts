@@ -5,8 +5,9 @@
  */
 import { randomUUID } from 'node:crypto';
 import { systemClock } from '../../../platform/system/system-clock.ts';
+import type { Values } from '../../../platform/tables/export/parquet.ts';
 import type { HeldColumn } from './columns.ts';
-import { type Block, DamagedFile, type DataFile, hasWholePeriods, mergedFileName, rowsOf, writeDataFile } from './data-files.ts';
+import { DamagedFile, type DataFile, hasWholePeriods, mergedFileName, rowsOf, writeDataFile } from './data-files.ts';
 import type { Action } from './delta-actions.ts';
 import { type DeltaLog, revisedAt } from './delta-log.ts';
 import { NOTE, type Note, notedFiles, writeNote } from './delta-note.ts';
@@ -87,7 +88,7 @@ export class DeltaWriter {
     }
   }
 
-  async write(name: string, periods: FilePeriods, blocks: AsyncIterable<Block>): Promise<DataFile> {
+  async write(name: string, periods: FilePeriods, blocks: AsyncIterable<Values>): Promise<DataFile> {
     const file = await writeDataFile(this.access.store, { name, periods }, this.state.columns, blocks);
     this.state.inventory.listing.set(name, file.stored);
     return file;

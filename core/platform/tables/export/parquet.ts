@@ -6,6 +6,7 @@ import { ByteWriter, ParquetWriter, type SchemaElement } from 'hyparquet-writer'
 import { say } from '../../../base/sentence.ts';
 import { POWERS } from '../../../dataset/import/columns/numbers.ts';
 import { distancesFrom } from '../../../dataset/table/cells.ts';
+import { extendEnds } from '../../../dataset/table/converted.ts';
 import { type Cells, type ExportedTable, UNKNOWN_ZONE } from '../../../dataset/table/exported.ts';
 import { decimalText } from '../../../dataset/table/facts.ts';
 import { powerOfTen } from '../../../dataset/table/integers.ts';
@@ -15,7 +16,9 @@ import { notPossible } from './refusals.ts';
 /** The number of cells buffered for one row group. */
 const GROUP_CELLS = 1 << 20;
 
-type Values = readonly (readonly unknown[])[];
+/** The values of one column. Numbers without empty cells are in a typed array, which spares the garbage collector an object for each. */
+type Stored = readonly unknown[] | Float64Array | BigInt64Array;
+export type Values = readonly Stored[];
 
 /** Yields each block as the values that Parquet stores. `doubles` makes whole numbers DOUBLE. @throws AppError `EXPORT_NOT_POSSIBLE` */
 export async function* valuesOf(table: Omit<ExportedTable, 'names'>, { doubles = false } = {}): AsyncGenerator<Values> {
@@ -40,23 +43,33 @@ export async function* parquetOfValues(
     output.index = 0;
     return bytes;
   };
-  let bufferedColumns: unknown[][] = columns.map(() => []);
+  let group: Values[] = [];
+  let rows = 0;
   const writeGroup = async () => {
-    const rows = bufferedColumns[0]?.length ?? 0;
-    await file.write({
-      columnData: bufferedColumns.map((data, position) => ({ name: names[position] ?? '', data })),
-      rowGroupSize: Math.max(rows, 1),
-    });
-    bufferedColumns = columns.map(() => []);
+    const columnData = names.map((name, position) => ({ name, data: joined(group.map((block) => block[position] as Stored)) }));
+    const rowGroupSize = rows;
+    [group, rows] = [[], 0];
+    await file.write({ columnData, rowGroupSize });
     return takeWrittenBytes();
   };
   for await (const block of blocks) {
-    for (const [position, values] of block.entries()) for (const value of values) bufferedColumns[position]?.push(value);
-    if ((bufferedColumns[0]?.length ?? 0) * columns.length >= GROUP_CELLS) yield await writeGroup();
+    group.push(block);
+    rows += block[0]?.length ?? 0;
+    if (rows * columns.length >= GROUP_CELLS) yield await writeGroup();
   }
-  if ((bufferedColumns[0]?.length ?? 0) > 0) yield await writeGroup();
+  if (rows > 0) yield await writeGroup();
   await file.finish();
   yield takeWrittenBytes();
+}
+
+function joined(parts: readonly Stored[]): unknown[] | Float64Array | BigInt64Array {
+  if (!parts.every((part) => part instanceof Float64Array || part instanceof BigInt64Array)) {
+    const values: unknown[] = [];
+    for (const part of parts) for (let row = 0; row < part.length; row++) values.push(part[row]);
+    return values;
+  }
+  const bytes = Buffer.concat(parts.map(({ buffer, byteOffset, byteLength }) => new Uint8Array(buffer, byteOffset, byteLength)));
+  return new (parts[0] instanceof Float64Array ? Float64Array : BigInt64Array)(bytes.buffer, bytes.byteOffset, bytes.length / 8);
 }
 
 function buildSchemaElement({ kind, decimals, zone }: Column, name: string, isLong: boolean, doubles: boolean): SchemaElement {
@@ -76,24 +89,28 @@ function timestampDecimals(decimals: number): number {
   return Math.max(3, Math.ceil(decimals / 3) * 3);
 }
 
-function storedValues({ kind, decimals }: Column, cells: Cells, isLong: boolean, doubles: boolean): unknown[] {
+function storedValues({ kind, decimals }: Column, cells: Cells, isLong: boolean, doubles: boolean): Stored {
   if (!(cells instanceof BigInt64Array)) return cells.map((text) => (text === '' ? null : text));
   if (kind === 'number' && !isLong && (decimals !== 0 || doubles)) return doublesOf(cells, decimals);
   const factor = powerOfTen(kind === 'time' ? timestampDecimals(decimals) - decimals : Math.max(-decimals, 0));
-  const values = Array.from(cells, (cell) => (cell === EMPTY ? null : cell * factor));
-  if (kind === 'time' && values.some((time) => time !== null && (time >= INTEGER_END || time <= -INTEGER_END)))
+  if (kind === 'time' && extendEnds([], cells).some((time) => time * factor >= INTEGER_END || time * factor <= -INTEGER_END))
     throw notPossible(say`The table has times that a Parquet file cannot hold.`);
-  return values;
+  if (isLong || cells.includes(EMPTY)) return Array.from(cells, (cell) => (cell === EMPTY ? null : cell * factor));
+  return factor === 1n ? cells : cells.map((cell) => cell * factor);
 }
 
 /** Returns the nearest floating-point numbers. One division rounds correctly if its operands are exact, as 10^22 still is. */
-function doublesOf(cells: BigInt64Array, decimals: number): (number | null)[] {
-  const integers = distancesFrom(0n, cells);
-  const values = new Array<number | null>(cells.length);
+function doublesOf(cells: BigInt64Array, decimals: number): Stored {
+  const values = distancesFrom(0n, cells);
+  let hasEmpty = false;
   for (let row = 0; row < values.length; row++) {
-    const integer = integers[row] as number;
-    if (Number.isSafeInteger(integer) && decimals >= 0 && decimals <= 22) values[row] = integer / (POWERS[decimals] as number);
-    else values[row] = Number.isNaN(integer) ? null : Number(decimalText(cells[row] as bigint, decimals));
+    const integer = values[row] as number;
+    if (Number.isNaN(integer)) hasEmpty = true;
+    else if (Number.isSafeInteger(integer) && decimals >= 0 && decimals <= 22) values[row] = integer / (POWERS[decimals] as number);
+    else values[row] = Number(decimalText(cells[row] as bigint, decimals));
   }
-  return values;
+  if (!hasEmpty) return values;
+  const withNulls = new Array<number | null>(values.length);
+  for (let row = 0; row < values.length; row++) withNulls[row] = Number.isNaN(values[row]) ? null : (values[row] as number);
+  return withNulls;
 }
