@@ -31,11 +31,12 @@ const DECIMALS_MAX = decimalsOf.number[1];
 
 /**
  * Writes the file. `pieces` is called several times, and must yield the same data each time.
+ * If all pieces have the same columns, pass the expected number of rows as `uniformRows`. That spares one reading of all pieces.
  * @throws AppError `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `EXPORT_NOT_POSSIBLE`
  */
 export async function exportPieces(
   pieces: () => AsyncIterable<Piece>,
-  target: Omit<ExportTarget, 'asked'>,
+  { uniformRows, ...target }: Omit<ExportTarget, 'asked'> & { readonly uniformRows?: number | undefined },
   source: string,
   options: TransferOptions,
 ): Promise<{ rows: number; notes: readonly Sentence[]; description: string | null }> {
@@ -46,12 +47,16 @@ export async function exportPieces(
   for await (const { columns, block } of pieces()) {
     rows += block[0]?.length ?? 0;
     for (const [at, column] of columns.entries()) spans[at] = extended(spans[at], column, block[at] ?? []);
+    if (uniformRows !== undefined) break;
   }
+  rows = uniformRows ?? rows;
   requirePossible(target, rows);
   const planned = spans.map(plannedOf);
   async function* blocks() {
+    rows = 0;
     for await (const { columns, block } of pieces()) {
       if (block[0]?.length === 0) continue;
+      rows += block[0]?.length ?? 0;
       yield block.map((cells, at) => {
         const places = (planned[at] as PlannedColumn).column.decimals - (columns[at] as Column).decimals;
         if (places === 0 || !(cells instanceof BigInt64Array)) return cells;

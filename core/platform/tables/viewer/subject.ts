@@ -60,6 +60,8 @@ export interface Subject extends Pick<ViewerOutline, 'axis' | 'zone'> {
   readonly series: readonly Series[];
   readonly chunks: readonly Chunk[];
   readonly summaries: KeyedFolder;
+  /** Whether all chunks store each series with the same decimal places. */
+  readonly isUniform?: boolean;
 }
 
 export const isUnlimited = ({ from, to }: Range): boolean => from === -Infinity && to === Infinity;

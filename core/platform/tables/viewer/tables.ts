@@ -3,10 +3,10 @@
  * is one chunk. A feed, which is a machine's continuing stream of readings, has a separate table for each period, such as an hour. Each of
  * those tables is one chunk.
  */
+import { distancesFrom } from '../../../dataset/table/cells.ts';
 import { BLOCK_ROWS } from '../../../dataset/table/constants.ts';
 import { cellText } from '../../../dataset/table/csv.ts';
 import { type Cells, emptyCells } from '../../../dataset/table/exported.ts';
-import { EMPTY_HIGH, HALF } from '../../../dataset/table/frames.ts';
 import { floorDivide, powerOfTen } from '../../../dataset/table/integers.ts';
 import { blockCount, blockRows } from '../../../dataset/table/payload.ts';
 import { type Column, EMPTY } from '../../../dataset/table/table.ts';
@@ -49,6 +49,7 @@ export async function tableSubject(table: ReadableTable, folder: KeyedFolder): P
     series,
     chunks: Array.from({ length: blockCount(table.rows) }, (_, number) => chunkOf(number)),
     summaries: summariesIn(folder),
+    isUniform: true,
   };
 }
 
@@ -136,16 +137,16 @@ export async function tableBlock(
     return { column: { kind, title, unit, decimals: 0, rounded: false }, cells: emptyCells(kind, times.length) };
   };
   /**
-   * Copies the rows from `firstRow` up to `endRow`.
+   * Returns the rows from `firstRow` up to `endRow`.
    * Each column is sliced as soon as it is read, because a whole block of a wide table takes much memory.
    */
   const piece = async (firstRow: number, endRow: number): Promise<Piece> => {
     const columns = axis === null ? [] : [axis.column];
-    const block = axis === null ? [] : [axis.cells.slice(firstRow, endRow)];
+    const block: Cells[] = axis === null ? [] : [axis.cells.slice(firstRow, endRow)];
     for (const one of series) {
       const { column, cells } = await read(one);
       columns.push(column);
-      block.push(cells.slice(firstRow, endRow));
+      block.push(endRow - firstRow === cells.length ? cells : cells.slice(firstRow, endRow));
     }
     return { columns, block };
   };
@@ -183,14 +184,10 @@ export function millisecondsOf(times: BigInt64Array, decimals: number): Float64A
 
 /** Converts fixed-point cells to doubles. An empty cell becomes Infinity. */
 function numbersOf(cells: Cells, decimals: number): Float64Array {
-  const { buffer, byteOffset, length } = cells as BigInt64Array;
-  const view = new DataView(buffer, byteOffset);
   const power = Number(`1e${Math.abs(decimals)}`);
-  const numbers = new Float64Array(length);
-  for (let row = 0; row < length; row++) {
-    const high = view.getInt32(8 * row + 4, true);
-    const low = view.getUint32(8 * row, true);
-    const integer = high === EMPTY_HIGH && low === 0 ? Infinity : high * HALF + low;
+  const numbers = distancesFrom(0n, cells as BigInt64Array);
+  for (let row = 0; row < numbers.length; row++) {
+    const integer = Number.isNaN(numbers[row]) ? Infinity : (numbers[row] as number);
     numbers[row] = decimals > 0 ? integer / power : integer * power;
   }
   return numbers;

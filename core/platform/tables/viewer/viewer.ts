@@ -120,7 +120,8 @@ export class Viewer {
     const series = this.#chosen(request.series);
     const query = new Query(this.#subject.summaries, options);
     const pieces = () => query.pieces(this.#subject.chunks, series, rangeOf(request));
-    requirePossible(file, await query.countRows(this.#root, { series, range: rangeOf(request) }));
+    const totalRows = await query.countRows(this.#root, { series, range: rangeOf(request) });
+    requirePossible(file, totalRows);
     const probe = pieces();
     const { done: isEmpty } = await probe.next();
     await probe.return(undefined);
@@ -132,7 +133,7 @@ export class Viewer {
       });
     const { rows, notes, description } = await exportPieces(
       pieces,
-      { ...file, forPeople: true },
+      { ...file, forPeople: true, uniformRows: this.#subject.isUniform ? totalRows : undefined },
       'A view, exported with Vouchsafe',
       options,
     );
