@@ -9,14 +9,16 @@ import { formatDecimal } from '../../core/dataset/decimal.ts';
 import { blockScanner } from '../../core/dataset/import/formats/block-scanner.ts';
 import { blockMemory, type CleanBlock, NOT_PLAIN } from '../../core/dataset/import/formats/clean-block.ts';
 import { typedBlocks } from '../../core/dataset/import/formats/typed-block.ts';
-import type { BlockFormat, TimePlan } from '../../core/dataset/import/plan.ts';
+import type { BlockFormat, RowSource, TimePlan } from '../../core/dataset/import/plan.ts';
 import { planOf } from '../../core/dataset/import/rows/rows.ts';
 import { jsonRows } from '../../core/platform/tables/import/json-file.ts';
 import { valueTypeOf } from '../../core/platform/tables/import/parquet/values.ts';
 import { hintsOf } from '../../core/platform/tables/import/parquet/writer-hints.ts';
 import { openTextFile } from '../../core/platform/tables/import/text-file.ts';
+import { workbookRows } from '../../core/platform/tables/import/workbook-file.ts';
 import { importResult } from '../kit/tables/import-result.ts';
 import { textSource } from '../kit/tables/text-source.ts';
+import { workbookOf } from '../kit/tables/zip.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-typed-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -88,10 +90,10 @@ const oddValue = fc.oneof(
     '[1]',
     '{"a":1}',
   ),
-  fc.constantFrom('"1234567890123456"', '12345678901234567', '1,"more":2'),
+  fc.constantFrom('"1234567890123456"', '12345678901234567', '1,"more":2', '1,"flow":2', '1,"constructor":2'),
 );
 
-test('JSON gives the same table, notes and questions in blocks as row by row', async () => {
+test('JSON gives the same table, notes and questions in blocks as row by row, with or without its record pattern', async () => {
   const path = join(folder, 'plant.json');
   const sourceOf = async (records: readonly string[]) => {
     writeFileSync(path, `[${records.join(',\n')}]`);
@@ -107,9 +109,56 @@ test('JSON gives the same table, notes and questions in blocks as row by row', a
       for (const [row, column, value] of oddValues) rows[row]?.splice(column, 1, value);
       const names = ['time', 'flow', 'level', 'count', 'state'];
       const records = rows.map((values) => `{${values.map((value, column) => `"${names[column]}":${value}`).join(comma)}}`);
-      const source = await sourceOf(records);
-      expect(await importResult(source)).toEqual(await importResult({ ...source, rows: (sink) => source.rows(sink) }));
+      const result = await importResult(await sourceOf(records));
+      // A key with an escape matches no pattern.
+      const source = await sourceOf(records.map((record) => record.replace('"time"', '"\\u0074ime"')));
+      expect(result).toEqual(await importResult({ ...source, rows: (sink) => source.rows(sink) }));
     }),
     { numRuns: 15 },
+  );
+});
+
+test('a workbook passes on each number as it is stored, and gives the same results in blocks as row by row', async () => {
+  const path = join(folder, 'plant.xlsx');
+  const number = (value: number | string, style = 0) => `<c s="${style}"><v>${value}</v></c>`;
+  const text = (value: string) => `<c t="inlineStr"><is><t>${value}</t></is></c>`;
+  const sourceOf = (rows: readonly string[]) => {
+    writeFileSync(path, workbookOf({ Data: rows.map((cells) => `<row>${cells}</row>`).join('') }));
+    return workbookRows({ path, key: null, onRead: () => undefined }, {});
+  };
+  const stored = ['-0', '-0.5', '1.50', '007', '0.000001', '0.0000001', '1e3', '99999999.999999', '9007199254740993'];
+  const read: string[] = [];
+  await (await sourceOf(stored.map((value) => number(value)))).rows((cells) => read.push(...cells));
+  expect(read).toEqual(stored);
+
+  const header = ['time', 'flow', 'level', 'state'].map(text).join('');
+  const oddCell = fc.oneof(
+    fc.oneof(numbers, fc.constantFrom(...stored)).map((value) => number(value)),
+    fc.constantFrom(
+      '',
+      '<c/>',
+      text('ERR'),
+      text('1,5'),
+      number(1) + number(2),
+      '</row><row>',
+      `</row><row></row><row>${header}</row><row>`,
+    ),
+  );
+  const odd = fc.array(fc.tuple(fc.noBias(fc.nat(5999)), fc.noBias(fc.nat(3)), oddCell), { maxLength: 4 });
+  const outcome = (source: RowSource) => importResult(source).catch((error: unknown) => error);
+  await fc.assert(
+    fc.asyncProperty(odd, async (oddCells) => {
+      // The first block holds the header, so only the later rows can be taken as a block.
+      const rows = Array.from({ length: 6000 }, (_, row) => [
+        number(46_000 + row / 1440, 2),
+        number((row % 97) / 4),
+        number(row % 89),
+        text('on'),
+      ]);
+      for (const [row, column, cell] of oddCells) rows[row]?.splice(column, 1, cell);
+      const source = await sourceOf([header, ...rows.map((cells) => cells.join(''))]);
+      expect(await outcome(source)).toEqual(await outcome({ ...source, rows: (sink) => source.rows(sink) }));
+    }),
+    { numRuns: 10 },
   );
 });

@@ -42,17 +42,24 @@ const LISTS_MAX = 100;
 const KEY_LENGTH_MAX = 1000;
 
 type Pieces = AsyncIterable<string> | readonly string[];
-/** Receives the text of each record, and the number of the line on which the record starts. */
-type RecordSink = (text: string, line: number) => void;
+/** Receives the text of each record, the number of the line on which it starts, and whether it matches the `usual` pattern. */
+type RecordSink = (text: string, line: number, isUsual?: boolean) => void;
+
+/** Returns a pattern for a valid record that has a simple value for each name, in this order. Returns null if it is too long to compile. */
+export function flatRecord(names: readonly string[]): RegExp | null {
+  const value = String.raw`(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][-+]?\d+)?|"[^"\\\0-\x1f]*"|null|true|false)`;
+  const source = `^\\{ ${names.map((name) => `${RegExp.escape(JSON.stringify(name))} : ${value}`).join(' , ')} \\}`;
+  return source.length > 20_000 ? null : new RegExp(source.replaceAll(' ', '[ \\t\\r\\n]*'));
+}
 
 /**
  * Splits streamed JSON into records. A record is an element of a list, or a top-level value as in JSON Lines.
- * The reader looks at each character only once, and refuses a record beyond the limits before it is parsed.
+ * The reader passes over a record that matches the `usual` pattern in one step, and refuses a record beyond the limits before it is parsed.
  * `skip` is the number of characters before the first element. Unless `areKeysColumns`, an object may have a key for each row.
  * Returns the line on which an incomplete last record starts, or null.
  * @throws AppError `DATASET_TOO_LARGE`
  */
-export async function readRecords(pieces: Pieces, skip: number, sink: RecordSink, areKeysColumns = true) {
+export async function readRecords(pieces: Pieces, skip: number, sink: RecordSink, areKeysColumns = true, usual?: () => RegExp | null) {
   /** The part of the incomplete record that arrived in earlier pieces. */
   let held = '';
   let line = 1;
@@ -72,7 +79,12 @@ export async function readRecords(pieces: Pieces, skip: number, sink: RecordSink
     let begin = 0;
     for (; at < text.length && depth >= 0; at++) {
       const character = text[at] as string;
-      if (textLength >= 0) {
+      const record = depth === 0 && textLength < 0 && character === '{' ? usual?.()?.exec(text.slice(at))?.[0] : undefined;
+      if (record !== undefined) {
+        sink(record, line, true);
+        for (let end = record.indexOf('\n'); end >= 0; end = record.indexOf('\n', end + 1)) line++;
+        at += record.length - 1;
+      } else if (textLength >= 0) {
         if (character === '\\') at++;
         if (character === QUOTE) textLength = -1;
         else requireCellLength(++textLength);
@@ -324,7 +336,8 @@ export function parseExactly(json: string): Json {
         part.startsWith('"') ? part : part.endsWith('NaN') ? 'null' : `"${part}"`,
       )
     : json;
-  if (!/\d(?:[\d.]{15}|[eE][-+]?\d{3})/.test(text)) return JSON.parse(text) as Json;
+  // The first pattern repeats its class, because that lets the search skip ahead. A count alone is many times slower.
+  if (!/\d[\d.][\d.][\d.][\d.][\d.][\d.][\d.][\d.]{8}/.test(text) && !/\d[eE][-+]?\d\d\d/.test(text)) return JSON.parse(text) as Json;
   const keepDigits = (_name: string, value: unknown, context?: { readonly source?: string }) =>
     typeof value === 'number' && context?.source !== undefined ? new LongNumber(context.source) : value;
   return JSON.parse(text, keepDigits) as Json;

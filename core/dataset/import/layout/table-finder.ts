@@ -82,7 +82,7 @@ export class TableFinder {
 
   /** Offers a block to `blocks` if its rows only continue the current table. Returns whether the block was taken. */
   addBlock(block: CleanBlock, line: number, blocks: BlockSink): boolean {
-    if (this.#gap !== null || this.#line !== line - 1) return false;
+    if (this.#gap !== null || this.#line !== line - 1 || block.lines?.some((each, row) => each !== line + row)) return false;
     for (let row = 0; row < block.rows; row++) {
       const first = block.cell(row, 0);
       if (first === this.#firstName || (this.#beginsWithDigit && isWord(first))) return false;

@@ -7,12 +7,15 @@
 import { say } from '../../../base/sentence.ts';
 import {
   columnLists,
+  flatRecord,
   isObject,
   type Json,
   type JsonList,
+  type JsonObject,
   type JsonTable,
   LongNumber,
   locateRecords,
+  parseExactly,
   type RecordLocation,
   readRecords,
   rowsOfRecord,
@@ -26,7 +29,7 @@ import { titleList } from '../../../dataset/table/cut-plan.ts';
 import { noChannelStart } from './format-refusals.ts';
 import { channelTable, mayListChannels } from './json-channels.ts';
 import { encodingDecisions, type TextFile, textOf } from './text-file.ts';
-import { type NumberMark, typedRows, withMark } from './typed-numbers.ts';
+import { type NumberMark, typedRows, type Visitor, withMark } from './typed-numbers.ts';
 
 /** Whether a text starts like JSON. Leading comments and Markdown code fences are skipped. */
 export function isJson(text: string): boolean {
@@ -71,13 +74,16 @@ async function chosenRows<List extends JsonList>(
 }
 
 async function recordRows(file: TextFile, position: RecordLocation, isOnlyList: boolean, importOptions: ImportOptions): Promise<RowSource> {
-  const each = async (visit: (cells: ReadonlyMap<string, Json>, line: number) => void): Promise<void> => {
+  /** Most records match this pattern, so they have no new names or nested values. `each` passes them on as text. */
+  let usual: RegExp | null = null;
+  const each = async (visit: Visitor<ReadonlyMap<string, Json> | string>): Promise<void> => {
     let row = 0;
-    const openLine = await readRecords(textOf(file), position.start, (text, line) => {
+    const add = (text: string, line: number, isUsual = false): void => {
+      const rows = isUsual ? [text] : parseOrReportLine(() => rowsOfRecord(text, position.inner), line);
       // Arrays get row numbers instead of line numbers, because they are often all on one line.
-      for (const cells of parseOrReportLine(() => rowsOfRecord(text, position.inner), line))
-        visit(cells, position.areArrays ? ++row : line);
-    });
+      for (const cells of rows) visit(cells, position.areArrays ? ++row : line);
+    };
+    const openLine = await readRecords(textOf(file), position.start, add, true, () => usual);
     if (openLine !== null) throw brokenJson(openLine);
   };
   // A first pass collects the column names, because different records may have different keys.
@@ -85,19 +91,24 @@ async function recordRows(file: TextFile, position: RecordLocation, isOnlyList: 
   const sample: { readonly cells: ReadonlyMap<string, Json>; readonly line: number }[] = [];
   let records = 0;
   let values = 0;
-  await each((cells, line) => {
+  await each((record, line) => {
+    const cells = typeof record === 'string' ? (sample.at(-1) as (typeof sample)[number]).cells : record;
     for (const name of cells.keys()) names.add(name);
     records++;
     values += cells.size;
     requireFilled(names.size, records * names.size - values);
     if (sample.length < SAMPLE_ROWS) sample.push({ cells, line });
+    if (records === SAMPLE_ROWS && !position.areArrays && position.inner === null) usual = flatRecord([...cells.keys()]);
   });
   if (sample.length === 0) throw noRows();
   const columns = [...names];
+  if (usual !== null) usual = flatRecord(columns);
   // This ignores unknown keys, which appear if another program has appended to the file since the first pass.
   const valuesOf = (cells: ReadonlyMap<string, Json>) => columns.map((name) => cells.get(name) ?? null);
   const first = sample.slice(0, sampleRows(columns.length)).map(({ cells, line }) => ({ values: valuesOf(cells), line }));
-  const eachRow = (visit: (values: readonly Json[], line: number) => void) => each((cells, line) => visit(valuesOf(cells), line));
+  const valuesIn = (record: Json) => columns.map((name) => (record as JsonObject)[name] as Json);
+  const eachRow = (visit: Visitor<readonly Json[]>) =>
+    each((record, line) => visit(typeof record === 'string' ? valuesIn(parseExactly(record)) : valuesOf(record), line));
   const source = { ...typedRows<Json>({ first, each: eachRow, textOf: cellText }, importOptions), decisions: encodingDecisions(file) };
   const above = position.start > file.beginning.length ? '' : file.beginning.slice(0, position.start);
   // Among several lists, only the properties directly before a list are known to describe it.
@@ -140,7 +151,7 @@ function tableRows(file: TextFile, { names, units, start, rows }: JsonTable, imp
   requireReadable(names.length);
   const count = sampleRows(names.length);
   const sampleFrom = (top: number) => rows.slice(top, top + count).map((values, row) => ({ values, line: top + row + 1 }));
-  const each = async (visit: (values: readonly Json[], line: number) => void) => {
+  const each = async (visit: Visitor<readonly Json[]>) => {
     for (const [row, values] of rows.entries()) visit(values, row + 1);
   };
   const note = say`The keys of the values are read as seconds since the start, unless the file gives another unit of time.`;

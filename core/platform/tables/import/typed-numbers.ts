@@ -22,11 +22,12 @@ export interface TypedRow<Value> {
   readonly line: number;
 }
 
-/** All rows have the same number of values. */
+export type Visitor<Row> = (row: Row, line: number) => void;
+
 interface TypedTable<Value> {
   readonly first: readonly TypedRow<Value>[];
   readonly last?: readonly TypedRow<Value>[];
-  each(visit: (values: readonly Value[], line: number) => void): Promise<void>;
+  each(visit: Visitor<readonly Value[]>): Promise<void>;
   /** Returns the text of a value that is not a JavaScript number. */
   textOf(value: Value, mark: NumberMark, column: number): string;
 }
@@ -41,12 +42,13 @@ export function typedRows<Value>({ first, last = [], each, textOf }: TypedTable<
   const write = writer(decimals.mark);
   const toRow = ({ values, line }: TypedRow<Value>) => ({ cells: values.map(write), line });
   const rows: RowSource['rows'] = async (sink, blocks) => {
-    const marks = blocks?.format.marks ?? [];
-    if (blocks === undefined || marks.length !== texts[0]?.length || marks.some((mark) => mark !== decimals.mark))
-      return each((values, line) => sink(values.map(write), line));
-    const { add, flush } = typedBlocks<Value>(blocks, sink, write);
-    await each(add);
-    flush();
+    const typed = blocks?.format.marks.every((mark) => mark === decimals.mark) ? typedBlocks<Value>(blocks, sink, write) : null;
+    await each((values, line) => {
+      if (typed !== null && values.length === blocks?.format.marks.length) return typed.add(values, line);
+      typed?.flush();
+      sink(values.map(write), line);
+    });
+    typed?.flush();
   };
   return { delimiter: ',', decimals, first: first.map(toRow), last: last.map(toRow), rows };
 }

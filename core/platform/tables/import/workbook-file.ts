@@ -14,7 +14,7 @@ import { ask, type RowSource } from '../../../dataset/import/plan.ts';
 import { noRows, noSheet } from '../../../dataset/import/refusals.ts';
 import { COLUMNS_MAX } from '../../../dataset/table/constants.ts';
 import type { SourceFile } from './input-file.ts';
-import type { NumberMark } from './typed-numbers.ts';
+import { type NumberMark, typedRows, type Visitor } from './typed-numbers.ts';
 import { type Archive, withArchive } from './workbook/archive.ts';
 import { readWorkbook, type Sheet, type Workbook } from './workbook/book.ts';
 import { rowReader } from './workbook/merged-cells.ts';
@@ -24,6 +24,8 @@ const SHEETS_TRIED = 50;
 const ROWS_TRIED = 100;
 /** A sheet of notes has at most this many rows with a single number or time, such as `Interval, 60`. */
 const NOTES_MAX = 9;
+/** Matches a number that JavaScript writes in the same way, so it can be passed on without its text. */
+const SHORTEST = /^(?!-0$|-?0\.0{6})-?(?:0|[1-9]\d{0,7})(?:\.\d{0,6}[1-9])?$/;
 
 /** @throws AppError `DATASET_FILE_DAMAGED`, `DATASET_NOT_TEXT`, `DATASET_EMPTY`, and file system errors */
 export function workbookRows(file: SourceFile, importOptions: ImportOptions): Promise<RowSource> {
@@ -38,7 +40,8 @@ export function workbookRows(file: SourceFile, importOptions: ImportOptions): Pr
     const stored: { readonly cells: readonly Cell[]; readonly line: number }[] = [];
     let width = 0;
     const store = (cells: readonly Cell[], line: number): void => {
-      stored.push({ cells, line });
+      // V8 would put all later cells into its old generation if these survived, so we keep copies.
+      stored.push({ cells: cells.map((cell) => ({ ...cell })), line });
       for (const { column } of cells) width = Math.max(width, column + 1);
     };
     await readSheet(archive, sheet.part, notes, store, () => stored.length >= sampleRows(width));
@@ -54,33 +57,32 @@ export function workbookRows(file: SourceFile, importOptions: ImportOptions): Pr
     const decimals = decimalMarkOf(texts, ';');
     const { decimalMark: chosen = 'both' } = importOptions;
     const mark = chosen === 'both' ? decimals.mark : chosen;
-    const first = sample(mark);
     // Pad all rows to the same width, because Excel omits empty cells at the end of a row.
     const padded = (cells: readonly string[]) =>
       cells.length < width ? [...cells, ...new Array<string>(width - cells.length).fill('')] : cells;
-    const rows: RowSource['rows'] = (sink) => {
+    const first = sample(mark).map(({ cells, line }) => ({ values: padded(cells), line }));
+    const eachRow = (visit: Visitor<readonly string[]>) => {
       const read = readerFor(mark);
       let absentCells = 0;
       const onRow = (cells: readonly Cell[], line: number): void => {
         const row = padded(read(cells, line));
         absentCells += row.length - cells.length;
         requireFilled(row.length, absentCells);
-        sink(row, line);
+        visit(row, line);
       };
       return withArchive(file, (again) => readSheet(again, sheet.part, notes, onRow, () => false, file.onRead));
     };
     // If the sheet is wide and mostly empty, count its absent cells first, because that is much quicker than inspecting them.
-    if (width > COLUMNS_MAX && stored.every(({ cells }, row) => row === 0 || cells.length * 2 < width)) await rows(() => undefined);
+    if (width > COLUMNS_MAX && stored.every(({ cells }, row) => row === 0 || cells.length * 2 < width)) await eachRow(() => undefined);
+    const typed = (text: string) => (mark === '.' && text !== '' && SHORTEST.test(text) ? Number(text) : text);
+    const each = (visit: Visitor<readonly (string | number)[]>) => eachRow((row, line) => visit(row.map(typed), line));
     return {
-      delimiter: ',',
+      ...typedRows<string | number>({ first, each, textOf: String }, { decimalMark: mark }),
       decimals,
       sheets,
       otherSheets: namesOf(book.sheets.filter((other) => other !== sheet)),
       decisions: notes.decisions,
       questions: notes.questions,
-      first: first.map(({ cells, line }) => ({ cells: padded(cells), line })),
-      last: [],
-      rows,
     };
   });
 }

@@ -51,7 +51,8 @@ export function cellReader(book: Workbook, { mark, cellValues, hasZeroResults }:
     }
     const format = book.formatOf(cell.style);
     if (type === 'd') return isoText(cell, format);
-    if (!Number.isFinite(Number(value))) return value;
+    const isAsStored = format === general && mark === '.' && value.length <= DIGITS;
+    if (isAsStored || !Number.isFinite(Number(value))) return value;
     return format.kind === 'number' ? numberText(cell, format) : daysText(cell, Number(value), format);
   }
 

@@ -16,7 +16,7 @@ import { isCellText, isTrue } from './book.ts';
 const SHEET_COLUMNS_MAX = 16_384;
 /** A tag for merged cells is shorter than this, in characters. */
 const TAG_LENGTH_MAX = 200;
-const PLAIN_CELL = /<c r="(\w+)"(?: s="(\d+)")?(?: t="(\w+)")?>(?:<v>([\w .:+-]*)<\/v>|<is><t>([\w .:+-]*)<\/t><\/is>)<\/c>/g;
+const PLAIN_CELL = /<c(?: r="(\w+)")?(?: s="(\d+)")?(?: t="(\w+)")?>(?:<v>([\w .:+-]*)<\/v>|<is><t>([\w .:+-]*)<\/t><\/is>)<\/c>/g;
 
 export interface Cell {
   readonly line: number;
