@@ -85,8 +85,8 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
       'your clock': `${Math.abs(clockAheadSeconds)} s ${clockAheadSeconds < 0 ? 'behind' : 'ahead of'} the chain`,
     }),
     ...(trust.authorities.length > 1
-      ? { authorities: `${pkg === 'reachable' ? 'a majority answers' : 'no majority answers'} (${trust.authorities.join(', ')})` }
-      : { 'key service': pkg === 'reachable' ? 'answers' : 'does not answer' }),
+      ? { operator: `${pkg === 'reachable' ? 'a' : 'no'} majority of its companies answers (${trust.authorities.join(', ')})` }
+      : { operator: pkg === 'reachable' ? 'answers' : 'does not answer' }),
     'storage nodes': `${proxies.filter(({ reachable }) => reachable).length} of ${proxies.length} answer; a delivery needs ${threshold}`,
   });
 

@@ -33,7 +33,7 @@ import {
 } from './requirement-options.ts';
 
 export const marketClosedNotice =
-  'This request gets no more offers, because it was published before the network changed to several authorities. Publish a new request.';
+  'This request gets no more offers, because it was published before several companies began to run the network. Publish a new request.';
 
 export async function publish(options: PublishOptions): Promise<void> {
   await withMember(options, async (call) => {

@@ -101,7 +101,7 @@ export function printInvitation(view: InvitationView, home: string, step = 'shar
     ...dataLines(view),
     ...(code === null || state === 'ended' || (view.isConfirmed && !view.sealed) || isTaken ? [] : [`Your code: ${code}`]),
     ...(view.isVouched
-      ? ['Tell the owner your code by phone. The owner can then check your identity without relying on the authorities.']
+      ? ['Tell the owner your code by phone. The owner can then check your identity without relying on the operator.']
       : []),
     `Delivered: ${describeDelivered(view)}${into === null || view.delivered === 0 ? '' : `, into ${into}`}`,
     ...(subject === null || view.delivered === 0 ? [] : [`Look at it with: ${command(`view ${subject}`, home)}`]),

@@ -56,7 +56,7 @@ export async function collectEnrolments(
       enrolment ??= joined(await ask([wanted], expiry), panel.threshold);
     if (enrolment === undefined)
       throw new AppError('PKG_ENROLMENT_INVALID', {
-        what: "The network's authority services signed different expiry dates for the registration of one account.",
+        what: "The operator's companies signed different expiry dates for the registration of one account.",
         consequence: 'No pseudonym was enrolled.',
         remedy: 'Repeat the step later. If it fails again, tell an operator of the network.',
       });

@@ -123,5 +123,5 @@ function warningAbout(member: PanelMember, { threshold }: Panel, { values, failu
   const code = failures.get(member)?.code;
   if (code === 'PKG_KEY_INVALID') return say`${member.name} sent a false part of a key. The part was not used. Tell the other operators.`;
   if (values.has(member) || values.size < threshold) return undefined;
-  return say`${member.name} did not send its part of a key in time. The other authorities supplied the key.`;
+  return say`${member.name} did not send its part of a key in time. The operator's other companies supplied the key.`;
 }

@@ -187,10 +187,9 @@ export class PkgClient {
       enrolments.every((entry, position) => this.#isEnrolmentOf(entry, requestedPseudonyms[position]));
     if (good) return enrolments;
     throw new AppError('PKG_ENROLMENT_INVALID', {
-      what: "The network's key service (PKG) sent an invalid registration. The registration does not match the requested account (pseudonym), or lacks the network's signature.",
+      what: "The operator's service sent an invalid registration. The registration does not match the requested account (pseudonym), or lacks the network's signature.",
       consequence: 'It was not used and not sent to the chain.',
-      remedy:
-        'Check that your network file and this key service (PKG) belong to the same network. If they do, tell the operator of the network.',
+      remedy: 'Check that your network file and this service belong to the same network. If they do, tell the operator of the network.',
     });
   }
 
@@ -205,10 +204,9 @@ export class PkgClient {
     const digest = TypedDataEncoder.hash(contractDomain(chainId, entityRegistry), revocationTypes, { pseudonym: keys.account.address });
     if (signerOf(digest as Hex, signature) === enrolmentAddress) return signature;
     throw new AppError('PKG_REVOCATION_INVALID', {
-      what: "The network's key service (PKG) sent a revocation with an invalid signature.",
+      what: "The operator's service sent a revocation with an invalid signature.",
       consequence: 'It was not used and not sent to the chain.',
-      remedy:
-        'Check that your network file and this key service (PKG) belong to the same network. If they do, tell the operator of the network.',
+      remedy: 'Check that your network file and this service belong to the same network. If they do, tell the operator of the network.',
     });
   }
 
@@ -223,10 +221,9 @@ export class PkgClient {
     if (nameRequest.step !== 'sign' || status.signature === null) return { ...status, signature: null };
     if (signerOf(digest, status.signature) === this.#network.enrolmentAddress) return status;
     throw new AppError('PKG_NAME_INVALID', {
-      what: "The network's key service (PKG) sent an invalid signature for the name.",
+      what: "The operator's service sent an invalid signature for the name.",
       consequence: 'Nothing was published.',
-      remedy:
-        'Check that your network file and this key service (PKG) belong to the same network. If they do, tell the operator of the network.',
+      remedy: 'Check that your network file and this service belong to the same network. If they do, tell the operator of the network.',
     });
   }
 
@@ -280,9 +277,9 @@ export class PkgClient {
 
 export function keyInvalid(): AppError {
   return new AppError('PKG_KEY_INVALID', {
-    what: "The network's key service (PKG) sent a wrong key. The key does not match the requested identity and the public parameters of the network.",
+    what: "The operator's service sent a wrong key. The key does not match the requested identity and the public parameters of the network.",
     consequence: 'It was thrown away; no money was put at risk.',
-    remedy: 'Try again. If the error repeats, the key service (PKG) is using the wrong master secret. Tell the operator of the network.',
+    remedy: 'Try again. If the error repeats, the service is using the wrong master secret. Tell the operator of the network.',
   });
 }
 

@@ -352,7 +352,7 @@ function refuse(work: BoughtWork, sale: StoredSale, { reason, mayComplain }: Ref
 
 function complaintNotStored(cause: AppError): AppError {
   const sentences = {
-    what: say`The data fails its check, and the judges have not stored your complaint yet. ${cause.sentences.what}`,
+    what: say`The data fails its check, and the operator has not stored your complaint yet. ${cause.sentences.what}`,
     consequence: say`Without a complaint, the owner is paid three days after the purchase.`,
     remedy: say`Keep Vouchsafe running and unlocked, so that it can try again. On the command line, run \`vouchsafe purchase receive\` again.`,
   };
@@ -541,7 +541,7 @@ async function fetchDatasetKey({ engine, parameters, pkg, keysOf }: TradeTools, 
 
 function falseKey(): AppError {
   return new AppError('PKG_KEY_INVALID', {
-    what: "The key from the network's authorities does not belong to this dataset.",
+    what: 'The key from the operator does not belong to this dataset.',
     consequence: 'The key was not used. Your price stays locked.',
     remedy: 'Try again. If the error repeats, tell the operator of the network.',
   });

@@ -131,7 +131,7 @@ test("a newcomer sells Ada's data to Carl", async () => {
     await window.getByRole('heading', { name: 'Validators', level: 1 }).waitFor();
     await become('Carl');
     await open('Home');
-    await press('You owe this month 2 coins');
+    await press('To be billed this month 2 coins');
     await window.getByRole('list', { name: 'Coins & history' }).waitFor();
     await expect.poll(() => window.getByRole('list', { name: 'Coins & history' }).getByRole('listitem').count()).toBe(1);
     await bilingualPicture(running, 'newcomer-history');

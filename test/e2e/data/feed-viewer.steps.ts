@@ -62,7 +62,7 @@ test('a click on an unsold period shows the reading that caused it, right above 
   });
   await open('/feeds/feed/Firing');
   await see('Promised: 850 °C to 950 °C');
-  await window.getByRole('img', { name: /Ready: [7-9], Outside the conditions: 1/ }).waitFor(patient);
+  await window.getByRole('img', { name: /Ready to deliver: [7-9], Outside the conditions: 1/ }).waitFor(patient);
   const failed = window.getByTitle('Outside the conditions');
   await failed.click();
   await see(/^Heat was 987.5 °C on .*:30:00. The feed promises at most 950 °C/);

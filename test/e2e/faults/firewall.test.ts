@@ -56,7 +56,7 @@ test('a newcomer learns which ports do not answer, and keeps the application', a
   await press('Continue offline');
   await setUpProfile(running, 'Ada', 'Ada Pumps Ltd');
   await press('Connection details');
-  await window.getByText(`The key service does not answer at ${net.authority.place}.`).waitFor();
+  await window.getByText(`The operator's service does not answer at ${net.authority.place}.`).waitFor();
   await press('Copy for your IT department');
   await says(running, 'Copied');
   expect(await app.evaluate(({ clipboard }) => clipboard.readText())).toContain(net.authority.place);

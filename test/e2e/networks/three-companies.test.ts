@@ -99,7 +99,7 @@ test('members join and get their coins once two companies have approved them', a
   await setUpProfile(buyer, 'Carl', 'Carl Analytics');
   await setUpProfile(cedar, 'Ada', 'Ada Pumps');
   for (const name of ['Carl Analytics', 'Ada Pumps']) await admit(alder, name);
-  await says(buyer, 'Your application needs the approval of a majority of the authorities.');
+  await says(buyer, 'Your request to join needs the approval of a majority of the operator’s companies.');
   expect(await ask(buyer.window, 'identity.get', {})).toMatchObject({ state: 'pending', undecided: ['Birch', 'Cedar'] });
   for (const name of ['Carl Analytics', 'Ada Pumps']) await admit(birch, name);
   for (const member of [buyer, cedar]) await hasCoins(member, 100n);

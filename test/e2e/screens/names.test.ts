@@ -177,7 +177,7 @@ test('an owner confirms the partner of a share by its name, and adds the code la
   await screen.press('This is my partner');
   await checkAt(screen, 'by-name', 'You then trust the companies that run the network');
   await screen.agree('Confirm by name');
-  const text = say`This share is sealed. You confirmed ${'Maker'} by name instead of by code, so you rely on the network's authorities for your partner's identity.`;
+  const text = say`This share is sealed. You confirmed ${'Maker'} by name instead of by code, so you rely on the operator for your partner's identity.`;
   await screen.respond(listing({ partner, isVouched: true, readers: { level: 'vouched', text } }));
   await screen.sees('All shared data');
   await checkAt(screen, 'vouched', 'You confirmed Maker by name instead of by code, so you rely');
@@ -192,7 +192,7 @@ test('an owner confirms the partner of a share by its name, and adds the code la
 test('a partner who was confirmed by name still sees its code', async () => {
   const confirmed = recorded('buyer', 'invitation.list', {});
   const code = confirmed[0]?.code ?? '';
-  const text = say`This share is sealed. You were confirmed by name instead of by code, so the owner relies on the network's authorities for your identity.`;
+  const text = say`This share is sealed. You were confirmed by name instead of by code, so the owner relies on the operator for your identity.`;
   const vouched = confirmed.map((invitation) => ({ ...invitation, isVouched: true, readers: { level: 'vouched' as const, text } }));
   const screen = await show(`/shares/received/${ids.share}`, {
     as: 'buyer',

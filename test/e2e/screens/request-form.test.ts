@@ -111,10 +111,10 @@ test('proofs beyond the budget need a choice and a confirmation', async () => {
   await screen.check('request-budget');
   await screen.press('Publish');
   const dialog = window.getByRole('dialog');
-  await dialog.getByText(/^For 5,000,000 rows, owners need about/).waitFor();
+  await dialog.getByText(/^To offer 5,000,000 rows, .* proofs for about/).waitFor();
   expect(await dialog.getByRole('button', { name: 'Publish' }).isDisabled()).toBe(true);
   await screen.check('request-budget-confirmation');
-  await dialog.getByText(/^I accept that owners need/).click();
+  await dialog.getByText(/^I accept that the proofs take/).click();
   expect(await published(screen)).toMatchObject({ checkOnDelivery: false });
 });
 

@@ -87,7 +87,7 @@ test('a member sees its debt in euros on Home and in its statement, and saves th
     },
   });
   const { window } = screen;
-  await window.getByRole('link', { name: /^You owe this month €13.00/ }).waitFor();
+  await window.getByRole('link', { name: /^To be billed this month €13.00/ }).waitFor();
   await window.getByRole('link', { name: /^Spent this month .* coins €13.00/ }).waitFor();
   await screen.check('home-money');
   await screen.goTo('/activity');

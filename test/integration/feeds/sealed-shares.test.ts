@@ -132,7 +132,7 @@ test('the operator cannot read a sealed dataset, whose offer and size say nothin
   const sold = await plant.cli('offer', 'protection', String(offer.offerId), '--check');
   const bought = await maker.cli('purchase', 'protection', String(offer.offerId), '--check');
   for (const { parties, limits } of [sold, bought]) {
-    expect(parties).toContainEqual(expect.objectContaining({ id: 'authorities', sees: 'Issue keys, but cannot open the seal' }));
+    expect(parties).toContainEqual(expect.objectContaining({ id: 'authorities', sees: 'Issues keys, but cannot open the seal' }));
     expect(limits).toContainEqual(expect.stringContaining('proves only that the data has timestamps'));
   }
 });

@@ -73,7 +73,7 @@ test('a new member behind a firewall sees nothing as working, is told the ports,
   const explanation = explainParts(troubledParts(await call('network.connection', {}))).map(english);
   expect(explanation).toEqual([
     expect.stringMatching(/^The chain does not answer at \[::1\]:\d+/),
-    `The key service does not answer at ${net.authority.place}.`,
+    `The operator's service does not answer at ${net.authority.place}.`,
     expect.stringMatching(/^No storage node answers at \[::1\]:\d+/),
     expect.stringContaining('allow outgoing TCP connections'),
   ]);

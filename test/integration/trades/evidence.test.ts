@@ -156,7 +156,7 @@ test('covers quality tests that were proved for an earlier request', async () =>
     expect(view.steps[5]).toMatchObject({ id: 'tests', state: 'done', certificate: expect.any(Object) });
     expect(view.steps[5].block.number).toBeLessThan(view.steps[0].block.number);
     expect(view.limits.join()).toMatch(/quality tests is a development key.*pose as a buyer.*A buyer who complains/);
-    expect(view.parties[3].sees).toBe('Issue keys, but cannot open the seal');
+    expect(view.parties[3].sees).toBe('Issues keys, but cannot open the seal');
   }
 });
 
@@ -180,7 +180,7 @@ test('shows the failed test of a refunded trade', async () => {
       text: expect.stringMatching(/: temperature: a standard deviation of at least 5\.$/),
     };
     expect(view).toMatchObject({ code: 1, testAssurance: 'on-delivery', results: [{}, { outcome: 'passed' }, failure] });
-    expect(view.limits.join()).toContain('The authorities could read this data');
+    expect(view.limits.join()).toContain('The operator could read this data, because it needs');
     expect(view.steps.slice(5).map(({ state }: { state: string }) => state)).toEqual(['skipped', expect.any(String), 'failed', 'skipped']);
   }
 });

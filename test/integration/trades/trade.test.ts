@@ -452,7 +452,7 @@ describe('a sale', () => {
     expect((await protectionOf(buyer, first)).facts.keyDelivery).toEqual({ by: 'proxies', verified: [1, 2], faulty: [] });
     expect(await protectionOf(buyer, second)).toMatchObject({
       sale: ['skipped', 'done', 'done'],
-      text: expect.stringContaining('from the authorities instead'),
+      text: expect.stringContaining('from the operator instead'),
     });
     // Only one of the four proxies is running, so an offer cannot get enough signed storage receipts. New offers fail, but nobody loses
     // money.

@@ -41,13 +41,13 @@ export function sealedReaders(audience: Audience, side: 'owner' | 'partner', oth
     case 'others-vouched':
       return {
         level: 'vouched',
-        text: say`This share is sealed. Another partner of this feed was confirmed by name instead of by code, so you rely on the network's authorities for that partner's identity.`,
+        text: say`This share is sealed. Another partner of this feed was confirmed by name instead of by code, so you rely on the operator for that partner's identity.`,
       };
     case 'vouched': {
       const text =
         side === 'owner'
-          ? say`This share is sealed. You confirmed ${other} by name instead of by code, so you rely on the network's authorities for your partner's identity.`
-          : say`This share is sealed. You were confirmed by name instead of by code, so the owner relies on the network's authorities for your identity.`;
+          ? say`This share is sealed. You confirmed ${other} by name instead of by code, so you rely on the operator for your partner's identity.`
+          : say`This share is sealed. You were confirmed by name instead of by code, so the owner relies on the operator for your identity.`;
       return { level: 'vouched', text };
     }
     case 'unconfirmed': {

@@ -178,7 +178,10 @@ export const purchaseRules = {
   B7: (_, snapshot) => unless(blockingPurchases(snapshot).length === 0, say`An earlier delivery has not passed its check.`),
   B8: ({ offer, described }) => unless(offer.described === described, offerReplaced),
   B11: ({ judgesAnswer }) =>
-    unless(judgesAnswer, say`Too few judges answer, or they run another version of Vouchsafe. If this lasts, tell the operator.`),
+    unless(
+      judgesAnswer,
+      say`The operator cannot take complaints now, because too few of its services answer, or they run another version of Vouchsafe. If this lasts, tell the operator.`,
+    ),
 } as const satisfies PurchaseRules;
 
 /** Returns why an offer must not be bought, or null. */

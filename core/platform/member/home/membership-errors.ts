@@ -41,7 +41,7 @@ export function batchInvalid(count: number): AppError {
   return new AppError(
     'IDENTITY_BATCH_INVALID',
     {
-      what: say`The network's key service registers 1 to ${enrolmentBatchMax} accounts (pseudonyms) at a time, not ${count}.`,
+      what: say`The operator registers 1 to ${enrolmentBatchMax} accounts (pseudonyms) at a time, not ${count}.`,
       consequence: 'No pseudonym was enrolled.',
       remedy: 'Ask for fewer accounts at a time, and repeat the step for the rest.',
     },
@@ -150,7 +150,7 @@ export function delegateWarning([term]: readonly { expires: number; isRevoked: b
 
 export function clocksDiffer(): AppError {
   return new AppError('PKG_ENROLMENT_INVALID', {
-    what: "The network did not extend the membership, because its key service's clock differs from the clock of this computer or of the chain.",
+    what: "The network did not extend the membership, because the operator's clock differs from the clock of this computer or of the chain.",
     consequence: 'Nothing was sent.',
     remedy: "Check this computer's date. If it is right, tell the operator of the network.",
   });

@@ -72,8 +72,8 @@ export function noMajority({ members, size, threshold }: Panel, { values, failur
   const names = members.flatMap((member) => (values.has(member) ? [] : [member.name]));
   const missing =
     names.length === 0
-      ? say`This step needs answers from a majority of the authority services that run the network. Your network file lists too few of the current ones.`
-      : say`This step needs ${threshold} of the ${size} authorities. No usable answer came from: ${names.join(', ')}.`;
+      ? say`This step needs answers from a majority of the operator's companies. Your network file lists too few of the current ones.`
+      : say`This step needs ${threshold} of the operator's ${size} companies. No usable answer came from: ${names.join(', ')}.`;
   // A busy authority says why, for example that the chain has halted.
   const busy = [...failures.values()].find(({ code }) => code === 'SERVICE_BUSY' || code === 'REQUEST_RATE_LIMITED');
   return new AppError(

@@ -23,7 +23,7 @@ export function isEarlierMarket({ markets, earlier }: Network, market: Hex): boo
 export function requireCurrentJudges(network: Network, market: Hex): void {
   if (!isEarlierMarket(network, market)) return;
   throw new AppError('OFFER_MARKET_CLOSED', {
-    what: 'This request cannot get offers any more, because it was published before the key service of the network was split among several companies.',
+    what: 'This request cannot get offers any more, because it was published before several companies began to run the network together.',
     consequence: 'Nothing was proved, offered or sent.',
     remedy: 'Ask the buyer to publish the request again.',
   });

@@ -144,7 +144,7 @@ export function applicationUnknown(applicationId: Hex): AppError {
  */
 export function updateNeeded(): AppError {
   return new AppError('PKG_UPDATE_NEEDED', {
-    what: 'Your network file is out of date. Several companies now run the key service together, and your file lists only one of them.',
+    what: 'Your network file is out of date. Several companies now run the network together, and your file lists only one of them.',
     consequence: 'The request was refused. Your data and your money are unchanged.',
     remedy: 'Repeat the step. If it fails again, ask the operator for the current network file.',
   });

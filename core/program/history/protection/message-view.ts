@@ -26,7 +26,7 @@ export function describeMessageProtection({ network }: LocalHome, { keyOfferId, 
       { id: 'owner', title: say`Owner`, sees: say`Has the readings` },
       { id: 'contract', title: say`Contract on the blockchain`, sees: say`Sees nothing of this period` },
       { id: 'storage', title: say`Storage nodes`, sees: say`See only encrypted data` },
-      { id: 'authorities', title: say`Authorities`, sees: say`Issue keys, but cannot open the seal` },
+      { id: 'authorities', title: say`Operator`, sees: say`Issues keys, but cannot open the seal` },
       { id: 'buyer', title: say`Buyer`, sees: say`Has the readings` },
     ],
     steps: [

@@ -39,7 +39,7 @@ export function describeEncryption(facts: TradeFacts): StepReport {
   if (record === undefined) return notRecorded(facts);
   const summary =
     facts.sealedBy === 'home'
-      ? say`The owner sealed the data and encrypted it again, on its own computer. The key to the seal comes only with an offer, so the keys of storage nodes and authorities do not open the file.`
+      ? say`The owner sealed the data and encrypted it again, on its own computer. The key to the seal comes only with an offer, so the keys of the storage nodes and the operator do not open the file.`
       : say`The owner encrypted the data on its own computer, so the storage nodes got a file that they cannot read.`;
   const details = [
     textDetail(say`Method`, say`AES-256-GCM encrypts the file. Its key is encrypted for an identity that belongs only to this dataset.`),

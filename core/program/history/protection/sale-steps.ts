@@ -25,7 +25,7 @@ function reportKeyDelivery(facts: TradeFacts): StepReport {
   if (keyDelivery?.by === 'authorities')
     return {
       state: 'skipped',
-      summary: say`The storage nodes did not deliver a usable key, so the buyer got this dataset's key from the authorities instead.`,
+      summary: say`The storage nodes did not deliver a usable key, so the buyer got this dataset's key from the operator instead.`,
     };
   if (events.bought === undefined && !hasArrived(facts)) return notRecorded(facts);
   if (isReceiving(facts) && offer.workState !== 'opened')
@@ -90,7 +90,7 @@ export function describeDecryption(facts: TradeFacts): StepReport {
   if (offer.outcome === 'at-fault')
     return {
       state: 'failed',
-      summary: say`The authorities examined the delivery, and found that it is not what the owner recorded and offered.`,
+      summary: say`The operator examined the delivery, and found that it is not what the owner recorded and offered.`,
       details: facts.tests === null ? [] : [textDetail(say`Reason`, unrecordedReason)],
     };
   if (hasArrived(facts)) {
@@ -132,11 +132,11 @@ export function describePayment(facts: TradeFacts): StepReport {
 
 function describePaid({ offer, paidBy, hasComplaint }: TradeFacts): Sentence {
   if (paidBy === 'judge' && offer.sealed)
-    return say`The buyer did not confirm, so the authorities closed this free trade without checking the sealed data.`;
+    return say`The buyer did not confirm, so the operator closed this free trade without checking the sealed data.`;
   if (paidBy === 'judge')
     return hasComplaint
-      ? say`The buyer complained, but the authorities decided for the owner.`
-      : say`The buyer did not confirm, so the authorities decided for the owner. They check the data only if the buyer complains.`;
+      ? say`The buyer complained, but the operator decided for the owner.`
+      : say`The buyer did not confirm, so the operator decided for the owner. The operator checks the data only if the buyer complains.`;
   if (isFree(offer.price)) return say`The data was free, so the contract only recorded the end of the trade, which all members can see.`;
   return paidBy === 'buyer'
     ? say`The contract held the price until the buyer confirmed, and then paid the owner, as all members can see.`

@@ -69,9 +69,9 @@ function testSteps(facts: TradeFacts): ProtectionStep[] {
 function describeParties({ sealedBy, hasComplaint, hasPreview }: TradeFacts): ProtectionView['parties'] {
   const buyerSees = hasPreview ? say`Sees only a preview until it accepts the offer` : say`Sees no reading until it accepts the offer`;
   const authoritiesSee = {
-    home: say`Issue keys, but cannot open the seal`,
-    chain: say`Issue keys, and can read only unsealed data`,
-    nobody: say`Issue keys, and could decrypt the data`,
+    home: say`Issues keys, but cannot open the seal`,
+    chain: say`Issues keys, and can read only unsealed data`,
+    nobody: say`Issues keys, and could decrypt the data`,
   };
   return [
     { id: 'owner', title: say`Owner`, sees: say`Has the readings` },
@@ -79,8 +79,8 @@ function describeParties({ sealedBy, hasComplaint, hasPreview }: TradeFacts): Pr
     { id: 'storage', title: say`Storage nodes`, sees: say`See only encrypted data` },
     {
       id: 'authorities',
-      title: say`Authorities`,
-      sees: hasComplaint ? say`Issue keys, and could decrypt the data to judge this sale` : authoritiesSee[sealedBy ?? 'nobody'],
+      title: say`Operator`,
+      sees: hasComplaint ? say`Issues keys, and could decrypt the data to judge this sale` : authoritiesSee[sealedBy ?? 'nobody'],
     },
     { id: 'buyer', title: say`Buyer`, sees: buyerSees },
   ];
@@ -100,7 +100,7 @@ function limitsOfProof(facts: TradeFacts): Sentence[] {
   const possibleMarkets = market === undefined ? network.markets : [market];
   if (possibleMarkets.every(({ ceremony }) => ceremony === undefined))
     limits.push(
-      say`The keys for proofs were made by the network's creator alone, and not jointly in a ceremony. The creator could therefore forge the proof of this trade. This does not affect the encryption.`,
+      say`The operator who set up the network made the keys for proofs alone, and not with others in a ceremony. That operator could therefore forge the proof of this trade. This does not affect the encryption.`,
     );
   return limits;
 }
@@ -128,7 +128,7 @@ export const sealLimit = say`The seal keeps the operator out only if the owner c
 function describeReaders({ offer, network, market, sealedBy, isMarkedReadable, hasComplaint }: TradeFacts): Sentence[] {
   const readers: Sentence[] = [];
   if (isMarkedReadable) readers.push(say`The operator could read some of these readings, because they were also uploaded without a seal.`);
-  if (hasComplaint) readers.push(say`The authorities could read this data, because they need its keys to judge a complaint.`);
+  if (hasComplaint) readers.push(say`The operator could read this data, because it needs the keys to judge a complaint.`);
   if (sealedBy === 'chain')
     readers.push(say`The offer says that the data is sealed, but this computer has no record of its own to confirm that.`);
   if (offer.sealed) return sealedBy === 'home' ? [...readers, sealLimit] : readers;
@@ -136,7 +136,7 @@ function describeReaders({ offer, network, market, sealedBy, isMarkedReadable, h
     readers.push(
       say`Everybody who got an offer of this data has the key to its seal, and could pass that key to the operator. The operator can also pose as a buyer, and read what it is offered without paying.`,
     );
-    if (!hasComplaint) readers.push(say`A buyer who complains lets the authorities read the data. The owner is not told of a complaint.`);
+    if (!hasComplaint) readers.push(say`A buyer who complains lets the operator read the data. The owner is not told of a complaint.`);
     return readers;
   }
   const { names, needed } = judgesOf(network);
@@ -144,6 +144,6 @@ function describeReaders({ offer, network, market, sealedBy, isMarkedReadable, h
   return [
     hasSingleAuthority
       ? say`This data was uploaded without a seal. The operator could read it, because it runs the service that issues the keys.`
-      : say`This data was uploaded without a seal, so ${needed} of the ${names.length} authorities together could read it.`,
+      : say`This data was uploaded without a seal, so ${needed} of the operator's ${names.length} companies together could read it.`,
   ];
 }
