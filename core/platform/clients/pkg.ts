@@ -73,7 +73,7 @@ export class PkgClient {
   constructor(options: PkgClientOptions) {
     const { url, authority, clock, random, timeoutMs, network, company } = options;
     this.#network = network;
-    const serviceName = company === undefined ? say`PKG` : say`authority of ${company}`;
+    const serviceName = company === undefined ? say`operator's service` : say`operator's service (${company})`;
     this.#connection = new ServiceConnection({ url, authority, serviceName, clock, random, timeoutMs });
   }
 

@@ -15,7 +15,7 @@ export const demandedName = z.string().optional();
 
 export function describeConfirmedName({ name, confirmedBy, authorities }: ConfirmedNameView): Sentence {
   if (authorities === 1) return say`${name} (name confirmed by the operator)`;
-  return say`${name} (name confirmed by ${confirmedBy} of ${authorities} authorities)`;
+  return say`${name} (name confirmed by ${confirmedBy} of the operator's ${authorities} companies)`;
 }
 
 export function recordedBy(confirmed: ConfirmedNameView | null): Sentence {

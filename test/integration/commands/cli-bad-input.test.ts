@@ -111,7 +111,7 @@ describe('the command line', () => {
     await without('pkg', async () => {
       const { code, output, errors } = await run(`join --home ${newcomer} --network ${file()} --name Somebody`);
       expect(output).toContain('Write these 24 words down');
-      expect(errors).toContain('SERVICE_UNREACHABLE\n  The PKG at http://127.0.0.1:');
+      expect(errors).toContain("SERVICE_UNREACHABLE\n  The operator's service at http://127.0.0.1:");
       expect(code).toBe(1);
       expect(await run(`identity show --home ${newcomer}`)).toMatchObject({
         code: 1,

@@ -56,7 +56,7 @@ describe('while the chain is down', () => {
 
   test('`identity show` prints the application and the pseudonyms', async () => {
     const { code, output, errors } = await run(['identity', 'show', '--home', home]);
-    expect(output).toMatch(/state +not known. The PKG/);
+    expect(output).toMatch(/state +not known. The operator's service/);
     expect(output).toMatch(/^pseudonym 0 {2}0x(33){20} {2}coins not known. The chain/m);
     expect(errors).toContain('SERVICE_UNREACHABLE');
     expect(errors).toContain('CHAIN_UNREACHABLE');

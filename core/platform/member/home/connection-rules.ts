@@ -47,10 +47,7 @@ export function chainPart(status: IndexStatus, urls: readonly string[], nowMs: n
 }
 
 export function authoritiesPart(hosts: readonly HostEvidence[], majority: number, nowMs: number): ConnectionPartView {
-  const noAnswerMessage = (addresses: string) =>
-    hosts.length === 1
-      ? say`The operator's service does not answer at ${addresses}.`
-      : say`No service of the operator answers at ${addresses}.`;
+  const noAnswerMessage = (addresses: string) => say`The operator's service does not answer at ${addresses}.`;
   return rateService(hosts, { working: majority, limited: majority }, noAnswerMessage, nowMs);
 }
 
