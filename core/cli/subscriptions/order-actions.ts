@@ -47,7 +47,7 @@ export function buy(listing: string, options: AcceptingOptions & { readonly wait
     const aboutPrice =
       state === 'refunded'
         ? 'You have the price back.'
-        : 'Vouchsafe complains for you. The price stays locked until the judges have decided.';
+        : 'Vouchsafe complains for you. The price stays locked until the operator has decided.';
     if (state === 'refunded' || (state === 'buying' && reason !== null))
       throw new AppError('PURCHASE_NOT_AS_RECORDED', {
         what: 'The data failed its check, or was not checked in time.',

@@ -27,9 +27,9 @@ export function showPreview(offer: string, options: HomeOptions): Promise<void> 
     if (isChecked) print('Checked: if the delivered data does not match this preview, the buyer gets the price and the deposit.');
     else
       print(
-        "NOT CHECKED: too few of the network's judges answer, or they run another version of Vouchsafe. The buyer may have to pay even if the data does not match this preview.",
+        "NOT CHECKED: too few of the operator's services answer, or they run another version of Vouchsafe. The buyer may have to pay even if the data does not match this preview.",
       );
-    if (judges.silent.length > 0) print(`These judges did not answer: ${judges.silent.join(', ')}`);
+    if (judges.silent.length > 0) print(`No answer from: ${judges.silent.join(', ')}`);
     print('A preview cannot show that readings are genuine.');
   });
 }

@@ -12,7 +12,7 @@ export function checkClause({ judges: { names, needed }, earlierJudge }: TradeTr
   if (names.length === 1) return 'the operator of this network checks the data and decides';
   if (!isEarlierMarket) return `${needed} of these companies check the data and decide: ${names.join(', ')}`;
   return earlierJudge === null
-    ? 'the sale times out, because its judge has left the network'
+    ? 'the sale times out, because the company that checks it has left the network'
     : `${earlierJudge} checks the data and decides`;
 }
 
@@ -23,8 +23,7 @@ export function silenceSentence(trust: TradeTrustView, isEarlierMarket = false):
   return `Without a confirmation or a complaint, the owner is paid ${trust.judges.days} days after the purchase.`;
 }
 
-export const unjudged =
-  "The data is sealed, so the network's operators cannot check it. If the buyer does nothing, the trade ends by itself.";
+export const unjudged = 'The data is sealed, so the operator cannot check it. If the buyer does nothing, the trade ends by itself.';
 
 /**
  * Returns lines that describe the judges and the proving keys.

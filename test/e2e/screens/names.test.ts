@@ -175,7 +175,7 @@ test('an owner confirms the partner of a share by its name, and adds the code la
   });
   await checkAt(screen, 'partner', CARL);
   await screen.press('This is my partner');
-  await checkAt(screen, 'by-name', 'You then trust the companies that run the network');
+  await checkAt(screen, 'by-name', 'You then trust the operator');
   await screen.agree('Confirm by name');
   const text = say`This share is sealed. You confirmed ${'Maker'} by name instead of by code, so you rely on the operator for your partner's identity.`;
   await screen.respond(listing({ partner, isVouched: true, readers: { level: 'vouched', text } }));

@@ -21,7 +21,7 @@ test.each([
   ['A', false, 'the operator of this network checks the data and decides'],
   ['ABC', false, '2 of these companies check the data and decide: A, B, C'],
   ['ABC', true, 'A checks the data and decides'],
-  ['BCD', true, 'the sale times out, because its judge has left the network'],
+  ['BCD', true, 'the sale times out, because the company that checks it has left the network'],
 ] as const)('with the authorities %s, checkClause says who judges a sale (earlier market: %s)', async (names, isEarlier, clause) => {
   expect(checkClause(await trustOf(names), isEarlier)).toBe(clause);
 });
