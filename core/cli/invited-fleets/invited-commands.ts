@@ -113,7 +113,7 @@ function addSupplyCommand(fleet: Command): void {
     .option('--from <time>', 'also send the stored readings from this date or time on')
     .option('--dry-run', 'only show which data the invitation asks for, and what one machine would send')
     .optionsGroup('If you are new to the network:')
-    .option('--name <name>', "your real name, which only the network's operators see (default: the name in the file)")
+    .option('--name <name>', 'your real name, which only the operator sees (default: the name in the file)')
     .option('--contact <text>', 'how the operator reaches you', 'none given')
     .optionsGroup('For a delegate:')
     .addOption(

@@ -64,7 +64,7 @@ export function shareCommand(): Command {
     .option('--pseudonym <index>', 'which of your accounts receives the share, by number (default: 0)')
     .option('--wait <seconds>', 'how long to wait for your membership to be approved, and for a shared dataset to arrive', '0')
     .optionsGroup('If you are new to the network:')
-    .option('--name <name>', "your real name, which only the network's operators see")
+    .option('--name <name>', 'your real name, which only the operator sees')
     .option('--contact <text>', 'how the operator reaches you', 'none given')
     .option('--network-code <code>', "the network's code, which the owner or the operator tells you by phone")
     .optionsGroup('For a delegate:')
