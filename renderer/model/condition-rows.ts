@@ -10,6 +10,7 @@ import { conditionOf } from '../../core/proofs/conditions/further-conditions.ts'
 import { boundOf, testsAsked } from '../../core/proofs/conditions/requirement.ts';
 import type { QualityTest } from '../../core/proofs/quality/tests.ts';
 import type { DryRunView, RequirementDescriptionView } from '../../core/trade/operations/requests.ts';
+import { columnName } from './column-name.ts';
 import {
   boundText,
   type Claim,
@@ -99,8 +100,8 @@ export function conditionRows(
       ...testConditions(slot, requirement.slots, trial?.slots[slotIndex], wording),
     ].map((condition) => ({ ...condition, lastSlot: slotIndex }));
     // The unit is a condition too. It normally appears with the bounds of a range, so a column without a range shows it in its name.
-    const unit = slot.kind === 'number' && conditions.every(({ drawn }) => drawn === null) ? unitForPeople(slot.unit) : '';
-    return { slotIndex, slot, name: unit === '' ? name : `${name} (${unit})`, conditions };
+    const unit = slot.kind === 'number' && conditions.every(({ drawn }) => drawn === null) ? slot.unit : '';
+    return { slotIndex, slot, name: columnName({ title: name, unit }), conditions };
   });
   const [slot] = numbers;
   if (slot === undefined || shared.length === 0) return rows;

@@ -8,8 +8,8 @@ import type { Hex } from '../../base/bytes.ts';
 import { roundsToZero } from '../../base/coins.ts';
 import { feedSettingList, gapWaitSetting, settingText } from '../../base/feed-settings.ts';
 import { english } from '../../base/sentence.ts';
+import { nameForPeople } from '../../dataset/table/exported.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
-import { unitForPeople } from '../../dataset/units/for-people.ts';
 import {
   type FeedChoice,
   type FeedPeriodView,
@@ -291,7 +291,7 @@ async function report(call: Call, feed: FeedView, options: HomeOptions): Promise
     Health: describeFlow(feed),
     Source: feed.source,
     ...(feed.template !== null && { Template: feed.template }),
-    Columns: feed.columns.map(({ title, unit }) => (unit === '' ? title : `${title} [${unitForPeople(unit)}]`)).join(', '),
+    Columns: feed.columns.map(({ title, unit }) => nameForPeople({ title, unit })).join(', '),
     Rows: describeRows(feed.cadence),
     'Working hours': describeHours(feed.cadence),
     Price: describePeriodPrice(feed),

@@ -5,8 +5,8 @@
  */
 
 import { english } from '../../base/sentence.ts';
+import { nameForPeople } from '../../dataset/table/exported.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
-import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { Template } from '../../features/feeds/rules/template.ts';
 import {
   type CustomerView,
@@ -35,7 +35,7 @@ export const stateWord = (state: (SupplyView | CustomerView)['state']) => stateW
 /** Says what an invitation asks for. */
 export function invitationLines({ from, invitee, template, terms, machinesMax }: Asked): string[] {
   const describe = ({ title, unit, optional }: Template['columns'][number]) =>
-    `${title}${unit === '' ? '' : ` (${unitForPeople(unit)})`}${optional ? ', optional' : ''}`;
+    `${nameForPeople({ title, unit })}${optional ? ', optional' : ''}`;
   return [
     `${from === null ? 'A maker' : JSON.stringify(from)} invites ${invitee === null ? 'you' : JSON.stringify(invitee)} to the fleet "${template.name}".`,
     `It asks for these columns of at most ${machinesMax} machines, free of charge, in periods of ${intervalText(1000 * template.cadence.periodSeconds)}:`,

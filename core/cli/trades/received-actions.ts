@@ -41,7 +41,7 @@ export function list(options: HomeOptions): Promise<void> {
     for (const item of items) {
       const { offerId, owner, tags = [], rows, columns } = item;
       print(
-        `${offerId}  ${receivedName(item)}, ${describeExtent({ rows, period: null })}`,
+        `${offerId}  ${visibleLine(receivedName(item))}, ${describeExtent({ rows, period: null })}`,
         names.recordedBy(owner ?? ''),
         `  ${columns.map(({ name, unit }) => nameForPeople({ title: name, unit })).join(', ')}`,
         ...(tags.length > 0 ? [`  Tags: ${tags.join(', ')}`] : []),

@@ -5,7 +5,7 @@
 import { Zone } from '../import/time/zones.ts';
 import { unitForPeople } from '../units/for-people.ts';
 import { isSameUnit, readUnit } from '../units/spelling.ts';
-import { unitInName } from '../units/titles.ts';
+import { titleWithoutUnit, unitInName } from '../units/titles.ts';
 import { floorDivide, powerOfTen } from './integers.ts';
 import { blockCount } from './payload.ts';
 import { type Column, EMPTY, type Table } from './table.ts';
@@ -55,6 +55,12 @@ export function nameWithCode({ title, unit }: Pick<Column, 'title' | 'unit'>): s
 /** Appends the unit as people write it, unless the title already names that unit. */
 export function nameForPeople({ kind, title, unit }: Pick<Column, 'title' | 'unit'> & Partial<Column>): string {
   return kind === 'time' || unit === '' || titleNamesUnit({ title, unit }) ? title : `${title} (${unitForPeople(unit)})`;
+}
+
+/** Names a table that has no other name after its columns, as in `Flow, Pressure +9`. The name has no words, so it suits every language. */
+export function nameByColumns(columns: readonly Pick<Column, 'kind' | 'title'>[]): string {
+  const titles = columns.filter(({ kind }) => kind !== 'time' || columns.length === 1).map(({ title }) => titleWithoutUnit(title));
+  return titles.length > 3 ? `${titles.slice(0, 2).join(', ')} +${titles.length - 2}` : titles.join(', ');
 }
 
 export function titleNamesUnit({ title, unit }: Pick<Column, 'title' | 'unit'>): boolean {

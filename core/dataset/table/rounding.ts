@@ -4,6 +4,7 @@
  */
 import { type Sentence, say } from '../../base/sentence.ts';
 import { unitForPeople } from '../units/for-people.ts';
+import { nameForPeople } from './exported.ts';
 import { decimalText } from './facts.ts';
 import type { Column } from './table.ts';
 
@@ -27,7 +28,7 @@ export function roundingNote({ kind, title, unit, decimals, rounded }: Omit<Colu
   if (kind === 'time' || unit === 's{since1970}')
     return say`The times in "${title}" were rounded to the nearest ${timeStepOf(decimals)}. Two times that were closer than that can be equal now.`;
   if (decimals > STEP_DECIMALS_MAX)
-    return say`The values in "${unit === '' ? title : `${title} (${unitForPeople(unit)})`}" were rounded to ${decimals} decimal places.`;
+    return say`The values in "${nameForPeople({ title, unit })}" were rounded to ${decimals} decimal places.`;
   const size = { decimal: decimalText(1n, decimals) };
   const step = unit === '' ? size : say`${size} ${unitForPeople(unit)}`;
   const example = { decimal: decimalText(4n, decimals + 1) };

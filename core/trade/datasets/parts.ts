@@ -1,26 +1,27 @@
 /**
  * Plans and creates parts, with which an owner sells only some of a dataset. A part is a new dataset with its own id and seed, cut from the
- * stored table of its source. It has chosen columns and rows, and may be *thinned* to one row for each interval. A part takes neither the
- * name nor the keywords of its source, because a catalogue entry would publish them.
+ * stored table of its source. It has chosen columns and rows, and may be *thinned* to one row for each interval. A part is named after
+ * its source, so its name is just as private, and no public title may default to it.
  */
 
 import { existsSync } from 'node:fs';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { createKeyedQueue } from '../../base/task-queue.ts';
+import { withoutEnding } from '../../dataset/import/formats/file-names.ts';
 import type { CutChoice } from '../../dataset/table/cut-choice.ts';
 import { type CutPlan, keepsAll } from '../../dataset/table/cut-plan.ts';
-import { zoneOf } from '../../dataset/table/exported.ts';
+import { nameByColumns, uniqueNames, zoneOf } from '../../dataset/table/exported.ts';
 import { intervalEnd, intervalText } from '../../dataset/table/intervals.ts';
 import { type ColumnOutliers, outliersInPart, outliersInRows } from '../../dataset/table/outliers.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
 import { sentOriginal } from '../../platform/tables/table-folder.ts';
-import { DATASET_NAME_LENGTH_MAX, type DatasetWork, isPlainDataset } from '../rules/datasets/dataset-record.ts';
+import { type DatasetWork, isPlainDataset } from '../rules/datasets/dataset-record.ts';
 import type { Lineage } from '../rules/datasets/lineage.ts';
 import type { Footprint } from '../rules/overlap.ts';
-import { datasetOverview } from './datasets.ts';
+import { datasetOverview, datasets } from './datasets.ts';
 import { requireUndeleted } from './deletion-records.ts';
 import { knownParts, lineageOf, saveLineage } from './lineage.ts';
 import { addDataset, newDataset } from './tables.ts';
@@ -110,8 +111,9 @@ export function makePart(
 ): Promise<{ readonly work: DatasetWork; readonly isNew: boolean; readonly adoptedAs?: string }> {
   return betweenCuts(openHome, async () => {
     await requireUndeleted(openHome.documents, planned.source.datasetId);
-    const work = newDataset(openHome, planned.source.pseudonymIndex, name ?? defaultPartName(planned.plan));
     const existing = await existingPart(openHome, planned);
+    const partName = name ?? (await defaultPartName(openHome, planned, existing?.datasetId));
+    const work = newDataset(openHome, planned.source.pseudonymIndex, partName);
     if (existing === undefined) {
       await addPart(openHome, planned, work, { forOffer, outliers: await countOutliers(openHome, planned, watch) }, watch);
       return { work, isNew: true };
@@ -163,18 +165,14 @@ export async function countOutliers(
   return outliersInPart(counted, plan);
 }
 
-const TITLES_IN_NAME = 3;
-
-/** Names a part by its columns and days. The name has no words, so it suits every language. */
-export function defaultPartName({ columns, period, every }: Pick<CutPlan, 'columns' | 'period' | 'every'>): string {
-  const all = columns.map(({ column }) => column);
-  const titles = all.filter(({ kind }) => kind !== 'time' || all.length === 1).map(({ title }) => title);
-  const more = titles.length > TITLES_IN_NAME ? ` +${titles.length - TITLES_IN_NAME}` : '';
-
-  const details = [daysOf({ columns, period }) ?? [], every === null ? [] : `${intervalText(every.ms)} ${every.take}`].flat();
-  const end = `${more}${details.length === 0 ? '' : ` (${details.join(', ')})`}`;
-  const start = titles.slice(0, TITLES_IN_NAME).join(', ');
-  return `${start.slice(0, DATASET_NAME_LENGTH_MAX - end.length)}${end}`.toWellFormed();
+/** Names a part as in `plant, 1h mean (2026-08-05 – 2026-08-14)`. Adds a number if a dataset other than `ownId` has that name. */
+export async function defaultPartName(openHome: LocalHome, { source, plan }: PlannedPart, ownId?: Hex): Promise<string> {
+  const withoutDays = withoutEnding(source.name).replace(/ \((\d{4}-\d\d-\d\d( – )?)+\)( \d+)?$/, '');
+  const few = plan.columns.length <= 2 ? nameByColumns(plan.columns.map(({ column }) => column)) : '';
+  const details = [withoutDays, !withoutDays.includes(few) && few, plan.every && `${intervalText(plan.every.ms)} ${plan.every.take}`];
+  const name = `${details.filter(Boolean).join(', ').slice(0, 160).toWellFormed()}${plan.period ? ` (${daysOf(plan)})` : ''}`;
+  const taken = new Set((await datasets(openHome)).filter(({ datasetId }) => datasetId !== ownId).map((other) => other.name));
+  return uniqueNames([...taken, name], ' ').at(-1) as string;
 }
 
 /** Names the first and the last day of a part, in the zone of its times. Returns null if it has no times. */

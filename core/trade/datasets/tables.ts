@@ -8,6 +8,7 @@ import { basename } from 'node:path';
 import { AppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
+import { nameOfFiles } from '../../dataset/import/formats/file-names.ts';
 import type { OpenHome } from '../../platform/member/home/open-home.ts';
 import type { LocalHome, TradingHome } from '../../platform/member/home/ports.ts';
 import { provingKeyOf, tradeTools } from '../../platform/member/home/trade-tools.ts';
@@ -49,8 +50,8 @@ export async function importWithReport(
   choice: TableChoice,
   watch: Watch,
 ): Promise<ImportedTable & { readonly work: DatasetWork }> {
-  const [first] = [files].flat() as [string | InputFile];
-  const fileName = typeof first === 'string' ? basename(first) : first.name;
+  const names = [files].flat().map((file: string | InputFile) => (typeof file === 'string' ? basename(file) : file.name));
+  const fileName = names.length === 1 ? (names[0] as string) : nameOfFiles(names);
   const { name = fileName.slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed(), pseudonymIndex, ...choices } = choice;
   const work = newDataset(openHome, pseudonymIndex, name);
   const imported = await (await openHome.tables).importTable(files, work.datasetId, choices, transferOf(openHome, watch));

@@ -9,7 +9,7 @@ import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { BeyondTable } from '../../dataset/import/beyond-table.ts';
 import { requireSettled } from '../../dataset/import/doubts.ts';
-import { subjectOf } from '../../dataset/import/formats/file-names.ts';
+import { subjectOf, withoutEnding } from '../../dataset/import/formats/file-names.ts';
 import type { Preset } from '../../dataset/import/preset.ts';
 import { keyOf } from '../../dataset/import/topics.ts';
 import type { Changes } from '../../dataset/table/changes.ts';
@@ -162,13 +162,16 @@ export function updateDataset(
       const number = (history.all.at(-1)?.number ?? 1) + 1;
       const record = { version: 1, datasetId, firstId: history.firstId, number, mode: update.mode, rows: imported.rows } as const;
       const origin = await originOf(openHome, history, datasetId, imported);
-      const work = { ...draft, name, keywords, ...(archived && { archived }) };
+      const { isOldImport, file } = await lineageOf(openHome, newestId);
+      // A dataset that still has the name of one month's file loses the date when readings are added.
+      const stem = withoutEnding(name);
+      const isOutgrown = update.mode === 'add' && stem === withoutEnding(file?.name ?? '') && subjectOf(stem) !== stem;
+      const work = { ...draft, name: (isOutgrown && subjectOf(stem)) || name, keywords, ...(archived && { archived }) };
       // The dataset's own document comes last, so a crash cannot leave a version without its history or its terms.
       await inheritTerms(openHome, datasetId, [newestId]);
       await saveTags(openHome, datasetId, await tagsOf(openHome, newestId));
       await openHome.documents.save(versionDocument(datasetId), record);
       // The stored rows keep any fault of an old import, so its notice stays.
-      const { isOldImport } = await lineageOf(openHome, newestId);
       await addImported(openHome, work, choices, imported, { ...origin, ...(isOldImport && update.mode !== 'replace' && { isOldImport }) });
       return { ...imported, work };
     });

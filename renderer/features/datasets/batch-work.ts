@@ -1,13 +1,15 @@
 /** Runs the slow work on many files one call at a time, so it can show its progress and be cancelled: the check, and the import. */
+
 import { keepPreviousData, skipToken, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
+import { nameOfFiles } from '../../../core/dataset/import/formats/file-names.ts';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import type { ChannelName, RequestOf, ResponseOf } from '../../../electron/ipc-contract.ts';
 import { call, cancelTasks, errorViewOf } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { toastError } from '../../ui/index.ts';
 import { type CheckedGroup, checkGroups } from './group-checks.ts';
-import { type Batch, defaultName, type FileGroup, fileTokens } from './import-batch.ts';
+import { type Batch, type FileGroup, fileTokens } from './import-batch.ts';
 import { firstChoices } from './reading-choices.ts';
 
 export interface Step {
@@ -75,7 +77,7 @@ export function useGroupImports() {
     const datasets: DatasetView[] = [];
     try {
       for (const [index, { group, preset }] of ready.entries()) {
-        const name = defaultName(group);
+        const name = nameOfFiles(group.files.map((file) => file.name));
         queries.setQueryData<Step>(stepKey, { name, fraction: index / ready.length, cancel: () => stop.abort() });
         const { options: answers } = firstChoices(preset, group.zone);
         const { columns = null, accepted } = preset ?? {};

@@ -1,9 +1,11 @@
 /** Holds what the user enters in the import form, and passes every change on to the draft. */
+
 import { useCallback, useEffect, useEffectEvent, useState } from 'react';
+import { nameOfFiles } from '../../../core/dataset/import/formats/file-names.ts';
 import type { Preset } from '../../../core/dataset/import/preset.ts';
 import type { InspectionView } from '../../../electron/views.ts';
 import { type ColumnChoice, choicesAfter, choicesFor } from './column-choices.ts';
-import { defaultName, type FormEntries, type GroupProps } from './import-batch.ts';
+import { type FormEntries, type GroupProps } from './import-batch.ts';
 import { newPresetName } from './presets.tsx';
 
 const seenIn = ({ columns }: InspectionView) => columns.map(({ name, unit }) => ({ name, unit }));
@@ -22,7 +24,7 @@ export function useFormEntries(
     if (group.entries !== undefined && group.entries.presetName === preset?.name) return adapt(group.entries);
     return {
       presetName: preset?.name,
-      name: defaultName(group),
+      name: nameOfFiles(group.files.map((file) => file.name)),
       keeping: { isKept: true, name: preset?.name ?? newPresetName(inspection.file.name, inspection.header, presets) },
       pseudonym: '0',
       choices: choicesFor(inspection, preset),

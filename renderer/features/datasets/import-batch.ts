@@ -76,10 +76,6 @@ export function fileTokens({ files: [first, ...others] }: FileGroup) {
   return { file: first.token, more: others.map(({ token }) => token) };
 }
 
-export function defaultName({ files: [{ name }] }: FileGroup): string {
-  return name.replace(/(?<=.)\.[^.]+$/, '');
-}
-
 /** Puts new files first. Earlier files stay, unless they are chosen again, or the user has only looked at a single one. */
 export function withFiles(batch: Batch, files: readonly FileView[], usesPreset = false): Batch {
   const paths = new Set(files.map(({ path }) => path));

@@ -3,6 +3,7 @@
  * A preset stores the import settings of a file, for reuse with later files that have the same columns.
  */
 import type { Preset } from '../../../core/dataset/import/preset.ts';
+import { uniqueNames } from '../../../core/dataset/table/exported.ts';
 import { call, useAction, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
@@ -27,11 +28,8 @@ import styles from './watched-folder.module.css';
 /** Suggests a preset name: the file name without its extension and without any trailing number or date. */
 export function newPresetName(file: string, header: readonly string[], known: readonly Preset[]): string {
   const stem = file.replace(/\.[^.]+$/, '').replace(/[\s\d._-]+$/, '') || file;
-  const isFree = (name: string) => known.every((preset) => preset.name !== name || preset.header.join('\n') === header.join('\n'));
-  for (let number = 1; ; number++) {
-    const name = number === 1 ? stem : `${stem} ${number}`;
-    if (isFree(name)) return name;
-  }
+  const taken = known.filter((preset) => preset.header.join('\n') !== header.join('\n')).map(({ name }) => name);
+  return uniqueNames([...taken, stem], ' ').at(-1) as string;
 }
 
 interface NoticeProps {

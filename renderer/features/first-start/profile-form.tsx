@@ -50,8 +50,9 @@ export function ProfileForm({ network, restore, opened, onDone }: ProfileFormPro
   const begin = useAction('lock.begin');
   const [withPassphrase, setWithPassphrase] = useState(!keychain.available);
   const [typedName, setName] = useField('profile.name', '');
-  const name = joining?.name ?? typedName;
   const [realName, setRealName] = useField('profile.realName', opened?.invitee ?? '');
+  // A profile that is still called "My files" takes the name under which its member joins.
+  const name = joining?.name === t('files.name') ? realName.trim().slice(0, 80) : (joining?.name ?? typedName);
   const [contact, setContact] = useField('profile.contact', '');
   const { links, invitations } = usePendingLinks();
   // With an invitation to somebody else's fleet, the user is a customer.

@@ -10,7 +10,6 @@ import type { ReceivedView } from '../../../core/trade/operations/purchases.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Badge, formatCount, StateBadge } from '../../ui/index.ts';
 import { HealthBadge } from '../listings/health.tsx';
-import { useRequestTitle } from '../my-requests/request-text.ts';
 import { PaymentBadge } from './payment-badge.tsx';
 
 export interface PurchaseRow {
@@ -32,7 +31,6 @@ export function usePurchaseRows() {
   const t = useTexts('received');
   const ofSubscriptions = useTexts('subscriptions');
   const language = useLanguage();
-  const titleOf = useRequestTitle();
   const notHere = <Badge>{ofSubscriptions('found')}</Badge>;
   return {
     ofSubscription: (entry: SubscriptionView | FoundSubscriptionView): PurchaseRow => ({
@@ -58,7 +56,7 @@ export function usePurchaseRows() {
     ofReceived: (received: ReceivedView): PurchaseRow => ({
       route: `/received/${received.offerId}`,
       title: receivedName(received),
-      origin: received.listingTitle === undefined ? t('kind.request', { title: titleOf(received.words) }) : t('kind.order'),
+      origin: t(received.listingTitle === undefined ? 'kind.request' : 'kind.order'),
       owner: received.owner,
       size: t('rowsCount', { count: received.rows, rows: formatCount(received.rows, language) }),
       count: received.rows,

@@ -86,7 +86,7 @@ describe('several files', () => {
 
     await heading(screen, 'Import tank.csv');
     const [flow, speed] = screen.calls('dataset.import');
-    expect(flow).toMatchObject({ name: 'flow 1', more: [chosen[2]?.token], answers: { zone: '+02:00' } });
+    expect(flow).toMatchObject({ name: 'flow', more: [chosen[2]?.token], answers: { zone: '+02:00' } });
     expect([speed?.name, speed?.answers]).toEqual(['speed', {}]);
     await screen.select(dateQuestion, 'day first');
     await screen.press('Import 2 rows');

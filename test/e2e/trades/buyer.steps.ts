@@ -141,7 +141,7 @@ test('the buyer is notified of two offers, compares them, and can buy only after
   await window.getByText('I agree to these terms of use').click();
   await check('buy');
   await hands.agree('Buy');
-  await window.getByRole('heading', { name: 'few-rows.csv' }).waitFor({ timeout: PATIENCE_MS });
+  await window.getByRole('heading', { name: 'Oil temperature of a hydraulic press' }).waitFor({ timeout: PATIENCE_MS });
 });
 
 test('the chart shades the requested range, and zooms in and out', async () => {
@@ -248,7 +248,7 @@ test('a catalogue entry disappears when the owner takes it back', async () => {
 test('the buyer checks the quality of the purchase, names and tags it, and finds it by its tag', async () => {
   const { window } = running;
   await hands.open('Purchases');
-  await hands.choose(/few-rows/);
+  await hands.choose(/hydraulic press/);
   await tab('Quality');
   await hands.row(/^value/, 'Results by column').waitFor({ timeout: 60_000 });
   await window.getByRole('img', { name: /lies between/ }).waitFor();

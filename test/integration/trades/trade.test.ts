@@ -765,7 +765,7 @@ test('a buyer reads units and rounding before paying, learns what the offer conc
   expect(await run('purchase', 'origin', offerId)).toMatch(
     /Request: Hall Owner: nobody.*5 rows.*outliers.*WARNING {2}The offer did not state/s,
   );
-  expect(await run('purchase', 'received')).toContain(`${offerId}  Temp [°F], Meter (kWh), 5 rows`);
+  expect(await run('purchase', 'received')).toContain(`${offerId}  Hall Owner: nobody, 5 rows`);
   expect(await run('purchase', 'confirm', offerId)).toContain('The trade is over: paid.');
   expect(JSON.parse(await run('purchase', 'check', offerId, '--json'))).toMatchObject({ holds: true });
   const [{ period }] = JSON.parse(await run('purchase', 'spending', '--json'));

@@ -40,6 +40,14 @@ export function subjectOf(file: string): string {
   return rest.replace(/([-_ ./])[-_ ./]+/g, '$1').replace(/^[-_ ./]+|(?:[-_ ./]|\(\))+$/g, '');
 }
 
+/** Names a dataset after its file, or after what the names of its files share: `plant` for monthly files, and otherwise `press +2`. */
+export function nameOfFiles(files: readonly string[]): string {
+  const subjects = files.map(subjectOf);
+  const shared = [subjects, subjects.map((each) => each.replace(/[-_ .\d]+$/, ''))].find((names) => new Set(names).size === 1)?.[0];
+  const first = (files[0] ?? '').replace(/(?<=.)\.[^.]+$/, '');
+  return files.length === 1 ? first : shared || `${first} +${files.length - 1}`;
+}
+
 export function isNamedAsRevision(file: string): boolean {
   return withoutEnding(file).search(REVISION) >= 0;
 }

@@ -14,7 +14,7 @@ export function makeSealedPart(openHome: OpenHome, planned: PlannedPart, watch: 
     await requireUndeleted(openHome.documents, planned.source.datasetId);
     const outliers = await countOutliers(openHome, planned, watch);
     const sealed = { listingSalt: toHex(openHome.random.bytes(32)), period: null, outliers: statedOutliers(outliers, []) };
-    const work = { ...newDataset(openHome, planned.source.pseudonymIndex, defaultPartName(planned.plan)), sealed };
+    const work = { ...newDataset(openHome, planned.source.pseudonymIndex, await defaultPartName(openHome, planned)), sealed };
     await addPart(openHome, planned, work, { forOffer: true, outliers }, watch);
     return work;
   });

@@ -13,6 +13,7 @@ import { fileLabelOf } from '../../../crypto/file-stream.ts';
 import { decapsulate } from '../../../crypto/identity-encryption.ts';
 import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
 import { decodeHeader, encodeIdentityKey } from '../../../crypto/scheme-encodings.ts';
+import { nameByColumns } from '../../../dataset/table/exported.ts';
 import { periodOfSalt } from '../../../features/feeds/rules/period-salt.ts';
 import { newestListing, storedListings } from '../../../features/listings/listing-records.ts';
 import { isKeySalt } from '../../../features/listings/rules/seals/key-trade.ts';
@@ -31,7 +32,7 @@ import { datasetIdOf } from '../../../proofs/identifiers.ts';
 import { loadDeletion, newDeletion, saveDeletion } from '../../../trade/datasets/deletion-records.ts';
 import { lineageOf, saveLineage } from '../../../trade/datasets/lineage.ts';
 import { deletionFinder } from '../../../trade/datasets/node-deletion.ts';
-import { defaultPartName } from '../../../trade/datasets/parts.ts';
+import { daysOf } from '../../../trade/datasets/parts.ts';
 import { periodOf } from '../../../trade/datasets/table-facts.ts';
 import {
   type DatasetWork,
@@ -193,7 +194,7 @@ export class DatasetFetcher {
   async #nameOf(datasetId: Hex): Promise<string> {
     const { columns } = await (await this.#openHome.tables).document(datasetId);
     const period = await periodOf(this.#openHome, datasetId);
-    return defaultPartName({ columns: columns.map((column, source) => ({ column, source })), period, every: null });
+    return `${nameByColumns(columns)}${period ? ` (${daysOf({ columns: columns.map((column, source) => ({ column, source })), period })})` : ''}`;
   }
 
   /**

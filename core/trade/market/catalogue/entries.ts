@@ -9,6 +9,7 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { visibleText } from '../../../base/visible-text.ts';
+import { nameByColumns } from '../../../dataset/table/exported.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../../platform/member/home/ports.ts';
 import { catalogueSources, sendToProxies } from '../../../platform/member/home/storage-nodes.ts';
 import {
@@ -26,8 +27,6 @@ import { requireReadyDataset } from '../../datasets/tables.ts';
 import { requireVersion2Dataset, termsOfDataset, uploadTerms } from '../../datasets/terms-of-use.ts';
 import type { DatasetWork } from '../../rules/datasets/dataset-record.ts';
 import { readEntries } from './read-entries.ts';
-
-const COLUMNS_IN_TITLE = 3;
 
 export interface ListedDataset extends EntryContent {
   readonly datasetId: Hex;
@@ -76,9 +75,8 @@ export async function proposedEntryContent(openHome: LocalHome, datasetId: Hex, 
 export async function describeDataset(openHome: LocalHome, { datasetId }: DatasetWork, options: TransferOptions): Promise<EntryContent> {
   const tables = await openHome.tables;
   const { columns } = await tables.document(datasetId);
-  const titles = columns.filter(({ kind }) => kind !== 'time' || columns.length === 1).map(({ title }) => visibleText(title));
   return {
-    title: titles.slice(0, COLUMNS_IN_TITLE).join(', ').slice(0, TITLE_LENGTH_MAX).toWellFormed(),
+    title: visibleText(nameByColumns(columns)).slice(0, TITLE_LENGTH_MAX).toWellFormed(),
     columns: columns.map(({ kind, title, unit }) => ({ kind, title, unit: kind === 'number' ? unit : '' })),
     moreColumns: 0,
     ...(await tables.extent(datasetId, options)),

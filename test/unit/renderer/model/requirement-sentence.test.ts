@@ -246,7 +246,9 @@ describe('the formatters', () => {
   });
 });
 
-test('a column without a range shows its unit beside its name', async () => {
-  const slots: Slot[] = [{ asks: 'Pressure', kind: 'number', unit: 'bar', claims: [rows] }];
-  expect(conditionRows({ ...whole, slots }, await translator('en'), 'en').map(({ name }) => name)).toEqual(['Pressure (bar)']);
+test('a column without a range shows its unit beside its name, and only once', async () => {
+  for (const [asks, name] of Object.entries({ Pressure: 'Pressure (bar)', 'Steam [bar]': 'Steam [bar]' })) {
+    const slots: Slot[] = [{ asks, kind: 'number', unit: 'bar', claims: [rows] }];
+    expect(conditionRows({ ...whole, slots }, await translator('en'), 'en')).toMatchObject([{ name }]);
+  }
 });

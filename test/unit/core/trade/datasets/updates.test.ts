@@ -27,6 +27,7 @@ import { similarFinder } from '../../../../../core/trade/datasets/similar.ts';
 import { attachTerms, termsOfDataset } from '../../../../../core/trade/datasets/terms-of-use.ts';
 import { requireNewest } from '../../../../../core/trade/datasets/updates.ts';
 import { changesIn, histories } from '../../../../../core/trade/datasets/versions.ts';
+import { describeDataset } from '../../../../../core/trade/market/catalogue/entries.ts';
 import { datasetOperations, type ImportRequest } from '../../../../../core/trade/operations/datasets.ts';
 import { lineageDocument } from '../../../../../core/trade/rules/datasets/lineage.ts';
 import { haveSameReadings } from '../../../../../core/trade/rules/same-readings.ts';
@@ -101,6 +102,35 @@ async function originalsOf(datasetId: Hex): Promise<Record<string, Buffer>> {
 const deleteDataset = (datasetId: Hex) => eraseDataset(openHome, datasetId, { isUnused: false });
 const numbersOf = async (datasetId: Hex) => (await histories(openHome))(datasetId).existing.map(({ number }) => number);
 const foldersInHome = () => readdirSync(join(home, 'datasets'));
+
+describe('default names', () => {
+  test.each([
+    ['line1-2026-07.csv', 'line1-2026-08.csv', 'line1'],
+    ['flow 1.csv', 'flow 2.csv', 'flow'],
+    ['2026-07.csv', '2026-08.csv', '2026-07 +1'],
+  ])('%s and %s make the dataset %s', async (first, second, name) => {
+    const { work } = await imported(file(first, csv(0, 5)), { morePaths: [file(second, csv(5, 10))] });
+    expect(work.name).toBe(name);
+  });
+
+  test.each([
+    [{}, 'plant'],
+    [{ name: 'Plant since 2026-07' }, 'Plant since 2026-07'],
+  ])('adding a month drops the date only from a name that the file gave: %j', async (chosen, name) => {
+    const { id } = await imported(file('plant-2026-07.csv', csv(0, 5)), chosen);
+    expect((await add(id, file('plant-2026-08.csv', csv(5, 10)))).work.name).toBe(name);
+  });
+
+  test('a part is named after its source and days, differs from other parts, and keeps that name out of the catalogue', async () => {
+    const { id } = await imported(file('plant.csv', csv(0, 72, { header: 'time,flow [l/s],speed' })));
+    const nameOf = async (partId: Hex) => (await requireDataset(openHome, partId)).name;
+    const days = await cut(id, hours(0, 48));
+    expect(await nameOf(days)).toBe('plant (2026-01-01 – 2026-01-02)');
+    expect(await nameOf(await cut(id, hours(1, 48)))).toBe('plant (2026-01-01 – 2026-01-02) 2');
+    expect(await nameOf(await cut(days, { columns: [1], ...hours(0, 5) }))).toBe('plant, flow (2026-01-01)');
+    expect((await describeDataset(openHome, await requireDataset(openHome, days), {})).title).toBe('flow, speed');
+  });
+});
 
 describe('adding readings', () => {
   test('works month after month, also with archives and equal names, and keeps each file as it was', async () => {
