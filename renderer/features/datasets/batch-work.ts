@@ -1,5 +1,4 @@
 /** Runs the slow work on many files one call at a time, so it can show its progress and be cancelled: the check, and the import. */
-
 import { keepPreviousData, skipToken, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import { nameOfFiles } from '../../../core/dataset/import/formats/file-names.ts';

@@ -1,5 +1,4 @@
 /** Holds what the user enters in the import form, and passes every change on to the draft. */
-
 import { useCallback, useEffect, useEffectEvent, useState } from 'react';
 import { nameOfFiles } from '../../../core/dataset/import/formats/file-names.ts';
 import type { Preset } from '../../../core/dataset/import/preset.ts';

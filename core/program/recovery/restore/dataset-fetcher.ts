@@ -194,7 +194,8 @@ export class DatasetFetcher {
   async #nameOf(datasetId: Hex): Promise<string> {
     const { columns } = await (await this.#openHome.tables).document(datasetId);
     const period = await periodOf(this.#openHome, datasetId);
-    return `${nameByColumns(columns)}${period ? ` (${daysOf({ columns: columns.map((column, source) => ({ column, source })), period })})` : ''}`;
+    const days = daysOf({ columns: columns.map((column, source) => ({ column, source })), period });
+    return `${nameByColumns(columns)}${days === null ? '' : ` (${days})`}`;
   }
 
   /**
