@@ -20,6 +20,7 @@ export function addHomeCommands(program: Command): void {
     .option('--from <time>', 'begin at this date or time; if the data has no time column, give a row number')
     .option('--until <time>', 'stop just before this time, or at the end of this date, or after this row number')
     .option('--period <time>', 'show the period that contains this time, with the reason if it was not sent')
+    .option('--filter <limits>', 'for --rows and --out: only the rows within these limits, such as "heat=80..95" or "heat=80.."')
     .option('--rows <number>', 'also print this many rows, at most 1000')
     .option('--out <file>', 'write all rows to a new file that ends in .csv, .xlsx or .parquet')
     .option('--decimal-comma', 'CSV with a decimal comma and semicolons, for spreadsheets that expect them')

@@ -15,7 +15,7 @@ import type { RequestOf } from '../../platform/operations/table.ts';
 import { ROWS_READ_MAX, SERIES_READ_MAX, type ViewerOutline, type ViewerSeries, viewerSubject } from '../../platform/operations/viewer.ts';
 import { requireWrittenTimes } from '../datasets/dataset-zone.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
-import { argumentInvalid, endArgument, id32, offerIdArgument, timeArgument, wholeNumber } from '../input/arguments.ts';
+import { argumentInvalid, endArgument, id32, numberArgument, offerIdArgument, timeArgument, wholeNumber } from '../input/arguments.ts';
 import { counted, iso, isoAsWritten } from '../output/formats.ts';
 import { addResult, alignedRows, print, printFields, warn } from '../output/output.ts';
 import { periodState } from '../output/price-text.ts';
@@ -26,6 +26,7 @@ interface ViewOptions extends HomeOptions {
   readonly from?: string;
   readonly until?: string;
   readonly period?: string;
+  readonly filter?: string;
   readonly rows?: string;
   readonly out?: string;
   readonly decimalComma?: boolean;
@@ -47,6 +48,7 @@ export async function view(kind: string, id: string, options: ViewOptions): Prom
   const file = options.out === undefined ? null : await parseOutputFile(options.out, options.decimalComma === true);
   if (options.period !== undefined && (options.from ?? options.until) !== undefined)
     throw argumentInvalid('--period cannot be used with --from or --until');
+  if (options.filter !== undefined && (count ?? file) === null) throw argumentInvalid('--filter needs --rows or --out');
 
   await withMember(options, async (call) => {
     const subjects = whole.kind === 'fleet' ? await findMachines(call, whole.id, options.machines) : [whole];
@@ -56,7 +58,8 @@ export async function view(kind: string, id: string, options: ViewOptions): Prom
       options.series === undefined ? outline.series : [...new Set(options.series.flatMap((title) => findSeries(outline, title)))];
     const range = options.period === undefined ? parseRange(outline, options) : await showPeriod(call, subject, outline, options.period);
     const shown = { subject, ...range };
-    const table = { ...shown, ...(options.series && { series: chosen.map((series) => series.id) }) };
+    const filter = options.filter === undefined ? undefined : parseFilter({ ...outline, series: chosen }, options.filter);
+    const table = { ...shown, filter, ...(options.series && { series: chosen.map((series) => series.id) }) };
 
     showRange(outline, shown);
     await showPeriods(call, shown);
@@ -136,6 +139,13 @@ function findSeries({ series }: ViewerOutline, title: string): ViewerSeries[] {
   if (found.length > 0) return found;
   const titles = [...new Set(series.map((each) => each.title))];
   throw argumentInvalid(`there is no series "${title}". Nearest names: ${nearestNames(title, titles) || 'none'}`);
+}
+
+function parseFilter(outline: ViewerOutline, text: string) {
+  const [, title, ...limits] = /^(.+)=([^=]*?)\.\.([^=]*)$/.exec(text) ?? [];
+  if (title === undefined) throw argumentInvalid('--filter needs a series and its limits, such as "heat=80..95" or "heat=80.."');
+  const [low = null, high = null] = limits.map((limit) => (limit === '' ? null : Number(numberArgument(limit, '--filter'))));
+  return { series: (findSeries(outline, title)[0] as ViewerSeries).id, low, high };
 }
 
 function parseRange({ axis, zone }: ViewerOutline, options: ViewOptions): Omit<View, 'subject'> {

@@ -40,8 +40,6 @@ export const axisPosition = z.number().min(-AXIS_MAX).max(AXIS_MAX);
  * A range of the axis, which includes `from` and excludes `to`. Null sets no limit. Rows without a time are included only if both are null.
  */
 export const rangeRef = subjectRef.extend({ from: axisPosition.nullable(), to: axisPosition.nullable() });
-/** A range, and the series (columns) to read. The default is all series. */
-const tableRef = rangeRef.extend({ series: z.array(seriesName).max(COLUMNS_MAX).optional() });
 export const range = z.strictObject({ from: z.number(), to: z.number() });
 /** Says which data could not be read, and is left out. */
 const warnings = z.array(localizedText);
@@ -73,6 +71,8 @@ export const figure = z.number().nullable();
 /** Keeps the rows whose value in `series` lies within the bounds, which are inclusive. Without any bound, empty cells stay too. */
 const rowFilter = z.strictObject({ series: seriesName, low: figure, high: figure });
 export type RowFilter = z.infer<typeof rowFilter>;
+/** A range, the series (columns) to read, and a filter for the rows. The default is all series and all rows. */
+const tableRef = rangeRef.extend({ series: z.array(seriesName).max(COLUMNS_MAX).optional(), filter: rowFilter.optional() });
 
 export const viewerDistribution = z.strictObject({
   /** The population standard deviation. */
@@ -140,7 +140,7 @@ export const viewerOperations = {
    * With a filter, a table without times also gives `rowNumbers`.
    */
   'viewer.rows': subjectProcess.query(
-    tableRef.extend({ offset: z.int().min(0), count: z.int().min(1).max(ROWS_READ_MAX), filter: rowFilter.optional() }),
+    tableRef.extend({ offset: z.int().min(0), count: z.int().min(1).max(ROWS_READ_MAX) }),
     z.strictObject({
       totalRows: z.int(),
       rows: z.array(z.array(line(CELL_LENGTH_MAX))),
@@ -155,7 +155,7 @@ export const viewerOperations = {
     z.strictObject({ offset: z.int().nullable() }),
     [],
   ),
-  /** Writes all rows of the range. It replaces an existing file unless `replaces` is false. The app's save dialog suggests `name`. */
+  /** Writes the rows of `viewer.rows`. It replaces an existing file unless `replaces` is false. The app's save dialog suggests `name`. */
   'viewer.export': subjectProcess.task(
     tableRef.extend({ format: z.enum(exportFormats), path, replaces: z.boolean().optional(), name: z.string().optional() }),
     z.strictObject({ path, rows: z.int(), description: descriptionPath, warnings }),

@@ -43,6 +43,10 @@ function Distribution({ histogram, deviation, percentiles, isSampled, colour }: 
   return (
     <>
       <div className={styles.histogram} style={{ color: `var(${colour})` }}>
+        <span className={styles.counts} aria-hidden>
+          <span>{formatCount(tallest, language)}</span>
+          <span>0</span>
+        </span>
         {histogram.map(({ from, to, count }, index) => {
           const label = t('bar', {
             from: formatNumber(from, language),

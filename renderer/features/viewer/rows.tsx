@@ -30,35 +30,41 @@ import { zoneOfDataset } from '../parts/part-draft.ts';
 import { isLive } from './lines.ts';
 import { isoInZone } from './ranges.ts';
 import { useRowFilter } from './row-filter.tsx';
-import { tablesOf, type View } from './use-view.ts';
+import { tablesOf, useReport, type View } from './use-view.ts';
 import styles from './viewer.module.css';
 
-type Table = ReturnType<typeof tablesOf>[number];
+type Table = ReturnType<typeof tablesOf>[number] & { readonly request: { readonly filter?: RowFilter | undefined } };
 
-export function Rows({ view }: { readonly view: View }) {
+/** The rows that a filter shows. `totalRows` is 0 until they are counted. */
+export type FilteredRows = Table & { readonly totalRows: number };
+
+export function Rows({ view, onFilter }: { readonly view: View; readonly onFilter: (rows: FilteredRows | null) => void }) {
   const t = useTexts('viewer');
   const ofListings = useTexts('listings');
   const language = useLanguage();
   const [chosen, setChosen] = useState('');
   const tables = tablesOf(view);
-  const table = tables.find(({ key }) => key === chosen) ?? (tables[0] as Table);
+  const whole = tables.find(({ key }) => key === chosen) ?? (tables[0] as Table);
   const zone = view.outline.axis === 'time' ? view.zone.name : null;
-  const { filter, fields } = useRowFilter(table.key, table.columns);
+  const { filter, fields } = useRowFilter(whole.key, whole.columns);
+  const table = { ...whole, request: { ...whole.request, filter } };
   // The query key holds the user's choice (such as "last hour") instead of its current times.
   // So new readings do not shift the rows that the user is reading.
   const counted = useQuery({
     queryKey: ['rows', table.key, table.columns, zone, useSettled(view.choice), filter],
-    queryFn: async () => ({ table, filter, ...(await call('viewer.rows', { ...table.request, filter, offset: 0, count: 1 })) }),
+    queryFn: async () => ({ table, ...(await call('viewer.rows', { ...table.request, offset: 0, count: 1 })) }),
     gcTime: 0,
     staleTime: Number.POSITIVE_INFINITY,
   });
   const { totalRows, warnings = [] } = counted.data ?? {};
+  const isFiltered = filter !== undefined && (filter.low ?? filter.high) !== null;
+  useReport(onFilter, isFiltered ? { ...(counted.data?.table ?? table), totalRows: totalRows ?? 0 } : null);
   const jump = useMutation({
     mutationFn: async (extreme: 'least' | 'greatest') => {
       const { data, dataUpdatedAt } = counted;
-      if (data?.filter === undefined) return null;
-      const { offset } = await call('viewer.extreme', { ...data.table.request, filter: data.filter, extreme });
-      const column = 1 + data.table.columns.findIndex(({ id }) => id === data.filter?.series);
+      if (data === undefined || filter === undefined) return null;
+      const { offset } = await call('viewer.extreme', { ...data.table.request, filter, extreme });
+      const column = 1 + data.table.columns.findIndex(({ id }) => id === filter.series);
       return { dataUpdatedAt, cell: offset === null ? undefined : { row: offset, column } };
     },
   });
@@ -67,7 +73,7 @@ export function Rows({ view }: { readonly view: View }) {
   return (
     <Stack gap={3}>
       {fields && <Fields narrow>{fields}</Fields>}
-      {filter && (filter.low ?? filter.high) !== null && <Notice>{t('filter.scope')}</Notice>}
+      {isFiltered && <Notice>{t('filter.scope')}</Notice>}
       <Row wrap gap={4}>
         {(tables.length > 1 || view.isFleet) && (
           <Select
@@ -109,16 +115,7 @@ export function Rows({ view }: { readonly view: View }) {
       <LinesNotice kind="warning" lines={warnings} />
       <div className={styles.rows}>
         <Query result={counted}>
-          {(data) => (
-            <Pages
-              key={counted.dataUpdatedAt}
-              table={data.table}
-              filter={data.filter}
-              totalRows={data.totalRows}
-              zone={zone}
-              sought={jumped?.cell}
-            />
-          )}
+          {(data) => <Pages key={counted.dataUpdatedAt} table={data.table} totalRows={data.totalRows} zone={zone} sought={jumped?.cell} />}
         </Query>
       </div>
     </Stack>
@@ -128,13 +125,11 @@ export function Rows({ view }: { readonly view: View }) {
 /** `zone` is null for a table without times. Its rows then begin with their numbers. */
 function Pages({
   table: { request, columns },
-  filter,
   totalRows,
   zone,
   sought,
 }: Pick<PagedTableProps, 'sought'> & {
   readonly table: Table;
-  readonly filter: RowFilter | undefined;
   readonly totalRows: number;
   readonly zone: string | null;
 }) {
@@ -142,13 +137,13 @@ function Pages({
   const ui = useTexts('ui');
   const loadPage = useCallback(
     async (offset: number, count: number) => {
-      const { rows, rowNumbers } = await call('viewer.rows', { ...request, filter, offset, count });
+      const { rows, rowNumbers } = await call('viewer.rows', { ...request, offset, count });
       if (zone === null)
         return rows.map((row, index) => [String(rowNumbers?.[index] ?? Math.max(1, request.from ?? 1) + offset + index), ...row]);
       const shownZone = zoneOfDataset({ zone });
       return rows.map(([time = '', ...cells]) => [isoInZone(time, shownZone), ...cells]);
     },
-    [request, filter, zone],
+    [request, zone],
   );
   const headers: PagedHeader[] = [
     zone === null ? { label: ui('table.row'), align: 'end' } : { label: ui('chart.time'), isTime: true },

@@ -8,19 +8,20 @@ import { Button, Menu, type MenuEntry, toast, toastError } from '../../ui/index.
 import { ExportStatus } from '../subscriptions/export-dialog.tsx';
 import { type Line, machinesOf, panelOf } from './lines.ts';
 import { pictureOf } from './picture.ts';
+import type { FilteredRows } from './rows.tsx';
 import { useViewFormat } from './use-text.ts';
 import { tablesOf, type View } from './use-view.ts';
 
 /**
  * Returns the menu, and an element that shows the export's progress or result. `viewer` is the element that contains the charts' canvases.
  */
-export function useExport(view: View, viewer: RefObject<HTMLElement | null>, subtitle: string) {
+export function useExport(view: View, viewer: RefObject<HTMLElement | null>, subtitle: string, filtered: FilteredRows | null) {
   const t = useTexts('viewer');
   const ofReceived = useTexts('received');
   const words = useViewFormat(view);
   const ofSubject = useTask('viewer.export');
   const ofFleet = useTask('fleet.export');
-  const exporting = view.isFleet ? ofFleet : ofSubject;
+  const exporting = view.isFleet && !filtered ? ofFleet : ofSubject;
   const legendOf = (line: Line) => {
     const figures = (['least', 'mean', 'greatest'] as const).map((name) => `${t(`statistics.${name}`)} ${words.statistics(line)[name]}`);
     return { ...line, label: [line.label, ...figures, words.band(line)].filter(Boolean).join('  ·  ') };
@@ -37,6 +38,7 @@ export function useExport(view: View, viewer: RefObject<HTMLElement | null>, sub
       id: `${key}${format}`,
       label: ofReceived(`format.${format}`),
       detail: detail ?? ofReceived(`formatDetail.${format}`),
+      isDisabled: filtered?.totalRows === 0,
       onAction: () => start(format),
     }));
   const exportMachines = (format: ExportFormat) => {
@@ -45,12 +47,14 @@ export function useExport(view: View, viewer: RefObject<HTMLElement | null>, sub
   };
   // Data that is being compared has its own times and terms of use, so it is exported to its own file.
   // A fleet's machines share one file, with a column that names the machine.
-  const tables = tablesOf(view);
-  const items = view.isFleet
-    ? entriesOf('fleet', null, exportMachines)
-    : tables.flatMap(({ key, name, request }) =>
-        entriesOf(key, tables.length > 1 ? name : null, (format) => ofSubject.start({ ...request, format, name })),
-      );
+  const tables = filtered ? [filtered] : tablesOf(view);
+  const detailOf = (name: string) => (filtered ? t('export.filtered', { count: filtered.totalRows }) : tables.length > 1 ? name : null);
+  const items =
+    exporting === ofFleet
+      ? entriesOf('fleet', null, exportMachines)
+      : tables.flatMap(({ key, name, request }) =>
+          entriesOf(key, detailOf(name), (format) => ofSubject.start({ ...request, format, name })),
+        );
   items.push({
     id: 'picture',
     label: t('export.picture'),

@@ -79,6 +79,15 @@ function useChoices(subject: ViewerSubject, compared: readonly Selection[], focu
   return [choices, (changed: Partial<Choices>) => setChoices((earlier) => ({ ...earlier, ...changed }))] as const;
 }
 
+/** Reports each new value to a parent, and null on unmounting. Each render makes new objects, so the effect depends on their JSON. */
+export function useReport<Value>(report: ((value: Value | null) => void) | undefined, value: Value | null): void {
+  const json = JSON.stringify(value);
+  useEffect(() => {
+    report?.(JSON.parse(json));
+    return () => report?.(null);
+  }, [json, report]);
+}
+
 export const outlineQuery = (subject: ViewerSubject) => ({
   queryKey: ['viewer.describe', { subject }],
   queryFn: () => call('viewer.describe', { subject }),

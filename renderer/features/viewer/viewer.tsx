@@ -5,7 +5,7 @@
  */
 import { useQuery } from '@tanstack/react-query';
 import { ChartLine, Plus, Share2, Tag } from 'lucide-react';
-import { type CSSProperties, type ReactNode, useEffect, useRef, useState } from 'react';
+import { type CSSProperties, type ReactNode, useRef, useState } from 'react';
 import type { ViewerOutline, ViewerSeries } from '../../../core/platform/operations/viewer.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
@@ -19,12 +19,12 @@ import { Findings, PeriodLane, PeriodNotice } from './periods.tsx';
 import { MARGIN } from './plot.ts';
 import { RangePicker } from './range-picker.tsx';
 import type { Range } from './ranges.ts';
-import { Rows } from './rows.tsx';
+import { type FilteredRows, Rows } from './rows.tsx';
 import { CompareDialog, SeriesDialog } from './series-dialog.tsx';
 import { Statistics } from './statistics.tsx';
 import { useExport } from './use-export.tsx';
 import { useViewFormat } from './use-text.ts';
-import { outlineQuery, useView, type View, type ViewOptions } from './use-view.ts';
+import { outlineQuery, useReport, useView, type View, type ViewOptions } from './use-view.ts';
 import styles from './viewer.module.css';
 
 /**
@@ -90,20 +90,16 @@ function OpenViewer({
   const close = () => setDialog(null);
   const rangeText = `${useViewFormat(view).range(range)}${outline.axis === 'time' ? ` (${view.zoneLabel})` : ''}`;
   const heading = view.isFleet && lines[0] ? `${columnName(lines[0])} · ${rangeText}` : rangeText;
-  const exporting = useExport(view, element, heading);
+  const [filtered, setFiltered] = useState<FilteredRows | null>(null);
+  const exporting = useExport(view, element, heading, filtered);
   const numbers = own.all.filter(({ kind }) => kind === 'number').length;
   const coversAll = !own.extent || (range.from <= own.extent.from && range.to >= own.extent.to);
   const shown = { series: own.shown, range, hasAllRows: view.choice === 'all' || outline.axis === 'row' || coversAll };
   const isPartial = own.ids.length > 0 && (!shown.hasAllRows || own.ids.length < numbers);
   const seriesText = t('series', { shown: own.ids.length, all: formatCount(numbers, language) });
   const description = shown.hasAllRows ? seriesText : `${seriesText} · ${rangeText}`;
-  // Each render makes new objects, so the effect depends on their JSON.
-  const partialView = JSON.stringify(isPartial ? { ...shown, description } : null);
-  useEffect(() => {
-    onPartialView?.(JSON.parse(partialView));
-    return () => onPartialView?.(null);
-  }, [partialView, onPartialView]);
-  const rows = <Rows view={view} />;
+  useReport(onPartialView, isPartial ? { ...shown, description } : null);
+  const rows = <Rows view={view} onFilter={setFiltered} />;
   return (
     <section ref={element} aria-label={t('viewer')} aria-busy={view.isLoading} className={styles.viewer}>
       <Row wrap justify="between">

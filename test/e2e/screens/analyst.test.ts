@@ -88,17 +88,21 @@ test('the rows are filtered by a range of values, and jump to the maximum', asyn
         rows: Array.from({ length: count }, (_, index) => [new Date((offset + index) * 60_000).toISOString(), `${offset + index}.5`]),
       }),
       'viewer.extreme': { offset: 3000 },
+      'viewer.export': null,
     },
   });
   await screen.tab('Rows');
   await screen.type({ 'At least': '90.5', 'At most': '1,000' });
   await screen.sees('5,000 rows');
-  await screen.sees(/^The filter applies only to this table/);
+  await screen.sees(/saves only these rows/);
   await screen.sees('Do you mean 1000 or 1?');
   await screen.press('Go to the maximum');
   await screen.window.getByRole('gridcell', { selected: true, name: '3,000.5' }).waitFor();
   expect(screen.calls('viewer.extreme')).toMatchObject([{ extreme: 'greatest', filter: { low: 90.5, high: null } }]);
   await screen.check('viewer-filter');
+  await screen.press('Export this view');
+  await screen.window.getByRole('menuitem').filter({ hasText: 'Only the 5,000 filtered rows' }).first().click();
+  await expect.poll(() => screen.calls('viewer.export')).toMatchObject([{ filter: { low: 90.5, high: null } }]);
 });
 
 test('a purchase gets a name and tags, and saving it names the further files', async () => {

@@ -198,12 +198,17 @@ export class Query {
     yield values;
   }
 
-  async *pieces(chunks: readonly Chunk[], series: readonly Series[], range: Range): AsyncGenerator<Piece> {
+  async *pieces(chunks: readonly Chunk[], choice: RowChoice): AsyncGenerator<Piece> {
     const cut = async (block: Block): Promise<Piece[]> => {
-      const [first, end] = rowsWithin(block.times(), range);
-      return first === end ? [] : [await block.piece(first, end)];
+      const rows = await chosenRows(block, choice);
+      const [first] = rows;
+      if (first === undefined) return [];
+      const piece = await block.piece(first, (rows.at(-1) as number) + 1);
+      if (piece.block[0]?.length === rows.length) return [piece];
+      const kept = new Set(rows);
+      return [{ ...piece, block: piece.block.map((cells) => cells.filter((_: unknown, row: number) => kept.has(first + row))) }];
     };
-    for (const chunk of chunks) for await (const pieces of this.#read(chunk, series, range, cut)) yield* pieces;
+    for (const chunk of chunks) for await (const pieces of this.#read(chunk, choice.series, choice.range, cut)) yield* pieces;
   }
 
   /** Journals and many small tables are slow to read, so their values are cached. A group's cache is no larger than a table's block. */

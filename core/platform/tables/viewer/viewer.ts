@@ -117,26 +117,24 @@ export class Viewer {
   async export(request: ViewerRequest<'export'>, options: TransferOptions = {}): Promise<ResponseOf<'viewer.export'>> {
     const { path, format, replaces = true } = request;
     const file = { path, format, replaces };
-    const series = this.#chosen(request.series);
+    const choice = this.#rowChoice(request);
     const query = new Query(this.#subject.summaries, options);
-    const pieces = () => query.pieces(this.#subject.chunks, series, rangeOf(request));
-    const totalRows = await query.countRows(this.#root, { series, range: rangeOf(request) });
+    const pieces = () => query.pieces(this.#subject.chunks, choice);
+    const totalRows = await query.countRows(this.#root, choice);
     requirePossible(file, totalRows);
     const probe = pieces();
     const { done: isEmpty } = await probe.next();
     await probe.return(undefined);
-    if (isEmpty || series.length === 0)
+    if (isEmpty || choice.series.length === 0)
       throw new AppError('EXPORT_NOT_POSSIBLE', {
-        what: query.warnings[0] ?? say`This view has no readings.`,
+        what: query.warnings[0] ?? (choice.filter ? say`No row of this view passes the filter.` : say`This view has no readings.`),
         consequence: 'No file was written.',
-        remedy: 'Choose another time or other series.',
+        remedy: choice.filter ? 'Choose other limits.' : 'Choose another time or other series.',
       });
-    const { rows, notes, description } = await exportPieces(
-      pieces,
-      { ...file, forPeople: true, uniformRows: this.#subject.isUniform ? totalRows : undefined },
-      'A view, exported with Vouchsafe',
-      options,
-    );
+    const limits = `between ${request.filter?.low ?? '-∞'} and ${request.filter?.high ?? '∞'}`;
+    const filtered = choice.filter ? `, filtered to the rows with "${choice.filter.series.title}" ${limits} (rows: ${totalRows})` : '';
+    const target = { ...file, forPeople: true, uniformRows: this.#subject.isUniform ? totalRows : undefined };
+    const { rows, notes, description } = await exportPieces(pieces, target, `A view, exported with Vouchsafe${filtered}`, options);
     return { path, rows, description, warnings: [...query.warnings, ...notes] };
   }
 

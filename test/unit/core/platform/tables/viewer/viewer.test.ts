@@ -284,6 +284,17 @@ describe('a dataset', () => {
     expect(histogram.filter(({ count }) => count > 0).map(({ from }) => from)).toEqual([0.3, 0.6, 0.7, 1, 5]);
   });
 
+  test('exports exactly the filtered rows, and describes the filter', async () => {
+    const viewer = await viewerOf([note, heat], [[...'abcdefg'], integers([1, 9, 3, null, 5, 6, 10])]);
+    const request = { ...all, path: join(newFolder().path, 'hot.csv'), format: 'csv', filter: { series: '1', low: 5, high: 9 } } as const;
+    const { rows, description } = await viewer.export(request);
+    expect(rows).toBe(3);
+    expect(readFileSync(request.path, 'utf8').trim().split('\n')).toEqual(['note,heat (°C)', 'b,9', 'e,5', 'f,6']);
+    expect(readFileSync(description as string, 'utf8')).toContain('filtered to the rows with \\"heat\\" between 5 and 9 (rows: 3)');
+    const none = viewer.export({ ...request, filter: { series: '1', low: 11, high: null } });
+    await expect(none).rejects.toThrow('No row of this view passes the filter.');
+  });
+
   test('keeps the numbers of filtered rows, leaves out empty cells, and refuses a filter on texts', async () => {
     const viewer = await viewerOf([note, heat], [[...'abcdef'], integers([9, 2, 3, null, 5, 6])]);
     const page = { ...all, offset: 0, count: 9 };
