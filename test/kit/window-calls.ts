@@ -217,7 +217,7 @@ export const windowCalls: { readonly [Name in DataChannel]: readonly [command: s
   'ownNetwork.becomeNode': ['node up', { networkId, port: 0, validatorPort: 0 }],
   'ownNetwork.beginCeremony': ['ceremony begin', { networkId }],
   'ownNetwork.block': ['verify', { networkId, number: 1 }],
-  'ownNetwork.blocks': [displayOnly, { networkId, before: null }],
+  'ownNetwork.blocks': ['network blocks', { networkId, before: null }],
   'ownNetwork.cancelCeremony': ['ceremony cancel', { networkId }],
   'ownNetwork.ceremony': ['ceremony check', { networkId }],
   'ownNetwork.changeAuthorities': ['authorities change', { networkId, change: { add: [], remove: [], renew: true } }],

@@ -99,6 +99,7 @@ const unchanged = <Schema extends z.ZodType>(schema: Schema) => field(schema, { 
 
 const text = z.string();
 const texts = z.array(text);
+const blockActivities = list({ ...operator.blockView.shape.activities.element.shape, wei: named('amount', wei.nullable()) });
 const int = z.int();
 const flag = z.boolean();
 const textOrNull = text.nullable();
@@ -465,6 +466,7 @@ const declarations = {
     '`unpaid` is the data that has arrived, and whose payment the network has lost. Its `price` is in wei.',
   ),
   'network settlement': list({ ...month, ...settled }),
+  'network blocks': list({ ...operator.blockView.shape, atSeconds: named('at', seconds), activities: blockActivities }),
   'network letterhead': object({ issuer: text, closing: text, recipients: list({ applicationId: text, address: text }) }),
   'network rate': object(
     { currency: textOrNull, rates: list({ from: text, value: text }), ...distributed },

@@ -138,6 +138,10 @@ export function networkCommand(): Command {
     .option('--out <file>', 'save every trade of --month to a new file: .csv, or .html for printing')
     .option('--member <application>', 'with --out: save only the statement of this member')
     .action(async (options) => (await import('./settlement-action.ts')).settlement(options));
+  command('blocks', 'list the newest 50 blocks, with the titles and pseudonyms of their trades')
+    .argument('[search]', "a trade's title, a whole or short pseudonym, the number of a block or offer, or a hash")
+    .option('--before <block>', 'only the blocks before this one')
+    .action(async (search, options) => (await import('./blocks-action.ts')).blocks(search, options));
   command('letterhead', "show or change the postal addresses and the closing text that are printed on members' statements")
     .option('--issuer <lines...>', "your company's name, address and tax number")
     .option('--closing <lines...>', 'your text about tax and payment')

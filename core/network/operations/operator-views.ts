@@ -61,6 +61,8 @@ export const blockView = z.strictObject({
   transactions: z.int(),
   /** One entry for each kind of transaction in the block. `wei` is the sum of their prices or payments, or null if it is unknown. */
   activities: z.array(callView.extend({ count: z.int(), wei: wei.nullable() })),
+  /** The public title and the pseudonyms of each trade in the block. A request has no owner yet. */
+  trades: z.array(z.strictObject({ title: line(200).nullable(), owner: address.nullable(), buyer: address })),
 });
 export type BlockView = z.infer<typeof blockView>;
 /** The status of one validator in a group, as reported by that validator. Most fields are null if the validator is unreachable. */

@@ -133,7 +133,7 @@ export const operatorOperations = {
   'ownNetwork.rates': operator.query(nothing, ratesSchema.nullable(), ['operator']),
   'ownNetwork.changeRate': operator.action(z.strictObject({ change: rateChange }), z.strictObject({ isNew: z.boolean() })),
 
-  /** `search` is a block's number or hash, a transaction's hash, a pseudonym, an offer's number, or the id of a request or dataset. */
+  /** `search` is a title, a whole or short pseudonym, the number of a block or offer, or the hash or id of anything on the chain. */
   'ownNetwork.blocks': operator.query(
     z.strictObject({ before: z.int().min(0).nullable(), search: z.string().max(views.BLOCK_SEARCH_LENGTH_MAX).exactOptional() }),
     z.array(views.blockView).max(views.BLOCKS_PER_PAGE),

@@ -58,6 +58,7 @@ export function Blocks({ networkId }: { readonly networkId: string }) {
               columns={[
                 { id: 'number', header: t('blockNumber'), width: '5rem', align: 'end', cell: ({ number }) => <Count value={number} /> },
                 { id: 'what', header: t('happened'), width: '2fr', cell: (block) => <Activities block={block} /> },
+                { id: 'trades', header: t('blockTrades'), width: '3fr', cell: (block) => <Trades block={block} /> },
                 { id: 'time', header: t('blockTime'), width: '1fr', secondary: true, cell: (block) => <Time seconds={block.atSeconds} /> },
               ]}
             />
@@ -79,6 +80,14 @@ export function Blocks({ networkId }: { readonly networkId: string }) {
       </Row>
     </Stack>
   );
+}
+
+function Trades({ block: { trades } }: { readonly block: BlockView }) {
+  const ui = useTexts('ui');
+  const nameOf = (side: 'owner' | 'consumer', address: string) => ui(`person.${side}`, { code: address.slice(2, 6).toUpperCase() });
+  return trades
+    .map(({ title, owner, buyer }) => [owner && nameOf('owner', owner), nameOf('consumer', buyer), title].filter(Boolean).join(', '))
+    .join(' · ');
 }
 
 function Activities({ block: { number, transactions, activities } }: { readonly block: BlockView }) {

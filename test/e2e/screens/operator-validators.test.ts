@@ -246,7 +246,10 @@ test('the list of blocks says what happened, and a search begins at the newest b
     { ...bought, method: 'offer', count: 2, wei: '20' },
     { ...bought, method: 'confirm', succeeded: false, wei: '0' },
   ];
-  const found = page.slice(0, 2).map((each, index) => ({ ...each, activities: index === 0 ? [bought] : others }));
+  const trades = [{ title: 'Boiler temperatures', owner: `0x${'46af'.repeat(10)}`, buyer: `0x${'b0c1'.repeat(10)}` }] as const;
+  const found = page
+    .slice(0, 2)
+    .map((each, index) => ({ ...each, activities: index === 0 ? [bought] : others, trades: index === 0 ? [...trades] : [] }));
   const screen = await show('/advanced/blocks', {
     responses: { 'ownNetwork.blocks': ({ search }) => (search === '' ? page : search === '#123456789012' ? found : []) },
   });
@@ -258,6 +261,7 @@ test('the list of blocks says what happened, and a search begins at the newest b
   await screen.goTo(`/advanced/blocks/${ids.block}`);
   await screen.goTo('/advanced/blocks');
   await screen.sees('Offer bought, 5 coins');
+  await checkAt(screen, 'operator-trade-found', 'Owner 46AF, Buyer B0C1, Boiler temperatures');
   expect(await screen.button('Older').isDisabled()).toBe(true);
   await screen.window.getByRole('searchbox', { name: /^Search by block/ }).fill('Ada');
   await checkAt(screen, 'operator-no-block-found', 'No block found');

@@ -86,6 +86,9 @@ test('moves to another name, pays starting coins by itself, and serves a trade w
   const record = (await networkIn(maker.home)).network.quality?.[0]?.address as string;
   const [{ requestId }] = await buyer.cli('request', 'list');
   expect(JSON.stringify(await buyer.cli('request', 'show', requestId))).toContain(record);
+  const [{ address }] = (await buyer.cli('identity', 'show')).pseudonyms;
+  const blocks: { trades: object[] }[] = await cli('network', 'blocks', `Buyer ${address.slice(2, 6).toUpperCase()}`);
+  expect(blocks.flatMap(({ trades }) => trades)).toContainEqual(expect.objectContaining({ buyer: address, owner: expect.any(String) }));
 });
 
 test("shows its operator the members' coins, the trade in words, and who has signed", () =>

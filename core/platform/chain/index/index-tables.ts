@@ -348,8 +348,16 @@ export class IndexTables {
     return events.sort((left, right) => left.block.number - right.block.number);
   }
 
-  idsWithin(ranges: readonly (readonly [least: bigint, greatest: bigint])[]): Hex[] {
-    return this.#texts.idsWithin(ranges);
+  idsWithin(ranges: readonly (readonly [least: bigint, greatest: bigint])[], byteLength = 32): Hex[] {
+    return this.#texts.idsWithin(ranges, byteLength);
+  }
+
+  /** Returns the newest blocks below `before` that have an event about one of these accounts or ids, or about their offers. */
+  blocksAbout(subjects: readonly Hex[], before: number, count: number): number[] {
+    const sql = `WITH sought AS (SELECT value FROM json_each(?)) SELECT DISTINCT seq / ${positionOf(1)} AS block FROM concern WHERE seq < ?
+      AND subject IN (SELECT * FROM sought UNION ALL SELECT id FROM offer WHERE request IN sought OR dataset IN sought)
+      ORDER BY block DESC LIMIT ?`;
+    return this.file.rows(sql, JSON.stringify(this.#keys(subjects)), positionOf(before), count).map(({ block }) => Number(block));
   }
 
   /** Returns the newest event at or below a block. */

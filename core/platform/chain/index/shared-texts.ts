@@ -76,11 +76,11 @@ export class SharedTexts {
     return text;
   }
 
-  /** Returns the stored ids of 32 bytes that lie in one of these ranges. It scans the table, so it suits only a user's search. */
-  idsWithin(ranges: readonly (readonly [least: bigint, greatest: bigint])[]): Hex[] {
+  /** Returns the stored ids of `byteLength` bytes that lie in one of these ranges. It scans the table, so it suits only a user's search. */
+  idsWithin(ranges: readonly (readonly [least: bigint, greatest: bigint])[], byteLength: number): Hex[] {
     const isWithin = ranges.map(() => 'bytes BETWEEN ? AND ?').join(' OR ') || 'FALSE';
-    const bounds = ranges.flat().map((bound) => Buffer.from(bound.toString(16).padStart(64, '0'), 'hex'));
-    const rows = this.#file.rows(`SELECT key FROM text WHERE hex = 1 AND length(bytes) = 32 AND (${isWithin})`, ...bounds);
+    const bounds = ranges.flat().map((bound) => Buffer.from(bound.toString(16).padStart(2 * byteLength, '0'), 'hex'));
+    const rows = this.#file.rows(`SELECT key FROM text WHERE hex = 1 AND length(bytes) = ? AND (${isWithin})`, byteLength, ...bounds);
     return rows.map(({ key }) => this.get(Number(key)) as Hex);
   }
 

@@ -1,4 +1,4 @@
-/** Lists blocks for an operator, and sums up what happened in each. The list names no account and no member. */
+/** Lists blocks for an operator, and sums up what happened in each. The list names the pseudonyms of a trade, and no member. */
 import { Transaction } from 'ethers';
 import { isAppError } from '../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
@@ -7,8 +7,10 @@ import type { Receipt } from '../../../ledger/receipt.ts';
 import { BLOCKS_PER_PAGE, type BlockView } from '../../../network/operations/operator-views.ts';
 import { decodeEvent } from '../../../platform/chain/contracts/contract-calls.ts';
 import { withChainErrors } from '../../../platform/chain/contracts/contract-events.ts';
+import type { IndexTables } from '../../../platform/chain/index/index-tables.ts';
 import { saleStates } from '../../../platform/rules/market/market.ts';
 import type { Network } from '../../../platform/rules/network/network-file.ts';
+import { parsePublished } from '../../../proofs/conditions/requirement.ts';
 import type { ChainRecords } from '../member-coins.ts';
 import { searchBlocks } from './block-search.ts';
 import { describeCall, type TransactionCall } from './calls.ts';
@@ -17,6 +19,8 @@ import { describeCall, type TransactionCall } from './calls.ts';
 interface Activity extends TransactionCall {
   readonly succeeded: boolean;
   readonly offerId?: bigint;
+  /** The id of the offer or request that the transaction is about. */
+  readonly subject?: bigint | Hex | undefined;
 }
 
 export class BlockList {
@@ -30,16 +34,27 @@ export class BlockList {
 
   /** Returns the newest blocks below `before` that match `search`. @throws AppError `CHAIN_*` */
   readonly page = withChainErrors(async (before: number | null, search: string): Promise<BlockView[]> => {
-    const { provider } = this.#records.index;
-    const end = Math.min(before ?? Number.POSITIVE_INFINITY, (await provider.getBlockNumber()) + 1);
+    const { index } = this.#records;
+    const end = Math.min(before ?? Number.POSITIVE_INFINITY, (await index.provider.getBlockNumber()) + 1);
     const numbers =
       search.trim() === ''
         ? Array.from({ length: Math.min(BLOCKS_PER_PAGE, end) }, (_, position) => end - 1 - position)
         : await searchBlocks(this.#records, search, end, BLOCKS_PER_PAGE);
     const blocks = (await Promise.all(numbers.map((number) => this.#read(number)))).filter((block) => block !== null);
     this.#activities = new Map(blocks.map(({ hash, activities }) => [hash, activities]));
-    const prices = await this.#prices(blocks.flatMap(({ activities }) => activities.flatMap(({ offerId }) => offerId ?? [])));
-    return blocks.map((block) => ({ ...block, activities: sumUp(block.activities, prices) }));
+    const describe = (tables: IndexTables | null) =>
+      blocks.map(({ activities, ...block }) => ({
+        ...block,
+        activities: sumUp(activities, { get: (offerId) => tables?.offer(offerId)?.price }),
+        trades: tables === null ? [] : tradesOf(activities, tables),
+      }));
+    try {
+      return await index.reading(() => index.read(describe), { orOld: true, skipsBuild: true });
+    } catch (error) {
+      // The first build of the index takes long on a long chain. Until it ends, the list has no prices and no parties.
+      if (isAppError(error, 'CHAIN_UNREACHABLE')) return describe(null);
+      throw error;
+    }
   });
 
   async #read(number: number) {
@@ -51,21 +66,17 @@ export class BlockList {
     const activities = this.#activities.get(hash) ?? activitiesOf((await index.provider.follower?.block(number)) ?? null, network);
     return { number, hash, atSeconds: block.timestamp, transactions: block.transactions.length, activities };
   }
-
-  async #prices(offerIds: readonly bigint[]): Promise<Prices> {
-    const { index } = this.#records;
-    const read = () => index.read((tables) => new Map(offerIds.map((id) => [id, tables.offer(id)?.price])));
-    try {
-      return await index.reading(read, { orOld: true, skipsBuild: true });
-    } catch (error) {
-      // The first build of the index takes long on a long chain. Until it ends, the list has no prices.
-      if (isAppError(error, 'CHAIN_UNREACHABLE')) return new Map();
-      throw error;
-    }
-  }
 }
 
-type Prices = ReadonlyMap<bigint, bigint | undefined>;
+type Prices = Pick<ReadonlyMap<bigint, bigint>, 'get'>;
+
+export function tradesOf(activities: readonly Activity[], tables: IndexTables): BlockView['trades'] {
+  return [...new Set(activities.flatMap(({ subject }) => subject ?? []))].flatMap((subject) => {
+    const offer = typeof subject === 'bigint' ? tables.offer(subject) : { requestId: subject, owner: null };
+    const request = offer && tables.request(offer.requestId);
+    return offer && request ? { title: parsePublished(request.words)?.title ?? null, owner: offer.owner, buyer: request.buyer } : [];
+  });
+}
 
 function activitiesOf(linked: LinkedBlock | null, network: Network): Activity[] {
   if (linked === null) return [];
@@ -84,10 +95,11 @@ export function activityOf(call: TransactionCall, { succeeded, logs }: Pick<Rece
   const decoded = decodeEvent('tradeMarket', { topics: log.topics, data: toHex(log.data) });
   if (decoded === null) return activity;
   const { event, args } = decoded;
-  if (event === 'Published') return { ...activity, value: args.terms.price };
+  if (event === 'Published') return { ...activity, subject: args.requestId, value: args.terms.price };
   if (event === 'Withdrawn') return { ...activity, value: args.amount };
   const hasPrice = event === 'Offered' || event === 'Bought' || (event === 'Ended' && saleStates[Number(args.state)] === 'paid');
-  return hasPrice ? { ...activity, offerId: args.offerId } : activity;
+  if (hasPrice) return { ...activity, subject: args.offerId, offerId: args.offerId };
+  return { ...activity, subject: 'offerId' in args ? args.offerId : 'requestId' in args ? args.requestId : undefined };
 }
 
 /** Merges the activities of the same kind. Their sum is null if one of the prices is unknown. */

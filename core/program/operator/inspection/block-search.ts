@@ -4,10 +4,11 @@
  */
 import type { Hex } from '../../../base/bytes.ts';
 import { typedHex } from '../../../base/typed-text.ts';
-import { positionOf } from '../../../platform/chain/index/final-events.ts';
 import type { IndexTables } from '../../../platform/chain/index/index-tables.ts';
 import type { Follower } from '../../../platform/chain/verified/follower.ts';
 import { hintedHeight } from '../../../platform/chain/verified/hints.ts';
+import { matches } from '../../../platform/operations/page.ts';
+import { parsePublished } from '../../../proofs/conditions/requirement.ts';
 import { type ChainRecords, paymentsTo } from '../member-coins.ts';
 
 /** Statements show this many digits of an offer's number. A shorter number means a block. */
@@ -16,21 +17,16 @@ const OFFER_DIGITS_MIN = 12;
 const offerLengths = [69, 70, 71, 72, 73, 74, 75, 76, 77, 78];
 const OFFER_MAX = 2n ** 256n - 1n;
 
-/** Returns up to `count` matching block numbers below `before`, newest first. A text of an unknown form matches nothing. */
+/** Returns up to `count` matching block numbers below `before`, newest first. Bare digits mean a block or an offer, and no title. */
 export async function searchBlocks(records: ChainRecords, text: string, before: number, count: number): Promise<number[]> {
   const { index } = records;
-  const about = (subjects: (tables: IndexTables) => Hex[]) => index.read((tables) => blocksAbout(tables, subjects(tables), before, count));
+  const about = (subjects: (tables: IndexTables) => Hex[]) => index.read((tables) => tables.blocksAbout(subjects(tables), before, count));
   const newest = (numbers: number[]) =>
     [...new Set(numbers)]
       .filter((number) => number < before)
       .sort((left, right) => right - left)
       .slice(0, count);
 
-  const address = typedHex(text, 20);
-  if (address !== null) {
-    const payments = await paymentsTo(records, [address]);
-    return newest([...payments.map(({ blockNumber }) => blockNumber), ...(await about(() => [address]))]);
-  }
   const hash = typedHex(text, 32);
   if (hash !== null) {
     const height = await heightOfHash(index.provider.follower, hash);
@@ -38,19 +34,27 @@ export async function searchBlocks(records: ChainRecords, text: string, before: 
   }
   // The app shows block numbers with separators, and offer numbers after a `#`.
   const digits = text.replace(/[#.,\s]/g, '');
-  if (!/^\d+$/.test(digits)) return [];
-  return digits.length < OFFER_DIGITS_MIN ? newest([Number(digits)]) : about((tables) => offersStartingWith(tables, digits));
+  if (/^\d+$/.test(digits))
+    return digits.length < OFFER_DIGITS_MIN ? newest([Number(digits)]) : about((tables) => offersStartingWith(tables, digits));
+
+  const whole = typedHex(text, 20);
+  const addresses = whole === null ? await index.read((tables) => pseudonymsShownAs(tables, text)) : [whole];
+  const payments = await paymentsTo(records, addresses);
+  const blocks = await about((tables) => (whole === null ? [...addresses, ...requestsTitled(tables, text)] : addresses));
+  return newest([...payments.map(({ blockNumber }) => blockNumber), ...blocks]);
 }
 
-/** Returns the newest blocks below `before` that have an event about one of these accounts or ids. */
-export function blocksAbout(tables: IndexTables, subjects: readonly Hex[], before: number, count: number): number[] {
-  const numbers: number[] = [];
-  while (numbers.length < count) {
-    const { items } = tables.events({ about: subjects }, { limit: count }, positionOf(numbers.at(-1) ?? before));
-    numbers.push(...new Set(items.map(({ block }) => block.number)));
-    if (items.length < count) break;
-  }
-  return numbers.slice(0, count);
+/** Returns the accounts that fit a short form, such as "Owner 46AF", "46af" or "0x46af12…9c0d". */
+export function pseudonymsShownAs(tables: IndexTables, text: string): Hex[] {
+  const [, start, end = ''] = /^(?:\p{L}+\s)?(?:0x)?([\da-f]{4,40})(?:(?:…|\.{3})([\da-f]*))?$/u.exec(text.trim().toLowerCase()) ?? [];
+  if (start === undefined) return [];
+  const range = [BigInt(`0x${start.padEnd(40, '0')}`), BigInt(`0x${start.padEnd(40, 'f')}`)] as const;
+  return tables.idsWithin([range], 20).filter((account) => account.endsWith(end));
+}
+
+/** Returns the requests whose title has every word of `text`. An order has the title of its listing, if that is public. */
+export function requestsTitled(tables: IndexTables, text: string): Hex[] {
+  return tables.requests({}).items.flatMap(({ requestId, words }) => (matches(text, parsePublished(words)?.title) ? requestId : []));
 }
 
 /** Returns the ids whose decimal form begins with `digits`. */
