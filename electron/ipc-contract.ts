@@ -227,7 +227,8 @@ export const contract = {
   ),
 
   // First start, lock, profiles
-  'lock.begin': mainEvenLocked.action(z.strictObject({ withPassphrase: z.boolean() }), appView),
+  /** `withPassphrase` is null for the sample, which postpones the question. */
+  'lock.begin': mainEvenLocked.action(z.strictObject({ withPassphrase: z.boolean().nullable() }), appView),
   'lock.lock': mainEvenLocked.action(nothing, done),
   /** Opens the secret window if a passphrase is needed. */
   'lock.unlock': mainEvenLocked.action(nothing, appView),

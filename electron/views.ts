@@ -140,6 +140,8 @@ export const settingsView = z.strictObject({
   continueUnattended: z.boolean(),
   /** Whether the user has seen how a trade of the sample was protected, which is the last step of its checklist. */
   hasSeenProtection: z.boolean().optional(),
+  /** Whether the key was created for the sample, and the user has not yet been asked how to protect it. */
+  isKeyChoicePostponed: z.boolean().optional(),
   /** The profile whose Home shows the checklist of a maker's first fleet. */
   firstFleetProfile: localId.nullable().optional(),
 });

@@ -4,18 +4,32 @@ import { useQueries } from '@tanstack/react-query';
 import { Link } from 'wouter';
 import type { RequestOf, ResponseOf } from '../../electron/ipc-contract.ts';
 import type { OwnNetworkView } from '../../electron/views.ts';
-import { call } from '../api/client.ts';
+import { call, useCall } from '../api/client.ts';
 import { useUnderWay } from '../features/home/under-way.ts';
 import { waitingItems } from '../features/home/waiting.ts';
-import { useDecisionsDue } from '../features/listings/attention.ts';
+import { useDecisionsDue, useHealth } from '../features/listings/attention.ts';
 import { isWaiting } from '../features/members/waiting.ts';
-import { useSharesDue } from '../features/shares/use-shares.ts';
+import { useSharesDue, useSupplies } from '../features/shares/use-shares.ts';
 import { classNames } from '../ui/index.ts';
 import { type RouteGroup, type Screen, screenOf } from './routes.tsx';
 import styles from './shell.module.css';
 import { useApp } from './state.tsx';
-import { useTexts } from './texts.ts';
+import { useTexts, useUsesCoins } from './texts.ts';
 import { useTrader } from './trader.ts';
+
+/** Returns the names of the screens that the rail lists only once the profile uses them. */
+export function useUnusedScreens(): readonly string[] {
+  const trader = useTrader();
+  const { entries, fleets, error } = useHealth(trader);
+  const feeds = useCall('feed.list', {}, { enabled: Boolean(trader?.delegate) }).data ?? [];
+  const supplies = useSupplies().all;
+  const unused = useUsesCoins() ? [] : ['my-offers', 'earnings'];
+  // A delegate that does not answer may have feeds and fleets.
+  if (error !== null) return unused;
+  if (feeds.length === 0 && !entries.some(({ about }) => about.kind === 'source')) unused.push('feeds');
+  if (fleets.length + supplies.length === 0) unused.push('fleets');
+  return unused;
+}
 
 /** Shows the links. If the profile both sells and buys, the links are grouped under two headings. */
 export function Rail({ screens, current }: { readonly screens: readonly Screen[]; readonly current: Screen | undefined }) {
@@ -37,7 +51,7 @@ export function Rail({ screens, current }: { readonly screens: readonly Screen[]
   const list = (...groups: RouteGroup[]) => (
     <ul>
       {screens
-        .filter((screen) => groups.includes(sectionOf(screen)))
+        .filter((screen) => groups.includes(sectionOf(screen, current)))
         .map((screen) => (
           <RailItem key={screen.name} screen={screen} count={countOf(screen)} isCurrent={current?.name === screen.name} />
         ))}
@@ -60,7 +74,8 @@ export function Rail({ screens, current }: { readonly screens: readonly Screen[]
 }
 
 /** Only owners have My data. It still follows Home instead of standing under "Sell", because data is also kept and shared. */
-function sectionOf({ name, group }: Screen): RouteGroup {
+function sectionOf({ name, group }: Screen, current: Screen | undefined): RouteGroup {
+  if (group === 'unlisted' && name === current?.name) return 'bottom';
   return name === 'datasets' ? 'top' : group;
 }
 

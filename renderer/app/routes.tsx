@@ -32,7 +32,7 @@ import { isStandalone, type ProfileView } from '../../electron/views.ts';
 
 /**
  * The section of the navigation rail that lists a screen. `own` is the section for owners, and `need` is the section for buyers.
- * The rail does not list `unlisted` screens. Traders reach them only through links and the search.
+ * The rail lists an `unlisted` screen only while it is open. Traders reach it through links and the search.
  */
 export type RouteGroup = 'top' | 'own' | 'need' | 'unlisted' | 'operate' | 'bottom';
 export interface Screen {
@@ -79,17 +79,13 @@ export const screens: readonly Screen[] = [
   screen('settings', 'bottom', Settings),
 ];
 
-const salesScreens = ['my-offers', 'earnings'];
 const standaloneScreens = ['home', 'datasets', 'settings'];
 
 /** The operator's first screen. */
 export const operatorPath = screens.find(({ group }) => group === 'operate')?.path ?? '/settings';
 
-/**
- * Returns the screens of a trader, or of the operator if `trader` is null.
- * If the trader only shares for free (`usesCoins` is false), the rail does not list the screens for offers and earnings.
- */
-export function screensFor(trader: ProfileView | null, usesCoins = true): readonly Screen[] {
+/** Returns the screens of a trader, or of the operator if `trader` is null. The screens named in `hidden` become `unlisted`. */
+export function screensFor(trader: ProfileView | null, hidden: readonly string[] = []): readonly Screen[] {
   if (isStandalone(trader)) return screens.filter(({ name }) => standaloneScreens.includes(name));
   const shown: Record<RouteGroup, boolean> = {
     top: trader !== null,
@@ -100,7 +96,7 @@ export function screensFor(trader: ProfileView | null, usesCoins = true): readon
     bottom: true,
   };
   return screens.flatMap((each): Screen[] => {
-    if (shown[each.group]) return [usesCoins || !salesScreens.includes(each.name) ? each : { ...each, group: 'unlisted' }];
+    if (shown[each.group]) return [hidden.includes(each.name) ? { ...each, group: 'unlisted' } : each];
     // The rail lists the activity screen only for buyers. Keep that screen available for owners, who open it from Home.
     return each.name === 'activity' && trader !== null ? [{ ...each, group: 'unlisted' }] : [];
   });

@@ -8,6 +8,7 @@ import { Redirect, Route, Switch, useLocation } from 'wouter';
 import { roundsToZero } from '../../core/base/coins.ts';
 import { isStandalone } from '../../electron/views.ts';
 import { useCall, useEvent } from '../api/client.ts';
+import { KeepKeys, useIsKeyChoiceDue } from '../features/first-start/keep-keys.tsx';
 import { Guide } from '../features/home/checklist.tsx';
 import { useOwnNetwork } from '../features/network/network-choice.tsx';
 import { OperatorLink } from '../features/network/operator-link.tsx';
@@ -25,14 +26,14 @@ import { MembershipProblem } from './membership-problem.tsx';
 import { OldData, UnfinishedRestore } from './old-data.tsx';
 import { Palette } from './palette.tsx';
 import { PendingLinks } from './pending-links.tsx';
-import { Rail } from './rail.tsx';
+import { Rail, useUnusedScreens } from './rail.tsx';
 import { OperatorRestoreNotices, RestoreNotice } from './restore-notice.tsx';
 import { operatorPath, screenOf, screensFor } from './routes.tsx';
 import { SandboxWarning } from './sandbox-warning.tsx';
 import styles from './shell.module.css';
 import { useApp } from './state.tsx';
 import { StoppedProofs } from './stopped-proofs.tsx';
-import { SeveralAuthorities, UsesCoins, useTexts, useUsesCoins } from './texts.ts';
+import { SeveralAuthorities, UsesCoins, useTexts } from './texts.ts';
 import { TitleBar } from './title-bar.tsx';
 import { TraderState, useTrader, useTraderAt } from './trader.ts';
 import { useUsesCoinsOf } from './uses-coins.ts';
@@ -42,6 +43,8 @@ const FirstStart = lazy(() => import('../features/first-start/index.tsx'));
 
 /** The routes of My data that sell or share a dataset. */
 const sendingRoutes = /^\/datasets\/[^/]+\/(?:sell|share|for)\b/;
+/** The routes that store the user's own files, a machine's password, or the keys of another network. */
+const ownDataRoutes = /^\/(?:datasets\/(?:import|watched|\w+\/update)|feeds\/(?:new-source|connect)|advanced\/new|validators\/own)/;
 
 export function Shell() {
   const [path] = useLocation();
@@ -78,7 +81,10 @@ function Frame() {
   const [palette, setPalette] = useState(false);
   const [drawer, setDrawer] = useState(false);
   const main = useRef<HTMLElement>(null);
-  const available = screensFor(trader, useUsesCoins());
+  const current = screenOf(path);
+  const hidden = useUnusedScreens().filter((name) => name !== current?.name);
+  const available = screensFor(trader, hidden);
+  const isKeyChoiceDue = useIsKeyChoiceDue();
   const go = useBackAndForward();
   useIncomingCoins(trader !== null);
 
@@ -101,7 +107,6 @@ function Frame() {
       if (target !== undefined) open(target.path);
     },
   });
-  const current = screenOf(path);
   const lacksNetwork = isStandalone(trader) && sendingRoutes.test(path);
   const Content = lacksNetwork ? undefined : available.find(({ name }) => name === current?.name)?.Content;
   const fallback = useFallback(path);
@@ -134,6 +139,14 @@ function Frame() {
             <ErrorBoundary key={current?.name ?? path}>
               <Suspense fallback={<Skeleton lines={5} />}>
                 <Switch>
+                  {isKeyChoiceDue && (
+                    <Route path={ownDataRoutes}>
+                      <Page>
+                        <PageHeader title={t(`screen.${current?.name}`)} />
+                        <KeepKeys />
+                      </Page>
+                    </Route>
+                  )}
                   <Route path={joinRoute}>
                     <FirstStart key="network" first="network" />
                   </Route>

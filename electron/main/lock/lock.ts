@@ -95,15 +95,28 @@ export class Lock {
     }
   }
 
-  /** Creates the sealing key and stores it encrypted. Does nothing if a key exists. */
-  begin(withPassphrase: boolean): Promise<void> {
+  /**
+   * Creates the sealing key and stores it encrypted. Null postpones the user's choice, and uses the keychain alone if there is one.
+   * If the key exists, the call only applies a postponed choice.
+   */
+  begin(withPassphrase: boolean | null): Promise<void> {
     return this.#mutex(async () => {
-      if (this.state !== 'first-start') return;
-      const system = await this.#ports.system();
-      const key = createSealingKey();
-      await this.#protect(key, system, withPassphrase);
-      this.#unlockWith(key);
+      const { keychain, settings } = this.#installation.state;
+      if (this.state === 'first-start') {
+        this.#setPostponed(withPassphrase === null);
+        const key = createSealingKey();
+        await this.#protect(key, await this.#ports.system(), withPassphrase === true);
+        this.#unlockWith(key);
+      } else if (this.#key !== undefined && settings.isKeyChoicePostponed && withPassphrase !== null) {
+        // A passphrase that exists must not be replaced without asking for it.
+        if (withPassphrase && keychain.mode === 'keychain') await this.#protect(this.#key, await this.#ports.system(), true);
+        this.#setPostponed(false);
+      }
     });
+  }
+
+  #setPostponed(isKeyChoicePostponed: boolean): void {
+    this.#installation.update({ settings: { ...this.#installation.state.settings, isKeyChoicePostponed } });
   }
 
   /** Asks for the passphrase if one is set. @throws the AppError of `openKey`, or an AbortError if the user cancels */

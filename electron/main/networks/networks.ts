@@ -533,14 +533,15 @@ export class Networks {
 
 const silent: CallContext = { signal: new AbortController().signal, onProgress: () => undefined };
 
-/** Returns a context that maps progress from the range 0 to 1 onto the range `from` to `to`. */
+/** Returns a context that maps progress from the range 0 to 1 onto the range `from` to `to`. The mapped progress never goes back. */
 export function scaled({ signal, onProgress }: CallContext, from: number, to: number): CallContext {
+  let fraction = from;
   return {
     signal,
     onProgress: (value) => {
       const progress = progressView.safeParse(value).data;
       if (progress === undefined) return;
-      const fraction = progress.fraction === null ? null : from + progress.fraction * (to - from);
+      fraction = Math.max(fraction, from + (progress.fraction ?? 0) * (to - from));
       onProgress({ ...progress, fraction });
     },
   };

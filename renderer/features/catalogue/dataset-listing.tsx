@@ -23,7 +23,8 @@ export function DatasetListing({ dataset: { datasetId, state } }: { readonly dat
   const hasPrice = useOwnListing(datasetId).listed !== null;
   if (hasPrice && listed === null) return null;
   const close = () => setOpen(null);
-  const status = state !== 'ready' ? 'unrecorded' : own.status === 'success' && listed === null ? 'unlisted' : own.status;
+  const isKnown = state !== 'ready' || own.isSuccess;
+  const status = isKnown && listed === null ? 'unlisted' : own.status;
   return (
     <div className={styles.setting}>
       <div>
@@ -32,9 +33,9 @@ export function DatasetListing({ dataset: { datasetId, state } }: { readonly dat
         {listed !== null && terms !== undefined && listed.terms?.hash !== terms?.hash && <Text tone="warning">{t('own.otherTerms')}</Text>}
       </div>
       {own.isError && <Button onPress={() => void own.refetch()}>{t('retry')}</Button>}
-      {own.isSuccess && <Button onPress={() => setOpen('form')}>{t(listed === null ? 'add' : 'update')}</Button>}
+      {isKnown && <Button onPress={() => setOpen('form')}>{t(listed === null ? 'add' : 'update')}</Button>}
       {listed !== null && <Menu label={t('more')} items={[{ id: 'remove', label: t('remove'), onAction: () => setOpen('removal') }]} />}
-      {open === 'form' && <ListingForm datasetId={datasetId} listed={listed} onClose={close} />}
+      {open === 'form' && <ListingForm datasetId={datasetId} listed={listed} isUploaded={state === 'ready'} onClose={close} />}
       <ConfirmDialog
         isOpen={open === 'removal'}
         onClose={close}
@@ -48,25 +49,29 @@ export function DatasetListing({ dataset: { datasetId, state } }: { readonly dat
   );
 }
 
-function ListingForm({
-  datasetId,
-  listed,
-  onClose,
-}: {
+interface FormProps {
   readonly datasetId: string;
   readonly listed: CatalogueEntryView | null;
+  readonly isUploaded: boolean;
   readonly onClose: () => void;
-}) {
+}
+
+function ListingForm({ datasetId, listed, isUploaded, onClose }: FormProps) {
   const t = useTexts('catalogue');
+  const ofDatasets = useTexts('datasets');
   const proposal = useCall('catalogue.proposal', { datasetId });
   const [typed, setTyped] = useField('entry.typed', listed?.title);
   const [keywords, setKeywords] = useField('entry.keywords', listed?.keywords.join(', ') ?? '');
   const title = (typed ?? proposal.data?.title ?? '').trimStart();
-  const add = () => call('catalogue.add', { datasetId, title, keywords: keywordsOf(keywords) });
+  const add = async () => {
+    if (!isUploaded) await call('dataset.publish', { datasetId });
+    await call('catalogue.add', { datasetId, title, keywords: keywordsOf(keywords) });
+  };
   const label = t(listed === null ? 'add' : 'update');
   return (
     <DecisionDialog title={label} confirmLabel={label} onConfirm={proposal.isSuccess && title !== '' ? add : null} onClose={onClose}>
       <Text>{t('addLead')}</Text>
+      {!isUploaded && <Text>{ofDatasets('action.publish-help')}</Text>}
       <TextField label={t('entryTitle')} value={title} onChange={setTyped} maxLength={TITLE_LENGTH_MAX} />
       <TextField label={t('keywords')} value={keywords} onChange={setKeywords} help={t('keywordsHelp')} />
       <Query result={proposal}>{(listing) => <ListingFacts listing={listing} />}</Query>

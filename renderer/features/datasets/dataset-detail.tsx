@@ -1,6 +1,6 @@
 /** The detail pane of a dataset: its status, the next action and the tabs. */
 
-import { Lock, Pause, Play } from 'lucide-react';
+import { Pause, Play } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
 import type { HolderView } from '../../../core/program/operations/holders.ts';
@@ -22,7 +22,6 @@ import {
   StateBadge,
   Tabs,
   TaskProgress,
-  Text,
 } from '../../ui/index.ts';
 import { DatasetListing } from '../catalogue/dataset-listing.tsx';
 import { DatasetTerms } from '../catalogue/dataset-terms.tsx';
@@ -87,7 +86,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
     <Stack gap={6}>
       <Query result={holders}>{(found) => <DatasetHolders dataset={dataset} holders={found} />}</Query>
       {/* A sealed dataset exists only for its share, and cannot be offered to anybody else. */}
-      {!sealed && (isStandalone ? <NeedsNetwork /> : <Sale dataset={dataset} publish={publish} isListed={listed !== null} />)}
+      {!sealed && (isStandalone ? <NeedsNetwork /> : <Sale dataset={dataset} />)}
     </Stack>
   );
   const versionsTab = { id: 'versions', label: t('tab.versions'), count: versions.length, content: <DatasetVersions dataset={dataset} /> };
@@ -111,7 +110,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
           {isTable(dataset) && !isStandalone && (
             <SellAndShare dataset={dataset} view={dataset.isZoneUnknown ? null : view} sellKind={isSellNext ? 'primary' : 'secondary'} />
           )}
-          <DatasetMenu dataset={dataset} />
+          <DatasetMenu dataset={dataset} onUpload={() => publish.start({ datasetId })} />
         </>
       }
     >
@@ -176,11 +175,8 @@ interface Recording {
   readonly publish: ReturnType<typeof useTask<'dataset.publish'>>;
 }
 
-/**
- * The settings for selling this version, with a button that records the whole dataset on the chain.
- * Only a catalogue entry needs that step, because an offer records its own data automatically.
- */
-function Sale({ dataset, publish, isListed }: Recording & { readonly isListed: boolean }) {
+/** The settings for selling this version. */
+function Sale({ dataset }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');
   return (
     <Section title={t(dataset.versions.length > 1 ? 'sale.version' : 'sale')}>
@@ -189,19 +185,6 @@ function Sale({ dataset, publish, isListed }: Recording & { readonly isListed: b
         <DatasetTerms datasetId={dataset.datasetId} />
         <DatasetListing dataset={dataset} />
       </Stack>
-      {nextAction(dataset) === 'publish' && !isListed && (
-        <Row wrap gap={3}>
-          <Button
-            icon={<Lock />}
-            isDisabled={dataset.isZoneUnknown === true}
-            busy={publish.running}
-            onPress={() => publish.start({ datasetId: dataset.datasetId })}
-          >
-            {t('action.publish')}
-          </Button>
-          <Text tone="quiet">{t(dataset.isZoneUnknown ? 'zone.first' : 'action.publish-help')}</Text>
-        </Row>
-      )}
     </Section>
   );
 }

@@ -1,5 +1,5 @@
 /** The menu of a dataset, with the dialog that renames it. */
-import { Archive, ArchiveRestore, Download, FileUp, Pencil, Scissors, Search, Trash2 } from 'lucide-react';
+import { Archive, ArchiveRestore, Download, FileUp, Lock, Pencil, Scissors, Search, Trash2 } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
@@ -21,7 +21,7 @@ interface DialogProps {
 /** Whether the dataset can be cut into parts, sold and shared. */
 export const isTable = ({ columns, isOfVersion1 }: DatasetView): boolean => columns.length > 0 && !isOfVersion1;
 
-export function DatasetMenu({ dataset }: { readonly dataset: DatasetView }) {
+export function DatasetMenu({ dataset, onUpload }: { readonly dataset: DatasetView; readonly onUpload: () => void }) {
   const t = useTexts('deleting');
   const ofDatasets = useTexts('datasets');
   const ofParts = useTexts('parts');
@@ -45,6 +45,7 @@ export function DatasetMenu({ dataset }: { readonly dataset: DatasetView }) {
   const isNewest = newestIdOf(dataset) === datasetId && !dataset.sealed;
   const next = useIsStandalone() ? null : nextAction(dataset);
   const original = { id: 'original', label: ofDatasets('original.save'), icon: <Download />, onAction: saving.save };
+  const upload = { id: 'upload', label: ofDatasets('action.publish'), icon: <Lock />, onAction: onUpload };
   return (
     <>
       <Menu
@@ -55,6 +56,7 @@ export function DatasetMenu({ dataset }: { readonly dataset: DatasetView }) {
             ? [link('offer', <Search />, `/open-requirements/for/${datasetId}`)]
             : []),
           ...(isTable(dataset) ? [{ id: 'part', label: ofParts('make'), icon: <Scissors />, onAction: () => setDialog('part') }] : []),
+          ...(next === 'publish' && !dataset.sealed && !dataset.isZoneUnknown ? [upload] : []),
           ...(dataset.hasOriginal ? [original] : []),
           { id: 'rename', label: t('rename'), icon: <Pencil />, onAction: () => setDialog('rename') },
           archived

@@ -2,8 +2,8 @@
  * The setup screen. It appears at the first start of the app, and when the user adds a profile. The user can try the sample data,
  * begin without a network, follow an invitation, share data with a partner, collect data from customers or restore a profile.
  * An operator can host a network, or run a validator or an authority.
- * At the first start, the user must also choose how to protect the key that encrypts the app's data, before any step stores encrypted data.
- * A user who joins a network makes this choice in the profile form.
+ * The user chooses how to protect the key that encrypts the app's data, before any step stores the user's own data.
+ * A user who joins a network makes this choice in the profile form. The sample needs no choice if the system has a keychain.
  */
 
 import { ArrowLeft } from 'lucide-react';
@@ -21,14 +21,14 @@ import { CollectData } from './collect-data.tsx';
 import { EarlierData } from './earlier-data.tsx';
 import styles from './first-start.module.css';
 import { JoinNetwork, useOpenedInvitation } from './join-network.tsx';
-import { KeepKeys } from './keep-keys.tsx';
+import { KeepKeys, useIsKeyChoiceDue } from './keep-keys.tsx';
 import { OwnFiles } from './own-files.tsx';
 import { IsMaker } from './profile-form.tsx';
 import { RestoreProfile } from './restore-profile.tsx';
 import { RunAuthority } from './run-authority.tsx';
 import { RunNetwork } from './run-network.tsx';
 import { TrySample } from './try-sample.tsx';
-import { JoiningWays, OperatorWays, SharingWays, type Way, WelcomeWays } from './ways.tsx';
+import { JoiningWays, SharingWays, type Way, WelcomeWays } from './ways.tsx';
 
 interface FirstStartProps {
   /** The way that is open from the start. */
@@ -48,6 +48,7 @@ export default function FirstStart({ first, onWay }: FirstStartProps) {
   const { links } = usePendingLinks();
   const opened = useOpenedInvitation();
   const openedId = opened?.id;
+  const isKeyChoiceDue = useIsKeyChoiceDue();
 
   // The Back button is disabled while an action runs. Otherwise the user could start the setup again and create a second network.
   const isActing = useIsActing();
@@ -74,6 +75,7 @@ export default function FirstStart({ first, onWay }: FirstStartProps) {
     if ('template' in opened) return t('join.invited.fleet', { name: opened.template.name });
     return 'title' in opened ? t('join.invited', { title: opened.title }) : t('join.invited.network', { name: opened.networkName });
   };
+  const waysWithoutKeys = ['share', 'collect', 'join', ...(app.keychain.available ? ['sample'] : [])];
   const isFirst = app.profiles.length === 0 && app.networks.length === 0 && !app.hasValidators;
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll the page even when it has no focusable control
@@ -94,7 +96,6 @@ export default function FirstStart({ first, onWay }: FirstStartProps) {
             )}
             {isFirst && <EarlierData />}
             <WelcomeWays onChoose={begin} />
-            <OperatorWays onChoose={begin} />
             {!isFirst && (
               <div className={styles.center}>
                 <Button kind="quiet" onPress={finish}>
@@ -114,7 +115,7 @@ export default function FirstStart({ first, onWay }: FirstStartProps) {
               <h1 className={styles.title}>{t(`way.${way}`)}</h1>
               <p className={styles.lead}>{leadOf(way)}</p>
             </header>
-            {app.lock === 'first-start' && !['share', 'collect', 'join'].includes(way) ? (
+            {isKeyChoiceDue && !waysWithoutKeys.includes(way) ? (
               <KeepKeys />
             ) : (
               <IsMaker value={isMaker}>

@@ -1,18 +1,23 @@
 /** Asks how to protect the key that encrypts the keys and documents: with the system keychain, a passphrase or both. */
-import { KeyRound, LockKeyhole } from 'lucide-react';
 import { useState } from 'react';
 import { useAction } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { keychainName } from '../../model/keychain.ts';
-import { Button, Card, Checkbox, ErrorPanel, Notice, RadioCards, Stack, Text } from '../../ui/index.ts';
+import { Button, Card, Checkbox, ErrorPanel, Notice, Stack, Text } from '../../ui/index.ts';
 import styles from './first-start.module.css';
+
+/** Whether to ask now, before the user's own data is stored. The sample starts with the keychain, and postpones the question. */
+export function useIsKeyChoiceDue(): boolean {
+  const { lock, keychain, settings } = useApp();
+  return lock === 'first-start' || (settings.isKeyChoicePostponed === true && keychain.mode === 'keychain');
+}
 
 /** When the user confirms the choice, the app unlocks and the setup continues. */
 export function KeepKeys() {
   const t = useTexts('first-start');
   const { keychain } = useApp();
-  const [keeper, setKeeper] = useState<'keychain' | 'passphrase'>(keychain.available ? 'keychain' : 'passphrase');
+  const [withPassphrase, setWithPassphrase] = useState(!keychain.available);
   const begin = useAction('lock.begin');
   return (
     <Card gap={5}>
@@ -22,54 +27,32 @@ export function KeepKeys() {
         </Text>
         <Text tone="quiet">{t('keys.lead')}</Text>
       </Stack>
-      {keychain.available ? (
-        <RadioCards
-          label={t('keys.keeper')}
-          hideLabel
-          value={keeper}
-          onChange={setKeeper}
-          options={[
-            {
-              id: 'keychain',
-              title: t('keys.keychain'),
-              detail: t('keys.keychain.text', { backend: keychainName(keychain.backend) }),
-              icon: <KeyRound />,
-            },
-            { id: 'passphrase', title: t('keys.both'), detail: t('keys.both.text'), icon: <LockKeyhole /> },
-          ]}
-        />
-      ) : (
-        <NoKeychain />
-      )}
+      <KeysChoice withPassphrase={withPassphrase} onChange={setWithPassphrase} />
       <Text tone="quiet">{t('keys.files')}</Text>
       <ErrorPanel error={begin.error} />
       <div className={styles.end}>
-        <Button kind="primary" busy={begin.running} onPress={() => begin.start({ withPassphrase: keeper === 'passphrase' })}>
-          {t(keeper === 'passphrase' ? 'keys.choose' : 'continue')}
+        <Button kind="primary" busy={begin.running} onPress={() => begin.start({ withPassphrase })}>
+          {t(withPassphrase ? 'keys.choose' : 'continue')}
         </Button>
       </div>
     </Card>
   );
 }
 
-/** The same choice as one field of a form. */
+/** The choice as one field of a form. */
 export function KeysChoice({ withPassphrase, onChange }: { readonly withPassphrase: boolean; readonly onChange: (on: boolean) => void }) {
   const t = useTexts('first-start');
   const { keychain } = useApp();
-  if (!keychain.available) return <NoKeychain />;
+  const backend = keychainName(keychain.backend);
+  if (!keychain.available)
+    return (
+      <Notice kind="warning" title={t('keys.none')}>
+        {t('keys.none.text', { backend })}
+      </Notice>
+    );
   return (
-    <Checkbox isSelected={withPassphrase} onChange={onChange} help={t('keys.also.help', { backend: keychainName(keychain.backend) })}>
+    <Checkbox isSelected={withPassphrase} onChange={onChange} help={t('keys.also.help', { backend })}>
       {t('keys.also')}
     </Checkbox>
-  );
-}
-
-function NoKeychain() {
-  const t = useTexts('first-start');
-  const { keychain } = useApp();
-  return (
-    <Notice kind="warning" title={t('keys.none')}>
-      {t('keys.none.text', { backend: keychainName(keychain.backend) })}
-    </Notice>
   );
 }

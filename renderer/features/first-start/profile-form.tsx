@@ -13,10 +13,9 @@ import { useField } from '../../app/drafts.tsx';
 import { usePendingLinks } from '../../app/links.tsx';
 import { useApp, useProfile } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, Checkbox, ErrorPanel, Form, Notice, Row, Stack, Text, TextField, toastError } from '../../ui/index.ts';
+import { Button, Card, Checkbox, ErrorPanel, Form, Notice, Row, Stack, TaskProgress, Text, TextField, toastError } from '../../ui/index.ts';
 import styles from './first-start.module.css';
-import { KeysChoice } from './keep-keys.tsx';
-import { ownProfileSteps, profileSteps, restoreSteps, TaskSteps } from './task-steps.tsx';
+import { KeysChoice, useIsKeyChoiceDue } from './keep-keys.tsx';
 
 /** Whether the user has come to collect data from customers. The new profile is then a buyer, and is led to its first fleet. */
 export const IsMaker = createContext(false);
@@ -43,7 +42,8 @@ function useStandaloneToJoin(network: ProfileFormProps['network'], restore: bool
 export function ProfileForm({ network, restore, opened, onDone }: ProfileFormProps) {
   const t = useTexts('first-start');
   const task = useTask('profile.create');
-  const { lock, keychain } = useApp();
+  const { keychain } = useApp();
+  const isKeyChoiceDue = useIsKeyChoiceDue();
   const standalone = useStandaloneToJoin(network, restore);
   const [keepsProfile, setKeepsProfile] = useState(true);
   const joining = keepsProfile ? standalone : null;
@@ -66,7 +66,7 @@ export function ProfileForm({ network, restore, opened, onDone }: ProfileFormPro
   const missing = (text: string) => (pressed && text.trim() === '' ? t('profile.missing') : null);
   const toggle = (role: RoleName, on: boolean) => setRoles((before) => (on ? [...before, role] : before.filter((each) => each !== role)));
   const create = async () => {
-    if (lock === 'first-start') await begin.run({ withPassphrase });
+    if (isKeyChoiceDue) await begin.run({ withPassphrase });
     const created = await task.run({
       name,
       realName,
@@ -87,12 +87,7 @@ export function ProfileForm({ network, restore, opened, onDone }: ProfileFormPro
       () => undefined, // the panel below shows the error
     );
   };
-  if (task.running) {
-    const joiningSteps = hasAdmission ? [...profileSteps, 'enrol'] : profileSteps;
-    const steps = restore ? restoreSteps : 'own' in network ? ownProfileSteps : joiningSteps;
-    const expected = steps.filter((step) => joining === null || step !== 'phrase');
-    return <TaskSteps task={task} title={t(restore ? 'profile.restoring' : 'profile.making')} expected={expected} />;
-  }
+  if (task.running) return <TaskProgress task={task} title={t(restore ? 'profile.restoring' : 'profile.making')} />;
   return (
     <Form onSubmit={submit} className={styles.form}>
       <Card gap={5}>
@@ -156,7 +151,7 @@ export function ProfileForm({ network, restore, opened, onDone }: ProfileFormPro
             {pressed && roles.length === 0 && <Text tone="danger">{t('profile.roles.missing')}</Text>}
           </Stack>
         )}
-        {lock === 'first-start' && <KeysChoice withPassphrase={withPassphrase} onChange={setWithPassphrase} />}
+        {isKeyChoiceDue && <KeysChoice withPassphrase={withPassphrase} onChange={setWithPassphrase} />}
       </Card>
       {joining === null ? (
         <Notice>{t(restore ? 'profile.enter-phrase' : 'profile.new-phrase')}</Notice>

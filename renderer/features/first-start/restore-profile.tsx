@@ -7,10 +7,9 @@ import { useState } from 'react';
 import type { FileView } from '../../../electron/views.ts';
 import { errorViewOf, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, DropZone, ErrorPanel, Notice, RadioCards, Row, Stack } from '../../ui/index.ts';
+import { Button, DropZone, ErrorPanel, Notice, RadioCards, Row, Stack, TaskProgress } from '../../ui/index.ts';
 import { NetworkFile } from './network-file.tsx';
 import { ProfileForm } from './profile-form.tsx';
-import { restoreSteps, TaskSteps } from './task-steps.tsx';
 
 export function RestoreProfile({ onDone }: { readonly onDone: () => void }) {
   const t = useTexts('first-start');
@@ -18,8 +17,8 @@ export function RestoreProfile({ onDone }: { readonly onDone: () => void }) {
   const [network, setNetwork] = useState<string | null>(null);
   const task = useTask('backup.restore');
   const phraseRestore = useTask('profile.restore');
-  if (phraseRestore.running) return <TaskSteps task={phraseRestore} title={t('profile.restoring')} expected={restoreSteps} />;
-  if (task.running) return <TaskSteps task={task} title={t('restore.running')} expected={['read', 'verify', 'write']} />;
+  if (phraseRestore.running) return <TaskProgress task={phraseRestore} title={t('profile.restoring')} />;
+  if (task.running) return <TaskProgress task={task} title={t('restore.running')} />;
   const restoreFromPhrase = (file: string) => {
     setNetwork(file);
     // The error is in `phraseRestore.error`, which the panel below shows.

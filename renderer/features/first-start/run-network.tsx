@@ -10,7 +10,6 @@ import { chooseNetwork } from '../network/network-choice.tsx';
 import { useRestartChoice } from '../restart/restart-choice.tsx';
 import { type NetworkDraft, NetworkForm, type NetworkPlan } from './network-form.tsx';
 import { ProfileForm } from './profile-form.tsx';
-import { networkSteps, TaskSteps } from './task-steps.tsx';
 
 export function RunNetwork({ onDone }: { readonly onDone: (to?: string) => void }) {
   const t = useTexts('first-start');
@@ -48,7 +47,7 @@ export function RunNetwork({ onDone }: { readonly onDone: (to?: string) => void 
     );
   }
   if (founding.running) return <TaskProgress task={founding} title={t('found.inviting')} />;
-  if (hosting.running) return <TaskSteps task={hosting} title={t('network.making')} expected={networkSteps} />;
+  if (hosting.running) return <TaskProgress task={hosting} title={t('network.making')} />;
   const make = async (plan: NetworkPlan) => {
     setError(null);
     const { networkId } = await ('port' in plan ? hosting.run(plan) : founding.run(plan));

@@ -1,18 +1,20 @@
 /** "Try with sample data": sets up a network, profiles and a dataset with one click. */
-import { useTask } from '../../api/client.ts';
+import { useAction, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, ErrorPanel, Stack, Text } from '../../ui/index.ts';
+import { Button, Card, ErrorPanel, Stack, TaskProgress, Text } from '../../ui/index.ts';
 import styles from './first-start.module.css';
-import { networkSteps, ownProfileSteps, TaskSteps } from './task-steps.tsx';
 
 export function TrySample({ onDone }: { readonly onDone: () => void }) {
   const t = useTexts('first-start');
   const task = useTask('profile.trySample');
-  const begin = () => {
-    // The error is in `task.error`, which the panel below shows.
-    task.run({}).then(onDone, () => undefined);
+  const createKey = useAction('lock.begin');
+  const begin = async () => {
+    await createKey.run({ withPassphrase: null });
+    await task.run({});
   };
-  if (task.running) return <TaskSteps task={task} title={t('sample.title')} expected={[...networkSteps, ...ownProfileSteps, 'import']} />;
+  // The panel below shows the error.
+  const submit = () => void begin().then(onDone, () => undefined);
+  if (task.running) return <TaskProgress task={task} title={t('sample.title')} />;
   return (
     <Stack gap={4}>
       <Card gap={2}>
@@ -21,9 +23,9 @@ export function TrySample({ onDone }: { readonly onDone: () => void }) {
         ))}
         <Text tone="quiet">{t('sample.note')}</Text>
       </Card>
-      <ErrorPanel error={task.error} />
+      <ErrorPanel error={createKey.error ?? task.error} />
       <div className={styles.end}>
-        <Button kind="primary" onPress={begin} autoFocus>
+        <Button kind="primary" busy={createKey.running} onPress={submit} autoFocus>
           {t('sample.begin')}
         </Button>
       </div>

@@ -1,13 +1,13 @@
 /**
- * The cards and buttons of the welcome screen.
+ * The cards and the menu of the welcome screen.
  * Each starts one way of setting up the app, such as joining a network, trying the sample data or restoring a profile.
  */
-import { ArchiveRestore, Factory, FlaskConical, FolderOpen, type LucideIcon, MailOpen, Network, Share2, Waypoints } from 'lucide-react';
+import { ChevronDown, FlaskConical, FolderOpen, type LucideIcon, MailOpen, Network, Waypoints } from 'lucide-react';
 import { Button as AriaButton } from 'react-aria-components';
 import { isStandalone } from '../../../electron/views.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Stack, Text } from '../../ui/index.ts';
+import { Button, Menu, Stack, Text } from '../../ui/index.ts';
 import { useOpenVerifier } from '../evidence/verifier.tsx';
 import styles from './first-start.module.css';
 
@@ -28,9 +28,6 @@ const welcomeCards: readonly WayCard[] = [
   { way: 'sample', icon: FlaskConical },
   { way: 'files', icon: FolderOpen },
   { way: 'join', icon: MailOpen, texts: 'invited' },
-  { way: 'share', icon: Share2 },
-  { way: 'collect', icon: Factory },
-  { way: 'restore', icon: ArchiveRestore },
 ];
 const sharingCards: readonly WayCard[] = [
   { way: 'run', icon: Network },
@@ -40,10 +37,23 @@ const makerCards: readonly WayCard[] = [
   { way: 'run', icon: Network, texts: 'collect.run' },
   { way: 'join', icon: Waypoints, texts: 'collect.join' },
 ];
-const operatorWays: readonly Way[] = ['run', 'validator', 'authority'];
+const otherWays: readonly Way[] = ['restore', 'share', 'collect', 'run', 'validator', 'authority'];
 
 export function WelcomeWays({ onChoose }: WaysProps) {
-  return <WayCards cards={welcomeCards} onChoose={onChoose} />;
+  const t = useTexts('first-start');
+  const openVerifier = useOpenVerifier();
+  const items = [
+    ...otherWays.map((way) => ({ id: way, label: t(`way.${way}`), onAction: () => onChoose(way) })),
+    { id: 'evidence', label: t('way.evidence'), onAction: openVerifier },
+  ];
+  return (
+    <>
+      <WayCards cards={welcomeCards} onChoose={onChoose} />
+      <div className={styles.center}>
+        <Menu label={t('way.other')} items={items} trigger={<Button icon={<ChevronDown />}>{t('way.other')}</Button>} />
+      </div>
+    </>
+  );
 }
 
 export function JoiningWays({ onChoose }: WaysProps) {
@@ -52,24 +62,6 @@ export function JoiningWays({ onChoose }: WaysProps) {
 
 export function MakerWays({ onChoose }: WaysProps) {
   return <WayCards cards={makerCards} onChoose={onChoose} />;
-}
-
-export function OperatorWays({ onChoose }: WaysProps) {
-  const t = useTexts('first-start');
-  const openVerifier = useOpenVerifier();
-  return (
-    <section className={styles.operators}>
-      <Text as="h2" tone="quiet">
-        {t('way.operators')}
-      </Text>
-      {operatorWays.map((way) => (
-        <Button key={way} onPress={() => onChoose(way)}>
-          {t(`way.${way}`)}
-        </Button>
-      ))}
-      <Button onPress={openVerifier}>{t('way.evidence')}</Button>
-    </section>
-  );
 }
 
 /** The step after "Share data with a partner". It asks whether the user hosts the network, or joins an existing one. */

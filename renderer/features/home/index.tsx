@@ -11,7 +11,6 @@ import {
   ListChecks,
   type LucideIcon,
   PackageOpen,
-  ScrollText,
   Send,
 } from 'lucide-react';
 import { useState } from 'react';
@@ -20,6 +19,7 @@ import { ALARMS_LISTED_MAX } from '../../../core/features/alarms/operations/alar
 import { isEntryTroubled } from '../../../core/platform/operations/health.ts';
 import { useCall, useIsStandalone } from '../../api/client.ts';
 import { joinRoute } from '../../app/item-routes.ts';
+import { useUnusedScreens } from '../../app/rail.tsx';
 import { useApp, useProfile } from '../../app/state.tsx';
 import { useTexts, useUsesCoins } from '../../app/texts.ts';
 import {
@@ -68,7 +68,6 @@ const icons: Record<WaitingItem['kind'], LucideIcon> = {
   requirement: FileSearch,
   identity: Fingerprint,
   backup: Archive,
-  phrase: ScrollText,
   outbox: Send,
 };
 
@@ -174,6 +173,7 @@ function MemberHome() {
           <QueueCard />
           <Running />
           <RecentActivity />
+          <LiveReadings isOwner={sells} />
           {trade?.next !== undefined && !isNew && (
             <Card title={t('market')} actions={<Button onPress={() => setWantsToTrade(true)}>{t('market.go')}</Button>}>
               <Text tone="quiet">{t('market.text')}</Text>
@@ -182,6 +182,23 @@ function MemberHome() {
         </div>
       </div>
     </Page>
+  );
+}
+
+/** Leads to Feeds and Fleets while the sidebar does not list them. */
+function LiveReadings({ isOwner }: { readonly isOwner: boolean }) {
+  const t = useTexts('home');
+  const names = useUnusedScreens().filter((name) => name === 'fleets' || (name === 'feeds' && isOwner));
+  const links = names.map((name) => (
+    <LinkButton key={name} to={`/${name}`}>
+      {t(`app:screen.${name}`)}
+    </LinkButton>
+  ));
+  if (links.length === 0) return null;
+  return (
+    <Card title={t('live')} actions={links}>
+      <Text tone="quiet">{t('live.text')}</Text>
+    </Card>
   );
 }
 

@@ -10,14 +10,14 @@ import type { WatchedFolderView } from '../../../core/trade/operations/datasets.
 import { isMyTurn, isOver } from '../../../core/trade/operations/offer-states.ts';
 import type { OfferView } from '../../../core/trade/operations/offers.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
-import type { AppView } from '../../../electron/views.ts';
+import { type AppView, sampleNetworkName } from '../../../electron/views.ts';
 import { turnKey } from '../my-offers/offer-turn.ts';
 import { buyerTurn } from '../my-requests/buyer-turn.ts';
 
 /** One item in a list on Home. */
 export interface WaitingItem {
   readonly id: string;
-  readonly kind: 'offer' | 'purchase' | 'dataset' | 'folder' | 'match' | 'requirement' | 'identity' | 'backup' | 'phrase' | 'outbox';
+  readonly kind: 'offer' | 'purchase' | 'dataset' | 'folder' | 'match' | 'requirement' | 'identity' | 'backup' | 'outbox';
   /** Identifies the UI text to show. */
   readonly text: { readonly area: string; readonly key: string; readonly values?: Readonly<Record<string, string | number>> };
   /** A price in wei, which fills the text's placeholder `price`. */
@@ -179,9 +179,7 @@ function addOwn(
     });
   }
   const profile = app.profiles.find(({ id }) => id === app.activeProfile);
-  if (profile?.phraseUnseen === true) {
-    forMe.push({ id: 'phrase', kind: 'phrase', text: home('phrase'), subject: null, to: '/settings/profile', dueAt: null });
-  } else if (profile !== undefined && (datasets.total > 0 || profile.delegate !== null)) {
+  if (profile !== undefined && profile.networkName !== sampleNetworkName && (datasets.total > 0 || profile.delegate !== null)) {
     // A profile has a delegate once it has a source, a subscription or a fleet.
     if (app.lastBackupAtMs === null || isBackupOld(app.lastBackupAtMs, 1000 * nowSeconds)) {
       const text = app.lastBackupAtMs === null ? home('backup') : home('backup.old', { days: BACKUP_DAYS });

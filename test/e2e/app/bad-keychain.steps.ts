@@ -10,6 +10,7 @@ import { alertOf } from '../kit/alert.ts';
 import { launch, newFolder, picture, type RunningApp, remove } from '../kit/app.ts';
 import { ask, until } from '../kit/bridge.ts';
 import { drop } from '../kit/drop.ts';
+import { handsAt } from '../kit/hands.ts';
 import { resetKeyring } from '../kit/keyring.ts';
 import { confirmNewPhrase } from '../kit/secret-page.ts';
 import { givePassphrase } from '../kit/secret-window.ts';
@@ -93,7 +94,7 @@ test('after a keychain reset, the app keeps the unreadable key, and a backup res
   expect(kept()).toEqual(before);
   await startOver();
   await question.getByRole('button', { name: 'Start over' }).click();
-  await window.getByRole('button', { name: /^Restore/ }).waitFor();
+  await window.getByRole('button', { name: 'Other ways to start' }).waitFor();
   const [aside, ...more] = setAside();
   expect(more).toEqual([]);
   expect(kept(aside).state).toEqual(before.state);
@@ -101,7 +102,7 @@ test('after a keychain reset, the app keeps the unreadable key, and a backup res
   await picture(app, 'keychain-begun-anew');
   for (const { id } of before.state.profiles) expect(existsSync(join(userData, 'profiles', id))).toBe(true);
 
-  await window.getByRole('button', { name: /^Restore/ }).click();
+  await handsAt(window).begin('Restore');
   await window.getByRole('button', { name: 'Continue' }).click();
   await drop(window, 'Drop the backup here', backup);
   await givePassphrase(app, passphrase);

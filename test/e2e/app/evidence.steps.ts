@@ -27,7 +27,7 @@ async function choose(button: string, path: string, name: string): Promise<void>
 }
 
 test('shows the trade and what is not proved, and saves the table', async () => {
-  await press('Verify evidence');
+  await handsAt(running.window).begin('Verify evidence');
   await choose('Choose the evidence', vector('paid.zip'), 'paid.zip');
   await choose('Choose the network file', vector('network.json'), 'network.json');
   await press('Verify');
@@ -66,7 +66,7 @@ test('names the quality test that the table of a refunded trade fails', async ()
   const { window } = running;
   await window.keyboard.press('Escape');
   await window.getByRole('dialog').waitFor({ state: 'detached' });
-  await press('Verify evidence');
+  await handsAt(running.window).begin('Verify evidence');
   await choose('Choose the evidence', vector('version-2/failed.zip'), 'failed.zip');
   await choose('Choose the network file', vector('version-2/network.json'), 'network.json');
   await press('Verify');
@@ -79,7 +79,7 @@ test('asks before it checks a very large table, and cancels that check', async (
   writeFileSync(join(folder, 'large.zip'), await largeEvidence({ rows: 2 ** 21, textColumns: 1000, text: '' }));
   await window.keyboard.press('Escape');
   await window.getByRole('dialog').waitFor({ state: 'detached' });
-  await press('Verify evidence');
+  await handsAt(running.window).begin('Verify evidence');
   await choose('Choose the evidence', join(folder, 'large.zip'), 'large.zip');
   await choose('Choose the network file', vector('network.json'), 'network.json');
   await press('Verify');

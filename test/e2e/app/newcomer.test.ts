@@ -57,7 +57,6 @@ test("a newcomer sells Ada's data to Carl", async () => {
 
   await step('Try with sample data', async () => {
     await window.getByRole('button', { name: /^Try with sample data/ }).click();
-    await press('Continue');
     await press('Set it up');
     await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor({ timeout: PATIENCE_MS });
     await read('home');

@@ -134,7 +134,7 @@ test('the owner imports and encrypts a dataset, whose upload is queued', async (
   await window.getByRole('banner').getByText('offline', { exact: true }).waitFor();
   datasets.uploaded = await importFewRows(running, 'Offline rows', 60);
   await visit(`/datasets/${datasets.uploaded}/sale`);
-  await hands.press('Upload encrypted copy');
+  await hands.pick('More actions', 'Upload encrypted copy');
   await sees(LATER);
   expect(await hands.button('Continue').count()).toBe(0);
   expect(await ask(window, 'dataset.get', { datasetId: datasets.uploaded })).toMatchObject({ state: 'encrypted', recordedInBlock: null });

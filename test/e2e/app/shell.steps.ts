@@ -60,8 +60,8 @@ test('an invalid link shows a German error', async () => {
 
 test('the passphrase window shows its question and its errors in German', async () => {
   const { app, window } = running;
-  await window.getByRole('button', { name: /^Mit Beispieldaten/ }).click();
-  await window.getByText('Der Schlüsselbund und eine Passphrase').click();
+  await window.getByRole('button', { name: /^Mit eigenen Dateien/ }).click();
+  await window.getByText('Meine Schlüssel auch mit einer Passphrase schützen').click();
   await window.getByRole('button', { name: 'Passphrase wählen' }).click();
   const page = await secretPage(app);
   const fill = async (passphrase: string) => {
@@ -76,7 +76,8 @@ test('the passphrase window shows its question and its errors in German', async 
 test("the main process's errors are German in the window", async () => {
   const { app, window } = running;
   await window.getByRole('button', { name: 'Zurück' }).click();
-  await window.getByRole('button', { name: /^Wiederherstellen/ }).click();
+  await window.getByRole('button', { name: 'Anders beginnen' }).click();
+  await window.getByRole('menuitem', { name: 'Wiederherstellen' }).click();
   const empty = join(newFolder(), 'leer.csv');
   writeFileSync(empty, '');
   await drop(window, 'Legen Sie die Sicherung hier ab', empty);

@@ -51,8 +51,7 @@ test('asks before following the link that started the app, and opens the join sc
 test('on a full disk, the sample set-up fails and leaves no files behind', async () => {
   const { app, window } = running;
   await window.getByRole('button', { name: /^Try with sample data/ }).click();
-  await hands.press('Continue');
-  await hands.button('Set it up').waitFor();
+  await ask(window, 'lock.begin', { withPassphrase: false });
   fill(300_000);
   onTestFinished(makeRoom);
   await hands.press('Set it up');

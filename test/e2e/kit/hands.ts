@@ -15,8 +15,21 @@ export function handsAt(window: Page) {
     row,
     profile,
     press: (name: string) => button(name).first().click(),
-    /** Opens a screen from the navigation rail. */
-    open: (screen: string) => window.getByRole('navigation').getByRole('link', { name: screen, exact: true }).click(),
+    /** Opens a screen from the navigation rail. Feeds and Fleets are opened from the search while the rail does not list them. */
+    async open(screen: string): Promise<void> {
+      const link = window.getByRole('navigation').getByRole('link', { name: screen, exact: true });
+      await window.getByRole('navigation').first().waitFor();
+      if (!['Feeds', 'Fleets'].includes(screen) || (await link.isVisible())) return link.click();
+      await window.keyboard.press('ControlOrMeta+k');
+      await window.getByRole('dialog').locator('input').fill(screen);
+      await window.getByRole('menuitem').getByText(screen, { exact: true }).first().click();
+      await window.getByRole('dialog').waitFor({ state: 'detached' });
+    },
+    /** Chooses a way of the welcome screen that has no card. */
+    async begin(way: string): Promise<void> {
+      await button('Other ways to start').click();
+      await window.getByRole('menuitem', { name: way }).click();
+    },
     /** Opens the list row whose text matches. */
     choose: (entry: RegExp, list?: string) => row(entry, list).click(),
     /** Opens a menu and chooses one of its entries. */

@@ -45,7 +45,7 @@ export async function setUpProfile(running: RunningApp, name: string, company: s
 /** Starts a company's node, or only its authority, from the welcome screen, and returns its address. */
 export async function runAuthority({ window }: RunningApp, company: string, host: string, { asNode = true } = {}): Promise<string> {
   const { type, press } = handsAt(window);
-  await press('Run an authority for your company');
+  await handsAt(window).begin('Run an authority for your company');
   await type({ 'Name of your company': company, 'Name or address of this computer': host });
   if (!asNode) {
     await window.getByText('More options').click();
@@ -116,7 +116,8 @@ export async function beginValidator(operator: RunningApp): Promise<RunningApp> 
   await ask(operator.window, 'ownNetwork.saveFile', await networkOf(operator));
   const running = await startApp();
   await willChoose(running.app, file);
-  for (const name of ['Run a validator', 'Continue', 'Choose a file', 'Join this network']) await handsAt(running.window).press(name);
+  await handsAt(running.window).begin('Run a validator');
+  for (const name of ['Continue', 'Choose a file', 'Join this network']) await handsAt(running.window).press(name);
   return running;
 }
 

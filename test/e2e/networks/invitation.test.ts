@@ -87,7 +87,7 @@ test('a customer needs one file, one code and at most 6 clicks from an empty app
   const { app, window } = running;
   const { press, type } = handsAt(window);
   await says(running, 'I got an invitation');
-  await window.getByRole('button', { name: /^Share data with a partner/ }).click();
+  await handsAt(window).begin('Share data with a partner');
   await says(running, /^One of your two companies needs a server that both can reach/);
   await press('Back');
   await willChoose(app, acme.path);

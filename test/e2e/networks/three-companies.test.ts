@@ -42,7 +42,7 @@ test('the app refuses an invalid company address, and uses valid addresses to in
   const addresses = await Promise.all([runAuthority(birch, 'Birch', host), runAuthority(cedar, 'Cedar', host)]);
   const { window } = alder;
   const { type, press } = handsAt(window);
-  await window.getByRole('button', { name: /^Share data with a partner/ }).click();
+  await handsAt(window).begin('Share data with a partner');
   await window.getByRole('button', { name: /^Run a network here/ }).click();
   await window.getByText('Share control with other companies').click();
   await type({ 'Name of the network': 'Valley Works', 'Name or address of this computer': host, 'Name of your company': 'Alder' });

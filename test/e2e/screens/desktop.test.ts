@@ -16,19 +16,42 @@ const routeOf = ({ window }: Screen) => new URL(window.url()).hash.slice(1);
 test('the welcome screen offers the sample first', async () => {
   const screen = await show('/', { app: firstStart });
   await screen.sees('Welcome to Vouchsafe');
-  expect(await screen.window.getByRole('button').first().innerText()).toContain('Try with sample data');
+  const choices = await screen.window.getByRole('button').allInnerTexts();
+  expect(choices.map((text) => text.split('\n')[0])).toEqual([
+    'Try with sample data',
+    'Start with my own files',
+    'I got an invitation',
+    'Other ways to start',
+  ]);
 });
 
 test('My data follows Home, and the sidebar of a member with both roles fits the smallest window', async () => {
   const { profiles } = recorded('owner', 'app.get', {});
   const screen = await show('/', {
     app: { profiles: profiles.map((profile) => ({ ...profile, roles: ['owner', 'consumer'] })) },
-    responses: { 'offer.earnings': recorded('owner', 'offer.earnings', {}) },
+    responses: { 'offer.earnings': recorded('owner', 'offer.earnings', {}), 'fleet.list': recorded('buyer', 'fleet.list', {}) },
   });
   const titles = await screen.window.getByRole('navigation').first().getByRole('link').locator('span:first-of-type').allTextContents();
   expect(titles).toHaveLength(13);
   expect(titles.slice(0, 2)).toEqual(['Home', 'My data']);
   await screen.check('both-roles');
+});
+
+test('Home leads to Feeds and Fleets, which the sidebar lists only while they are open or in use', async () => {
+  const { profiles } = recorded('owner', 'app.get', {});
+  const screen = await show('/', {
+    app: { profiles: profiles.map((profile) => ({ ...profile, roles: ['owner', 'consumer'], delegate: null })) },
+    responses: { 'offer.earnings': recorded('owner', 'offer.earnings', {}), 'supply.list': [] },
+  });
+  const links = screen.window.getByRole('navigation').first().getByRole('link');
+  expect(await links.count()).toBe(11);
+  expect(await screen.window.getByText(/backup|recovery phrase/).count(), 'the sample needs no backup').toBe(0);
+  await screen.check('home-without-feeds');
+  await screen.press('Feeds');
+  await links.filter({ hasText: 'Feeds' }).waitFor();
+  await screen.open('Fleets');
+  await links.filter({ hasText: 'Fleets' }).waitFor();
+  expect(await links.count()).toBe(12);
 });
 
 describe('back and forward', () => {

@@ -11,35 +11,42 @@ const withNetworkFile: Responses = {
   'file.readNetwork': recorded('owner', 'ownNetwork.file', { networkId: ids.network }),
   'file.testNetwork': { problem: null },
 };
+const withKey: Responses = { 'lock.begin': recorded('owner', 'app.get', {}) };
 
 const takeWay = ({ window }: Screen, name: string) => window.getByRole('button', { name: new RegExp(`^${name}`) }).click();
 
-test('a newcomer chooses how to protect the keys, and sets up the sample', async () => {
-  const screen = await show('/', { app: { ...empty, lock: 'first-start' }, responses: { 'lock.begin': recorded('owner', 'app.get', {}) } });
+test('a newcomer sets up the sample without a question about the keys', async () => {
+  const screen = await show('/', { app: { ...empty, lock: 'first-start' }, responses: withKey });
   await screen.window.getByRole('heading', { name: 'Welcome to Vouchsafe' }).waitFor();
   await screen.check('first-start');
   await takeWay(screen, 'Try with sample data');
-  await screen.check('first-start-keys');
-  await screen.window.getByText('The keychain and a passphrase').click();
-  await screen.press('Choose a passphrase');
-  await expect.poll(() => screen.calls('lock.begin')).toEqual([{ withPassphrase: true }]);
 
   const progress = { step: 'enrol', fraction: 0.6 };
   const task = { id: 'task0001', kind: 'profile.trySample', subject: '', about: null, error: null, cancellable: true, progress };
-  await screen.respond(
-    { 'profile.trySample': pending, 'app.tasks': [{ ...task, state: 'running', startedAtMs: nowMs, endedAtMs: null }] },
-    { lock: 'unlocked' },
-  );
+  await screen.respond({ 'profile.trySample': pending, 'app.tasks': [{ ...task, state: 'running', startedAtMs: nowMs, endedAtMs: null }] });
   await screen.button('Set it up').waitFor();
   await screen.check('first-start-sample');
   await screen.press('Set it up');
   await screen.check('first-start-steps');
   expect(await screen.button('Back').isDisabled()).toBe(true);
+  expect(screen.calls('lock.begin')).toEqual([{ withPassphrase: null }]);
+});
+
+test('after the sample, the question about the keys comes before a profile or a file of the user', async () => {
+  const settings = { ...recorded('owner', 'app.get', {}).settings, isKeyChoicePostponed: true };
+  const screen = await show('/welcome', { app: { settings }, responses: withKey });
+  await takeWay(screen, 'Start with my own files');
+  await screen.sees('First, protect your keys');
+  await screen.goTo('/datasets/import');
+  await screen.check('first-start-keys');
+  await screen.window.getByText('Also protect my keys with a passphrase').click();
+  await screen.press('Choose a passphrase');
+  await expect.poll(() => screen.calls('lock.begin')).toEqual([{ withPassphrase: true }]);
 });
 
 test('the ways to share, to join and to restore', async () => {
   const screen = await show('/', { app: empty });
-  await takeWay(screen, 'Share data with a partner');
+  await screen.begin('Share data with a partner');
   await screen.check('first-start-share');
   await takeWay(screen, 'Run a network here');
   await screen.check('first-start-run');
@@ -47,12 +54,12 @@ test('the ways to share, to join and to restore', async () => {
   await takeWay(screen, 'I got an invitation');
   await screen.check('first-start-join');
   await screen.press('Back');
-  await takeWay(screen, 'Restore');
+  await screen.begin('Restore');
   await screen.check('first-start-restore');
   await screen.window.getByText('The recovery phrase', { exact: true }).click();
   await screen.check('first-start-restore-phrase');
   await screen.press('Back');
-  await screen.press('Run an authority for your company');
+  await screen.begin('Run an authority for your company');
   await screen.check('new-authority');
 });
 
@@ -79,7 +86,7 @@ test('a further profile needs its names, and its form returns if the user cancel
 
 test('a restore from the recovery phrase begins with the network file', async () => {
   const screen = await show('/welcome', { responses: { ...withNetworkFile, 'profile.restore': pending } });
-  await takeWay(screen, 'Restore');
+  await screen.begin('Restore');
   await screen.window.getByText('The recovery phrase', { exact: true }).click();
   await screen.press('Choose a file');
   await screen.press('Join this network');

@@ -105,7 +105,13 @@ const ownerCases: Record<string, Case> = {
     prepare: (screen) => screen.type({ Price: '12' }),
     button: 'Publish',
   },
-  'a dataset': { channel: 'dataset.publish', route: `/datasets/${ids.newDataset}/sale`, button: 'Upload encrypted copy' },
+  'a dataset': {
+    channel: 'dataset.publish',
+    route: `/datasets/${ids.newDataset}/sale`,
+    responses: { 'catalogue.proposal': entry },
+    prepare: (screen) => screen.press('List in the catalogue'),
+    button: 'List in the catalogue',
+  },
   'an entry in the catalogue': {
     channel: 'catalogue.add',
     route: `/datasets/${ids.dataset}/sale`,

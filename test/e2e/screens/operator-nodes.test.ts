@@ -75,7 +75,7 @@ function showNode(route: string, responses: Responses = {}, changes: Partial<Own
 
 test('the first start offers to run a node for a company', async () => {
   const screen = await show('/welcome', { app: { profiles: [], activeProfile: null, networks: [] } });
-  await screen.press('Run an authority for your company');
+  await screen.begin('Run an authority for your company');
   await checkAt(screen, 'node-form', 'Name of your company');
 });
 

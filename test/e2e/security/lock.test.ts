@@ -30,10 +30,12 @@ beforeAll(async () => {
   // A quick proof could end before a test has seen it.
   continueWith(await launch({ realProofs: true }), 120_000);
   const { app, window } = running;
-  await window.getByRole('button', { name: /^Try with sample data/ }).click();
-  await window.getByText('The keychain and a passphrase').click();
+  await window.getByRole('button', { name: /^Start with my own files/ }).click();
+  await window.getByText('Also protect my keys with a passphrase').click();
   await window.getByRole('button', { name: 'Choose a passphrase' }).click();
   expect(await choosePassphrase(app, passphrase)).toContain('to unlock Vouchsafe');
+  await window.getByRole('button', { name: 'Back' }).click();
+  await window.getByRole('button', { name: /^Try with sample data/ }).click();
   await window.getByRole('button', { name: 'Set it up' }).click();
   await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor({ timeout: 250_000 });
   ({ owner, consumer } = sampleOf(await ask(window, 'app.get', {})));

@@ -46,11 +46,11 @@ describe('backup and restore', () => {
 
   test('the first start reports a missing keyring, and asks for a passphrase', async () => {
     const { app, window } = first;
-    await window.getByRole('button', { name: /^Share data with a partner/ }).click();
+    await handsAt(window).begin('Share data with a partner');
     await window.getByRole('button', { name: /^Run a network here/ }).click();
     await window.getByText('This system has no keychain').waitFor();
     await window.getByText('The system offers only “basic_text”, which does not protect keys.', { exact: false }).waitFor();
-    expect(await window.getByRole('radio').count(), 'there is nothing to choose from').toBe(0);
+    expect(await window.getByRole('checkbox').count(), 'there is nothing to choose from').toBe(0);
     await window.getByRole('button', { name: 'Choose a passphrase' }).click();
     const page = await secretPage(app);
     await page.getByLabel('Passphrase', { exact: true }).fill('short');
@@ -172,7 +172,7 @@ describe('backup and restore', () => {
     second = await launch();
     const { app, window } = second;
     window.setDefaultTimeout(120_000);
-    await window.getByRole('button', { name: /^Restore/ }).click();
+    await handsAt(window).begin('Restore');
     await window.getByRole('button', { name: 'Continue' }).click();
     await window.getByText('The recovery phrase', { exact: true }).click();
     await willChoose(app, networkFile);
@@ -242,7 +242,7 @@ describe('backup and restore', () => {
     await window.evaluate(() => {
       location.hash = '/welcome';
     });
-    await window.getByRole('button', { name: /^Restore/ }).click();
+    await handsAt(window).begin('Restore');
     const restore = async (path: string, text: string) => {
       await willChoose(app, path);
       await window.getByRole('button', { name: 'Choose a file' }).click();
@@ -279,7 +279,7 @@ describe('backup and restore', () => {
     await window.evaluate(() => {
       location.hash = '/welcome';
     });
-    await window.getByRole('button', { name: /^Restore/ }).click();
+    await handsAt(window).begin('Restore');
     await willChoose(app, networkBackup);
     await window.getByRole('button', { name: 'Choose a file' }).click();
     const page = await secretPage(app);

@@ -36,7 +36,7 @@ export async function inviteFromEmptyApp(maker: RunningApp): Promise<void> {
     folderDialogs++;
   };
   const clicks = await clicksDuring(maker, async () => {
-    await card(maker, /^Collect data from your customers/);
+    await handsAt(window).begin('Collect data from your customers');
     await card(maker, /^This computer is the server/);
     await press('Continue');
     await type({ 'Name of the network': 'Maker', 'Name or address of this computer': '127.0.0.2', Port: String(port) });
@@ -93,7 +93,7 @@ export async function createFleetAsOwner(maker: RunningApp): Promise<void> {
   await says(maker, 'No fleets yet');
   await expectGoodLayout(maker, 'first-fleet-list');
   await pick('Profile Olga; switch', 'Add');
-  await card(maker, /^Collect data from your customers/);
+  await handsAt(window).begin('Collect data from your customers');
   await expectGoodLayout(maker, 'first-fleet-ways');
   await press('Continue as Olga in Maker');
   await press('Add the role');

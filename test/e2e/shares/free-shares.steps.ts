@@ -150,7 +150,6 @@ test("the owner of free shares sees no text about money, and sees the partner's 
     'Home',
     'My data',
     'Shares',
-    'Fleets',
     'Feeds',
     'Requests',
     'Catalogue',

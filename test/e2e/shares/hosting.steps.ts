@@ -37,7 +37,7 @@ test('the form refuses an invalid address and a taken port, and creates nothing'
   const { window } = owner;
   const { press, type } = handsAt(window);
   await counted(async () => {
-    await press('Run a network here');
+    await handsAt(window).begin('Run a network here');
     await press('Continue');
   });
   await type({ 'Name of the network': 'Valley Works', 'Name or address of this computer': 'not a name', Port: String(port) });
@@ -130,7 +130,7 @@ test('one call with one code for each side confirms the share, after at most 14 
     await handsAt(owner.window).press('Confirm');
   });
   await customer.window.locator('canvas').first().waitFor(patience);
-  expect(clicks).toBe(13);
+  expect(clicks).toBe(14);
   expect(await admissions()).toMatchObject([{ state: 'withdrawn' }, { state: 'used', usedBy: { name: 'Acme Ltd' } }]);
 });
 

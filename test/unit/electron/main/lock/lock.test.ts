@@ -103,6 +103,27 @@ test('with a system keychain, the app creates and unlocks its key without a pass
   expect(events).toEqual(['unlocked', 'locking', 'unlocked']);
 });
 
+test('a postponed choice stays open until it is made, and then protects the same key once', async () => {
+  const { lock, texts, state } = installation(keychain('mine'));
+  const stored = () => [state.state.keychain.mode, state.state.settings.isKeyChoicePostponed];
+  await lock.begin(null);
+  const key = lock.key();
+  await lock.begin(null);
+  await expect(lock.begin(true)).rejects.toMatchObject({ name: 'AbortError' });
+  await lock.lock();
+  await lock.begin(false);
+  expect(stored()).toEqual(['keychain', true]);
+  await lock.unlock();
+  texts.push('correct horse');
+  await lock.begin(true);
+  await lock.begin(true);
+  expect(stored()).toEqual(['keychain-and-passphrase', false]);
+  await lock.lock();
+  texts.push('correct horse');
+  await lock.unlock();
+  expect(lock.key()).toEqual(key);
+});
+
 test('without a keychain, the prompt explains why a passphrase is needed and allows a retry', async () => {
   const { lock, asked, texts, problems, state } = installation(keychain('none', false));
   texts.push('short', 'correct horse');
