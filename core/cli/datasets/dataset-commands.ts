@@ -199,6 +199,11 @@ export function datasetCommand(): Command {
   homeCommand(dataset, 'list', 'list your datasets and their states')
     .addOption(new Option('--archived', 'list the archived datasets instead').conflicts('deleted'))
     .option('--deleted', 'list the deleted datasets instead, and show which storage nodes have confirmed the deletion')
+    .addOption(
+      new Option('--readers <group>', 'list only the datasets that this group can read something of, as `dataset show` explains')
+        .choices(['recipients', 'on-offer', 'unsold', 'members', 'operator', 'nobody'])
+        .conflicts('deleted'),
+    )
     .action(async (options) => (await import('./dataset-list-action.ts')).listDatasets(options));
   onDataset(dataset, 'show', 'show the file, the columns and the state of a dataset').action(datasetActions.show);
   homeCommand(dataset, 'quality', 'check a dataset or a purchase for stuck sensors, spikes and holes, and find a part without them')

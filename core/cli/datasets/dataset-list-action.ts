@@ -1,7 +1,7 @@
 /** Implements `vouchsafe dataset list`. The command has its own file, so that it starts without loading the chain and proof modules. */
 
 import { backlogWarning } from '../../trade/datasets/restore-backlog.ts';
-import type { StoredDataset } from '../../trade/operations/datasets.ts';
+import type { ReaderGroup, StoredDataset } from '../../trade/operations/datasets.ts';
 import { withStored } from '../homes/stored-handlers.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
 import { command } from '../output/command-hints.ts';
@@ -12,17 +12,30 @@ import { oldImportWarnings } from './old-import.ts';
 const marker = (part: StoredDataset['part']) =>
   part?.depth ? `${'  '.repeat(part.depth)}${part.forOffer ? 'part for an offer' : 'part'}: ` : '';
 
+type ListOptions = HomeOptions & { readonly archived?: true; readonly deleted?: true; readonly readers?: ReaderGroup };
+
+/** The filter needs the trades, so it opens the whole program. Like the app, it gives the newest versions and no parts for offers. */
+async function loadFiltered(options: ListOptions, readers: ReaderGroup) {
+  return (await import('../homes/unlock.ts')).withMember(options, async (call) => {
+    const { items } = await call('dataset.list', { readers, archived: options.archived === true, withoutOfferParts: true });
+    const ids = new Set(items.map(({ datasetId }) => datasetId));
+    return { stored: (await call('dataset.stored', {})).filter(({ datasetId }) => ids.has(datasetId)), deletions: [], hasBacklog: false };
+  });
+}
+
 /**
  * Lists the datasets in this home, followed by any unfinished deletions.
  * A part, which is a dataset cut from another, appears under its original.
  */
-export async function listDatasets(options: HomeOptions & { readonly archived?: true; readonly deleted?: true }): Promise<void> {
-  const { archived, deleted, home } = options;
-  const { stored, deletions, hasBacklog } = await withStored(options, async (handlers) => ({
-    stored: deleted ? [] : await handlers['dataset.stored'](),
-    deletions: archived ? [] : (await handlers['deletion.list']({ unfinished: !deleted })).items,
-    hasBacklog: await handlers.hasBacklog(),
-  }));
+export async function listDatasets(options: ListOptions): Promise<void> {
+  const { archived, deleted, readers, home } = options;
+  const { stored, deletions, hasBacklog } = readers
+    ? await loadFiltered(options, readers)
+    : await withStored(options, async (handlers) => ({
+        stored: deleted ? [] : await handlers['dataset.stored'](),
+        deletions: archived ? [] : (await handlers['deletion.list']({ unfinished: !deleted })).items,
+        hasBacklog: await handlers.hasBacklog(),
+      }));
   if (hasBacklog) warn(backlogWarning);
   // After a crash, a dataset that is being deleted may still be stored.
   const deletedIds = new Set(deletions.map(({ datasetId }) => datasetId));
@@ -56,6 +69,7 @@ export async function listDatasets(options: HomeOptions & { readonly archived?: 
   const isEmpty = all.length + deletions.length === 0;
   if (!archived && stored.some((dataset) => dataset.archived))
     print(`To see the archive, run: ${command('dataset list --archived', home)}`);
+  else if (isEmpty && readers) print('No dataset fits the filter.');
   else if (isEmpty && (archived || deleted)) print(`No dataset is ${archived ? 'archived' : 'deleted'}.`);
   else if (isEmpty) print(`No dataset yet. Import one with: ${command('dataset import FILE', home)}`);
 }

@@ -80,9 +80,12 @@ export function discard(text: string, options: HomeOptions): Promise<void> {
 }
 
 async function keptFields(call: Call, { keptParts = [] }: KeptView) {
-  const datasetIds = keptParts.map(({ datasetId }) => datasetId);
-  const trades = datasetIds.length === 0 ? [] : await call('dataset.trades', { datasetIds });
-  return { keptParts, keptOffers: trades.flatMap(({ openOffers }) => openOffers) };
+  const keptOffers = [];
+  for (const part of keptParts)
+    for (const { offerId, datasetId, member: buyer } of (await call('dataset.holders', { datasetId: part.datasetId })).onOffer)
+      if (offerId !== null && datasetId === part.datasetId)
+        keptOffers.push({ offerId, datasetId: (await call('offer.get', { offerId })).datasetId, buyer });
+  return { keptParts, keptOffers };
 }
 
 function keptLines({ keptVersions = [], keptParts = [] }: KeptView): string[] {

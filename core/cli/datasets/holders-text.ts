@@ -1,13 +1,15 @@
 /** Loads and prints the answer to "Who has this data?" for `dataset show`. */
 
 import type { Call } from '../../platform/member/work/member-context.ts';
-import type { HolderView } from '../../program/operations/holders.ts';
+import { audienceOf, type DisclosureView, factsDisclosedBy, type HolderView } from '../../program/operations/holders.ts';
 import { formatMs } from '../output/output.ts';
 import { partyNames } from '../output/party-names.ts';
 import { describePrice } from '../output/price-text.ts';
 
+const audiences = { members: 'every member', link: 'members with the link', operator: 'the operator' };
+
 export async function loadHolders(call: Call, datasetId: string) {
-  const { recipients, onOffer, unsold } = await call('dataset.holders', { datasetId });
+  const { recipients, onOffer, unsold, disclosed } = await call('dataset.holders', { datasetId });
   const members = [...recipients, ...onOffer, ...unsold].flatMap(({ member }) => member ?? []);
   const names = members.length === 0 ? undefined : await partyNames(call, members);
   const linesOf = (heading: string, list: readonly HolderView[], empty: string) => [
@@ -18,15 +20,17 @@ export async function loadHolders(call: Call, datasetId: string) {
     recipients,
     onOffer,
     unsold,
+    disclosed,
     lines: [
       ...linesOf('Who has this data', recipients, 'nobody'),
       ...linesOf('On offer now', onOffer, 'nothing'),
       ...(unsold.length === 0 ? [] : linesOf('Got an offer without buying, and could read the data if the operator helps', unsold, '')),
+      ...(disclosed.length === 0 ? [] : linesOf('Who else can read something', disclosed, '')),
     ],
   };
 }
 
-function holderLines(holder: HolderView, member: string | null): string[] {
+function holderLines(holder: HolderView | DisclosureView, member: string | null): string[] {
   const { offerId, listingId, shareId, state, title, version, partName, columns, hasOriginal, period, atMs, price, terms } = holder;
   const how = shareId
     ? `share ${shareId}`
@@ -34,14 +38,17 @@ function holderLines(holder: HolderView, member: string | null): string[] {
       ? `offer ${offerId} (${state === 'none' ? 'not sent yet' : state})`
       : `listing ${listingId}`;
   const facts = {
-    to: member,
+    to: 'step' in holder ? audiences[audienceOf(holder)] : member,
     [shareId ? 'partner' : 'title']: title,
     version: partName === null ? version : `${version}, in "${partName}"`,
     columns: `${columns?.join(', ') ?? 'unknown'}${hasOriginal ? '; with the original file' : ''}`,
     period: period && `${formatMs(period.firstMs)} to ${formatMs(period.lastMs)}`,
     date: atMs && formatMs(atMs),
     price: price && describePrice(price),
-    'terms of use': terms === null ? 'none specified' : (terms.licence ?? terms.hash),
+    ...('step' in holder
+      ? { shows: factsDisclosedBy(holder.step, holder.preview).join(', ').replaceAll('-', ' ') }
+      : { 'terms of use': terms === null ? 'none specified' : (terms.licence ?? terms.hash), preview: holder.preview ?? null }),
   };
-  return [`  ${how}`, ...Object.entries(facts).flatMap(([label, value]) => (value === null ? [] : `    ${label}: ${value}`))];
+  const heading = 'step' in holder ? `${holder.step}${state === 'ended' ? ' (ended)' : ''}` : how;
+  return [`  ${heading}`, ...Object.entries(facts).flatMap(([label, value]) => (value === null ? [] : `    ${label}: ${value}`))];
 }

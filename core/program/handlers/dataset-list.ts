@@ -1,7 +1,6 @@
 /** Filters, sorts and pages an owner's datasets. Only the datasets on the page get a view, because a view reads files. Works offline. */
 import type { Hex } from '../../base/bytes.ts';
 import { mapConcurrently } from '../../base/task-queue.ts';
-import { newestListing, storedListings } from '../../features/listings/listing-records.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
 import { matches, type Page, pageOf, type SortValue, sortedBy } from '../../platform/operations/page.ts';
@@ -12,17 +11,18 @@ import { knownParts, lineages, partsOf } from '../../trade/datasets/lineage.ts';
 import { periodOf, rowCountOf } from '../../trade/datasets/table-facts.ts';
 import { histories } from '../../trade/datasets/versions.ts';
 import { datasetView } from '../../trade/datasets/views.ts';
-import type { DatasetSortKey, DatasetView, HistoryTrades } from '../../trade/operations/datasets.ts';
+import type { DatasetSortKey, DatasetView, ReaderGroup } from '../../trade/operations/datasets.ts';
 import type { DatasetWork } from '../../trade/rules/datasets/dataset-record.ts';
 import { underSources } from '../../trade/rules/datasets/lineage.ts';
 import { tagsDocument } from '../../trade/rules/datasets/tags.ts';
-import { datasetTrades } from '../history/trades/dataset-trades.ts';
+import { datasetHolders } from '../history/trades/dataset-holders.ts';
+import { audienceOf } from '../operations/holders.ts';
 
 type Works = readonly DatasetWork[];
 
 export async function listDatasets(
   member: MemberContext,
-  { search, sort, partsOf: sourceId, archived = false, withoutOfferParts = false, ...page }: RequestOf<'dataset.list'>,
+  { search, sort, readers, partsOf: sourceId, archived = false, withoutOfferParts = false, ...page }: RequestOf<'dataset.list'>,
 ): Promise<Page<DatasetView>> {
   const { openHome } = member;
   const { newestFirst } = await datasetOverview(openHome);
@@ -41,7 +41,9 @@ export async function listDatasets(
   const candidateIds = new Set<Hex | undefined>(candidates.map(({ datasetId }) => datasetId));
   const isHiddenPart = (datasetId: Hex) => withoutOfferParts && parts.get(datasetId)?.forOffer && candidateIds.has(sourceOf(datasetId));
   const shown = candidates.filter(({ datasetId }) => !isHiddenPart(datasetId));
-  const found = search ? await searchDatasets(openHome, shown, search) : shown;
+  const searched = search ? await searchDatasets(openHome, shown, search) : shown;
+  const reach = readers ? await reachOf(member, searched) : [];
+  const found = readers ? searched.filter((_, index) => reach[index]?.groups[readers]) : searched;
 
   const values = sort ? await sortValues(member, found, sort.by) : [];
   const sorted = sort ? sortedBy(found, (_, index) => values[index] ?? null, sort.descending) : found;
@@ -73,40 +75,28 @@ async function sortValues(member: MemberContext, works: Works, key: DatasetSortK
     case 'rows':
       return mapConcurrently(works, READS_AT_ONCE, ({ datasetId }) => rowCountOf(openHome, datasetId));
     case 'reach':
-      return reachOf(member, works);
+      // The number of members who have the data, and a half more while it is on offer.
+      return (await reachOf(member, works)).map(({ members, groups }) => members + (groups['on-offer'] ? 0.5 : 0));
   }
 }
 
-/** Says how far each dataset has gone: the number of members who have it, and a half more while it is on offer, on sale or shared. */
-async function reachOf(member: MemberContext, works: Works): Promise<number[]> {
-  const { openHome } = member;
-  const listings = (await storedListings(openHome)).filter((stored) => !newestListing(stored).ended);
-  const onSale = new Set<string | null | undefined>([
-    ...listings.flatMap((stored) => [newestListing(stored).datasetId, stored.sourceId]),
-    ...(await copiedDatasets(openHome)).filter(({ isOnSale }) => isOnSale).map(({ datasetId }) => datasetId),
-  ]);
+/** Sums up "Who has this data?" for each dataset. Only a delegate knows the listings of its copies, so its last report stands in. */
+async function reachOf(member: MemberContext, works: Works): Promise<{ members: number; groups: Record<ReaderGroup, boolean> }[]> {
+  const parts = await knownParts(member.openHome);
+  const ownerOf = (id: Hex): string => (parts.get(id)?.forOffer ? parts.get(id)?.sourceId : undefined) ?? id;
+  const copies = Map.groupBy(await copiedDatasets(member.openHome), ({ datasetId }) => ownerOf(datasetId));
   const datasetIds = works.map(({ datasetId }) => datasetId);
-  return (await historyTrades(member, datasetIds)).map(({ datasetIds: ids, openOffers, recipients }) => {
-    const isOffered = openOffers.length > 0 || ids.some((id) => onSale.has(id));
-    return recipients.length + (isOffered ? 0.5 : 0);
-  });
-}
-
-/** Merges the trades of each dataset's versions and of their parts. Deleted ones count, because their buyers still have the data. */
-export async function historyTrades(member: MemberContext, datasetIds: readonly Hex[]): Promise<HistoryTrades[]> {
-  const historyOf = await histories(member.openHome);
-  const bySource = Map.groupBy(await knownParts(member.openHome), ([, part]) => part.sourceId);
-  // The trades of a dataset already include those of the parts that the program has cut from it.
-  const ownPartsOf = (id: Hex): Hex[] =>
-    (bySource.get(id) ?? []).flatMap(([partId, { forOffer }]) => [...(forOffer ? [] : [partId]), ...ownPartsOf(partId)]);
-  const coveredIds = datasetIds.map((id) => historyOf(id).all.flatMap(({ datasetId }) => [datasetId, ...ownPartsOf(datasetId)]));
-  const unmerged = await datasetTrades(member, coveredIds.flat());
-  return coveredIds.map((ids) => {
-    const trades = unmerged.splice(0, ids.length);
-    return {
-      datasetIds: [...ids, ...trades.flatMap(({ offerParts }) => offerParts)],
-      openOffers: trades.flatMap(({ openOffers }) => openOffers),
-      recipients: [...new Set(trades.flatMap(({ recipients }) => recipients))],
+  return (await datasetHolders(member, datasetIds)).map(({ covered, recipients, onOffer, unsold, disclosed }) => {
+    const copied = covered.flatMap(({ datasetId }) => copies.get(datasetId) ?? []);
+    const audiences = disclosed.map(audienceOf);
+    const groups = {
+      recipients: recipients.length > 0,
+      'on-offer': onOffer.length > 0 || copied.some(({ isOnSale }) => isOnSale),
+      unsold: unsold.length > 0,
+      members: audiences.includes('members') || copied.some(({ isPublic }) => isPublic),
+      operator: audiences.includes('operator'),
+      nobody: [recipients, onOffer, unsold, disclosed, copied].every((list) => list.length === 0),
     };
+    return { members: new Set(recipients.map((holder) => holder.member)).size, groups };
   });
 }

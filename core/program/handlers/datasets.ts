@@ -47,9 +47,9 @@ import { Matcher } from '../../trade/owner/matcher.ts';
 import { readKnownColumns } from '../../trade/owner/requested-part.ts';
 import type { UpdateMode } from '../../trade/rules/datasets/versions.ts';
 import { datasetHolders } from '../history/trades/dataset-holders.ts';
-import { datasetTrades } from '../history/trades/dataset-trades.ts';
+import type { HoldersView } from '../operations/holders.ts';
 import type { WatchedFolder } from '../watched-folder/watched-folder.ts';
-import { historyTrades, listDatasets } from './dataset-list.ts';
+import { listDatasets } from './dataset-list.ts';
 import { storedHandlers } from './stored-datasets.ts';
 
 const jobOf = (datasetId: Hex) => ({ kind: 'dataset', id: datasetId }) as const;
@@ -65,14 +65,13 @@ export function datasetHandlers(
     'dataset.list': (request) => listDatasets(member, request),
     'dataset.summary': () => summarizeDatasets(member),
     'dataset.get': ({ datasetId }) => describeDatasetById(member, datasetId as Hex),
-    'dataset.trades': ({ datasetIds }) => datasetTrades(member, datasetIds as Hex[]),
-    'dataset.historyTrades': ({ datasetIds }) => historyTrades(member, datasetIds as Hex[]),
     'dataset.tags': () => tagsInUse(openHome),
     'dataset.tag': async (request) => {
       await changeTags(openHome, request).finally(() => member.changed('datasets'));
       return {};
     },
-    'dataset.holders': ({ datasetId }) => datasetHolders(member, datasetId as Hex),
+    'dataset.holders': async ({ datasetId }) => (await datasetHolders(member, [datasetId as Hex]))[0] as HoldersView,
+    'dataset.allHolders': ({ datasetIds }) => datasetHolders(member, datasetIds as Hex[]),
     'dataset.current': async ({ datasetId }, { signal }) => {
       if (!openHome.isStandalone) requireUpgraded(openHome);
       const work = await tableOfDataset(openHome, datasetId as Hex, { signal });

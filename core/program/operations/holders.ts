@@ -1,6 +1,7 @@
 /** Declares the call that tells an owner who has a dataset's readings, and who can still get them. */
 
 import { z } from 'zod';
+import { type PreviewLevel, previewLevel } from '../../dataset/table/preview-shape.ts';
 import { vault } from '../../platform/operations/operation.ts';
 import { address, datasetRef, id32, line, offerIdText, wei } from '../../platform/operations/shapes.ts';
 import { termsOfUseView } from '../../trade/operations/catalogue.ts';
@@ -29,8 +30,37 @@ export const holderView = coveredDataset.extend({
   atMs: z.int().nullable(),
   price: wei.nullable(),
   terms: termsOfUseView,
+  /** The preview that came with an offer, or the most detailed one that a listing has had. */
+  preview: previewLevel.exactOptional(),
+  /** Who may buy from a listing. In `disclosed`, only `link` hides the description from other members. */
+  admits: z.enum(['all', 'approved', 'link']).exactOptional(),
 });
 export type HolderView = z.infer<typeof holderView>;
+
+/** What each step shows to those who have not received the data. The first three show it to members, and the others to the operator. */
+const disclosures = {
+  listing: ['title', 'description', 'column-names', 'rows-and-days', 'conditions', 'price'],
+  entry: ['title', 'column-names', 'rows-and-days'],
+  offer: ['requested-column-names', 'rows-and-days', 'conditions', 'price'],
+  upload: ['readings'],
+  complaint: ['readings'],
+} as const;
+const step = z.enum(['listing', 'entry', 'offer', 'upload', 'complaint']);
+export type Step = z.infer<typeof step>;
+
+export const factsDisclosedBy = (by: Step, preview?: PreviewLevel | null) => [
+  ...disclosures[by],
+  ...(preview ? [`preview-${preview}`] : []),
+];
+
+/** `state` is `open` while the owner can still take the listing, the entry or the upload from the storage nodes. */
+export const disclosureView = holderView.extend({ step });
+export type DisclosureView = z.infer<typeof disclosureView>;
+
+export function audienceOf({ step, admits }: Pick<DisclosureView, 'step' | 'admits'>): 'operator' | 'link' | 'members' {
+  if (step === 'upload' || step === 'complaint') return 'operator';
+  return admits === 'link' ? 'link' : 'members';
+}
 
 /** Each list of trades is sorted newest first. */
 export const holdersView = z.strictObject({
@@ -40,14 +70,17 @@ export const holdersView = z.strictObject({
   onOffer: z.array(holderView),
   /** The offers that have ended without a sale, or that the chain does not show. Their buyers have the inner key. */
   unsold: z.array(holderView),
+  /** What members or the operator can read without an offer. Ended listings and entries stay, because anybody may have kept them. */
+  disclosed: z.array(disclosureView),
 });
 export type HoldersView = z.infer<typeof holdersView>;
 
+const topics = ['datasets', 'offers', 'listings', 'shares', 'catalogue'] as const;
+
 export const holderOperations = {
   /** Covers all versions of the dataset, also deleted ones, and their parts and copies. Works offline. */
-  'dataset.holders': vault.query(datasetRef, holdersView, ['datasets', 'offers', 'listings', 'shares']),
+  'dataset.holders': vault.query(datasetRef, holdersView, topics),
+  'dataset.allHolders': vault.query(z.strictObject({ datasetIds: z.array(id32) }), z.array(holdersView), topics),
 } as const;
 
-export function newestFirst(holders: readonly HolderView[]): HolderView[] {
-  return holders.toSorted((left, right) => (right.atMs ?? 0) - (left.atMs ?? 0));
-}
+export const newestFirst = (left: HolderView, right: HolderView): number => (right.atMs ?? 0) - (left.atMs ?? 0);

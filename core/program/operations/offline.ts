@@ -13,7 +13,7 @@ export const offlineQueries: readonly OperationName[] = [
   'customer.list',
   'dataset.get',
   'dataset.holders',
-  'dataset.trades',
+  'dataset.list',
   'delegate.deliveries',
   'delegate.list',
   'feed.get',

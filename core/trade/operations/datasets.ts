@@ -173,33 +173,12 @@ export const datasetView = z.strictObject({
 });
 export type DatasetView = z.infer<typeof datasetView>;
 
-/** Where the readings of a dataset are. This covers the parts that the program has cut from it, and a delegate's copies. */
-export const datasetTrades = z.strictObject({
-  /** The ids of those parts, under which the dataset's readings can also be listed or shared. */
-  offerParts: z.array(id32),
-  openOffers: z.array(
-    z.strictObject({
-      offerId: offerIdText,
-      /** The dataset itself, or the part that is offered. */
-      datasetId: id32,
-      /** False while the offer is being prepared, or waits for the network. */
-      isSent: z.boolean(),
-      /** The buyer and the title of the request. They are null if the request cannot be read. */
-      buyer: address.nullable(),
-      title: line(200).nullable(),
-    }),
-  ),
-  /** The buyers and partners who have the data. */
-  recipients: z.array(address),
-});
-export type DatasetTrades = z.infer<typeof datasetTrades>;
-/** The same for all versions of a dataset and all their parts together. `datasetIds` lists them. */
-const historyTrades = datasetTrades.pick({ openOffers: true, recipients: true }).extend({ datasetIds: z.array(id32) });
-export type HistoryTrades = z.infer<typeof historyTrades>;
-
 /** `period` sorts by the first reading, and `reach` by where the data has gone. */
 const datasetSortKey = z.enum(['name', 'period', 'rows', 'imported', 'reach']);
 export type DatasetSortKey = z.infer<typeof datasetSortKey>;
+/** The answers to "Who has this data?" by which the list can be filtered. A dataset can have several. */
+export const readerGroups = ['recipients', 'on-offer', 'unsold', 'members', 'operator', 'nobody'] as const;
+export type ReaderGroup = (typeof readerGroups)[number];
 
 /**
  * Returns whether the program continues to record the dataset without any action by the user.
@@ -304,12 +283,13 @@ export const datasetOperations = {
     searchRequest.extend({
       sort: z.strictObject({ by: datasetSortKey, descending: z.boolean() }).optional(),
       partsOf: id32.optional(),
+      readers: z.enum(readerGroups).optional(),
       archived: z.boolean().exactOptional(),
       /** Leaves out the parts that the program made for an offer, a listing or a share. */
       withoutOfferParts: z.boolean().optional(),
     }),
     pageView(datasetView),
-    ['datasets'],
+    ['datasets', 'listings', 'catalogue'],
   ),
   /**
    * All datasets, in the order of their ids, with each part after its source. This query needs neither the network nor the background jobs.
@@ -325,9 +305,6 @@ export const datasetOperations = {
     ['datasets'],
   ),
   'dataset.get': vault.query(datasetRef, datasetView, ['datasets']),
-  /** Returns one entry for each dataset, also for a deleted one. Works offline. */
-  'dataset.trades': vault.query(z.strictObject({ datasetIds: z.array(id32) }), z.array(datasetTrades), ['datasets']),
-  'dataset.historyTrades': vault.query(z.strictObject({ datasetIds: z.array(id32) }), z.array(historyTrades), ['datasets', 'offers']),
   /** All tags that are in use, in alphabetical order. */
   'dataset.tags': vault.query(nothing, datasetView.shape.tags, ['datasets']),
   'dataset.tag': vault.action(

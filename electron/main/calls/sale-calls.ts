@@ -95,7 +95,9 @@ const handlers: { readonly [Name in ChannelName]?: (homes: Homes, request: Windo
     return path === null ? { path } : askHomeOfTrade(homes, 'evidence.save', { ...request, path });
   },
   'dataset.delete': deleteDataset,
-  'dataset.holders': datasetHolders,
+  'dataset.holders': async (homes, request) => withCopyListings(homes, await homes.vault('dataset.holders', request)),
+  'dataset.allHolders': async (homes, request) =>
+    Array.fromAsync(await homes.vault('dataset.allHolders', request), (own) => withCopyListings(homes, own)),
   'deletion.list': async (homes, request) => {
     if (!(await hasCopy(homes, request.datasetId))) return homes.vault('deletion.list', request);
     const { offset, limit, unfinished, ...filter } = request;
@@ -249,14 +251,14 @@ async function afterReconciling<Name extends OperationName>({ copies, profile, v
 }
 
 /** The vault reads the sales of the delegate's copies from the chain, but only the delegate knows their listings and shares. */
-async function datasetHolders(homes: Homes, request: RequestOf<'dataset.holders'>): Promise<HoldersView> {
-  const own = await homes.vault('dataset.holders', request);
+async function withCopyListings(homes: Homes, own: HoldersView): Promise<HoldersView> {
   for (const dataset of own.covered) {
     if (!(await hasCopy(homes, dataset.datasetId))) continue;
-    const { onOffer } = await homes.delegate('dataset.holders', { datasetId: dataset.datasetId });
+    const { onOffer, disclosed } = await homes.delegate('dataset.holders', { datasetId: dataset.datasetId });
     own.onOffer.push(...onOffer.filter(({ offerId }) => offerId === null).map((listed) => ({ ...listed, ...dataset })));
+    own.disclosed.push(...disclosed.filter(({ step }) => step === 'listing').map((listed) => ({ ...listed, ...dataset })));
   }
-  return { ...own, onOffer: newestFirst(own.onOffer) };
+  return { ...own, onOffer: own.onOffer.toSorted(newestFirst), disclosed: own.disclosed.toSorted(newestFirst) };
 }
 
 async function deleteDataset(homes: Homes, request: RequestOf<'dataset.delete'>): Promise<ResponseOf<'dataset.delete'>> {

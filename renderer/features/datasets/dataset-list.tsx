@@ -4,7 +4,7 @@ import { Database, FileUp, FolderSync, Plus } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { SortOrder } from '../../../core/platform/operations/page.ts';
-import type { DatasetSortKey } from '../../../core/trade/operations/datasets.ts';
+import { type DatasetSortKey, readerGroups } from '../../../core/trade/operations/datasets.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, EmptyState, LinkButton, ListHeader, ListPane, Query, Row, SplitView, usePage, useRemembered } from '../../ui/index.ts';
@@ -12,7 +12,7 @@ import { DatasetDetail } from './dataset-detail.tsx';
 import { DatasetTable } from './dataset-table.tsx';
 import { DeletionTable, UnfinishedDeletions } from './deletions.tsx';
 
-const shelves = ['current', 'archived', 'deleted'] as const;
+const shelves = ['current', ...readerGroups, 'archived', 'deleted'] as const;
 const newestFirst = { by: 'imported', descending: true } as const;
 
 /** Shows all datasets, with the details of the selected dataset beside the list. */
@@ -23,7 +23,10 @@ export function DatasetList({ selected }: { readonly selected: string | null }) 
   const ofDeleting = useTexts('deleting');
   const [shelf, setShelf] = useState<(typeof shelves)[number]>('current');
   const [sort, setSort] = useRemembered<SortOrder<DatasetSortKey>>('order of datasets', newestFirst);
-  const { result: datasets, pager } = usePage('dataset.list', { search, sort, archived: shelf === 'archived', withoutOfferParts: true });
+  const readers = readerGroups.find((group) => group === shelf);
+  const archived = shelf === 'archived';
+  const { result: datasets, pager } = usePage('dataset.list', { search, sort, readers, archived, withoutOfferParts: true });
+  const none = `none.${readers ? 'readers' : shelf}`;
   // The first sorting by rows reads a file of every dataset. A long list asks for it in the background, before the owner does.
   useCall('dataset.list', { sort: { by: 'rows', descending: true }, limit: 0 }, { enabled: pager.total > pager.limit });
   const hasNone = useCall('dataset.summary', {}).data?.total === 0;
@@ -70,8 +73,8 @@ export function DatasetList({ selected }: { readonly selected: string | null }) 
                   pager={pager}
                   selected={selected}
                   empty={
-                    shelf === 'archived' || (!hasNone && search === '') ? (
-                      <EmptyState icon={<Database />} title={ofDeleting(`none.${shelf}`)} text={ofDeleting(`none.${shelf}-text`)} />
+                    archived || (!hasNone && search === '') ? (
+                      <EmptyState icon={<Database />} title={ofDeleting(none)} text={ofDeleting(`${none}-text`)} />
                     ) : hasNone ? (
                       <EmptyState
                         icon={<Database />}

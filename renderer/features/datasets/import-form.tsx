@@ -1,9 +1,8 @@
 /**
  * The form that a user reviews before importing a file as a dataset, or as a new version of one.
  * At the top are the dataset's name, open questions about how to read the file, and warnings about losses (values that the import would
- * change or drop). Tabs below hold the columns, a preview, the parsing options, the saved settings and notes on privacy.
+ * change or drop). Tabs below hold the columns, a preview, the parsing options and the saved settings.
  */
-import { Eye, EyeOff } from 'lucide-react';
 import { useState } from 'react';
 import type { ImportOptions } from '../../../core/dataset/import/options.ts';
 import type { Preset } from '../../../core/dataset/import/preset.ts';
@@ -11,7 +10,7 @@ import { COLUMNS_MAX } from '../../../core/dataset/table/constants.ts';
 import type { InspectionView } from '../../../electron/views.ts';
 import { errorViewOf, useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, Checkbox, formatCount, Notice, Row, Section, Select, Tabs, TaskProgress, Text, TextField } from '../../ui/index.ts';
+import { Button, Checkbox, formatCount, Notice, Row, Select, Tabs, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { useOwnLabel } from '../names/own-label.ts';
 import { aboutChosen, type ColumnChoice, isRowTime, nameProblems, withChoices } from './column-choices.ts';
@@ -30,31 +29,6 @@ import { UpdatePreview } from './update-preview.tsx';
 
 /** How many warnings about losses are visible before the user expands the list. */
 const LOSSES_SHOWN = 2;
-const audiences = [
-  { prefix: 'privacy', facts: ['values', 'file', 'columns'], Icon: EyeOff },
-  { prefix: 'public', facts: ['record', 'size', 'proof'], Icon: Eye },
-];
-
-/** Explains which information stays on this computer and which becomes public. */
-function WhoSeesWhat() {
-  const t = useTexts('datasets');
-  return (
-    <div className={styles.pair}>
-      {audiences.map(({ prefix, facts, Icon }) => (
-        <Section key={prefix} title={t(`${prefix}.title`)}>
-          <ul className={styles.facts}>
-            {facts.map((fact) => (
-              <li key={fact}>
-                <Icon />
-                <span>{t(`${prefix}.${fact}`)}</span>
-              </li>
-            ))}
-          </ul>
-        </Section>
-      ))}
-    </div>
-  );
-}
 
 /** The user's import settings for a file. */
 export interface KnownOfFile {
@@ -131,7 +105,6 @@ export function ImportForm({ group, update, inspection, reading, known, isStale,
     { id: 'preview', label: t('preview.title'), content: previews },
     { id: 'reading', label: t('reading.title'), content: howRead },
     { id: 'preset', label: t('preset.title'), content: presets },
-    { id: 'privacy', label: t('privacy.tab'), content: <WhoSeesWhat /> },
   ].filter(({ id }) => id !== 'preset' || update === undefined);
   // While the file is read again, the number of rows is unknown.
   const importLabel = isStale ? t('import') : t('import.start', { count: rows, rows: formatCount(rows, language) });

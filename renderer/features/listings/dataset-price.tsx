@@ -42,7 +42,6 @@ export function DatasetPrice({ dataset }: { readonly dataset: DatasetView }) {
   const t = useTexts('listings');
   const ofCatalogue = useTexts('catalogue');
   const priceOf = usePriceText();
-  const [isEnding, setEnding] = useState(false);
   const { result, listed } = useOwnListing(dataset.datasetId);
   const isQueued = useQueue().entries.some(
     ({ kind, subject, state }) => kind === 'listing' && subject === dataset.datasetId && state !== 'failed',
@@ -61,21 +60,30 @@ export function DatasetPrice({ dataset }: { readonly dataset: DatasetView }) {
           )}
         </div>
         {listed !== null && <LinkButton to={`/datasets/${dataset.datasetId}/sell`}>{t('sell.change')}</LinkButton>}
-        {listed !== null && <Button onPress={() => setEnding(true)}>{t('end')}</Button>}
       </div>
       <ErrorPanel error={result.error} compact />
       <Obstacle error={listed?.obstacle} />
       {listed !== null && <Listed listed={listed} />}
+    </Stack>
+  );
+}
+
+export function StopSelling({ listingId }: { readonly listingId: string }) {
+  const t = useTexts('listings');
+  const [isEnding, setEnding] = useState(false);
+  return (
+    <>
+      <Button onPress={() => setEnding(true)}>{t('end')}</Button>
       <ConfirmDialog
         isOpen={isEnding}
         onClose={() => setEnding(false)}
         title={t('end.title')}
         confirmLabel={t('end')}
-        onConfirm={() => listed && call('listing.end', { listingId: listed.priced.listingId })}
+        onConfirm={() => call('listing.end', { listingId })}
       >
         {t('end.text')}
       </ConfirmDialog>
-    </Stack>
+    </>
   );
 }
 

@@ -1,9 +1,10 @@
 /** The page on which an owner sells a dataset. Beside the form, it shows the listing as a buyer will see it. */
 
-import type { ReactNode } from 'react';
+import { type ReactNode, useState } from 'react';
 import { previewLevels } from '../../../core/dataset/table/preview-shape.ts';
 import type { OwnListingView, PricedView } from '../../../core/features/listings/operations/listings.ts';
 import { orderedConditions, splitTests } from '../../../core/features/listings/rules/listed-tests.ts';
+import { audienceOf, factsDisclosedBy } from '../../../core/program/operations/holders.ts';
 import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/requirement.ts';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { type Task, useCall, useTask } from '../../api/client.ts';
@@ -12,7 +13,20 @@ import { useNextScreen } from '../../app/next-screen.ts';
 import { useProfile } from '../../app/state.tsx';
 import { UsesCoins, useLanguage, useTexts } from '../../app/texts.ts';
 import { keywordsOf } from '../../model/keywords.ts';
-import { Button, Checkbox, Notice, Page, PageHeader, Query, Select, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
+import {
+  Button,
+  Checkbox,
+  ConfirmDialog,
+  Notice,
+  Page,
+  PageHeader,
+  Query,
+  Select,
+  Stack,
+  TaskProgress,
+  Text,
+  TextField,
+} from '../../ui/index.ts';
 import { useConsentFacts } from '../authorities/trust.tsx';
 import { DatasetTerms } from '../catalogue/dataset-terms.tsx';
 import { ListingBody } from '../catalogue/listing-body.tsx';
@@ -261,6 +275,8 @@ function Publish({
   keepsSelling,
 }: Drafted & { readonly keepsSelling: boolean; readonly adding: Task<'listing.add' | 'queue.listing'> }) {
   const t = useTexts('listings');
+  const ofHolders = useTexts('holders');
+  const [isAsking, setAsking] = useState(false);
   const openNext = useNextScreen();
   const discard = useDiscardForm();
   const planned = usePlannedPreview(dataset, draft);
@@ -282,10 +298,23 @@ function Publish({
       {isQueuing && <Notice kind="neutral">{t('sell.offline')}</Notice>}
       <div className={styles.decision}>
         <Text tone="quiet">{t(missing === null ? 'price.consequence' : `sell.missing.${missing}`)}</Text>
-        <Button kind="primary" busy={adding.running} isDisabled={missing !== null} onPress={publish}>
+        <Button kind="primary" busy={adding.running} isDisabled={missing !== null} onPress={() => setAsking(true)}>
           {t('publish')}
         </Button>
       </div>
+      <ConfirmDialog
+        isOpen={isAsking}
+        onClose={() => setAsking(false)}
+        title={ofHolders('publish.title', { title: draft.title })}
+        confirmLabel={t('publish')}
+        onConfirm={() => void publish()}
+      >
+        <Text strong>{ofHolders(`publish.${audienceOf({ step: 'listing', admits: draft.admits })}`)}</Text>
+        {factsDisclosedBy('listing', draft.preview).map((fact) => (
+          <p key={fact}>{ofHolders(`fact.${fact}`)}</p>
+        ))}
+        <Text tone="quiet">{ofHolders('publish.after')}</Text>
+      </ConfirmDialog>
     </div>
   );
 }

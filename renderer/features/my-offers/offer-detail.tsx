@@ -81,7 +81,7 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
               {t('action.earnings')}
             </LinkButton>
           )}
-          <ExtraActions offer={offer} />
+          {offer.possibleSteps.includes('revoke') && <TakeBack offerId={offer.offerId} />}
         </>
       }
     >
@@ -135,16 +135,16 @@ function turnTone({ chainState }: OfferView, myTurn: boolean): 'info' | 'warning
   return myTurn ? 'warning' : 'info';
 }
 
-/** Lets the user take the offer back. That cannot be undone, so it is in a menu, and needs a confirmation. */
-function ExtraActions({ offer: { offerId, possibleSteps } }: { readonly offer: OfferView }) {
+/** Lets the user take the offer back. That cannot be undone, so it needs a confirmation, and the offer's own page has it in a menu. */
+export function TakeBack({ offerId, isButton = false }: { readonly offerId: string; readonly isButton?: boolean }) {
   const t = useTexts('my-offers');
   const task = useTask('offer.step');
   const [isAsking, setAsking] = useState(false);
-  if (!possibleSteps.includes('revoke')) return null;
   const label = t('step.revoke.offer.button');
   return (
     <>
-      <Menu label={t('action.more')} items={[{ id: 'revoke', label, danger: true, onAction: () => setAsking(true) }]} />
+      {isButton && <Button onPress={() => setAsking(true)}>{label}</Button>}
+      {!isButton && <Menu label={t('action.more')} items={[{ id: 'revoke', label, danger: true, onAction: () => setAsking(true) }]} />}
       {isAsking && (
         <ConfirmDialog
           isOpen

@@ -51,12 +51,34 @@ interface Confirming extends ShareProps {
   readonly sinceBackup: boolean;
 }
 
+export function EndShare({ share }: ShareProps) {
+  const t = useTexts('shares');
+  const name = useShareFormat().party(share);
+  const [isEnding, setEnding] = useState(false);
+  return (
+    <>
+      <Button onPress={() => setEnding(true)}>{t('end')}</Button>
+      <ConfirmDialog
+        isOpen={isEnding}
+        onClose={() => setEnding(false)}
+        title={t('end.title', { name })}
+        confirmLabel={t('end')}
+        danger
+        onConfirm={() => call('share.end', refOf(share))}
+      >
+        <p>{t('end.text')}</p>
+        <p>{t('end.stays')}</p>
+        <KeyValueList items={[{ label: t('delivered'), value: <Delivered share={share} /> }]} />
+      </ConfirmDialog>
+    </>
+  );
+}
+
 export function ShareDetail({ share, onClose }: ShareProps & { readonly onClose: () => void }) {
   const t = useTexts('shares');
   const name = useShareFormat().party(share);
   const confirming = useAction('share.confirm');
   const { sinceBackup, field } = useSinceBackup([share]);
-  const [isEnding, setEnding] = useState(false);
   const { state } = share;
   const needsPartner = share.partner === null && !isOver(share);
   const again = share.partner !== null && (
@@ -69,7 +91,7 @@ export function ShareDetail({ share, onClose }: ShareProps & { readonly onClose:
       title={nameOfShare(share)}
       lead={t('to', { name })}
       badge={<ShareBadge share={share} />}
-      actions={!isOver(share) && <Button onPress={() => setEnding(true)}>{t('end')}</Button>}
+      actions={!isOver(share) && <EndShare share={share} />}
       onClose={onClose}
     >
       <Stack gap={5}>
@@ -96,18 +118,6 @@ export function ShareDetail({ share, onClose }: ShareProps & { readonly onClose:
         <Facts share={share} />
         {needsPartner && state !== 'invited' && <InvitationMail share={share} />}
       </Stack>
-      <ConfirmDialog
-        isOpen={isEnding}
-        onClose={() => setEnding(false)}
-        title={t('end.title', { name })}
-        confirmLabel={t('end')}
-        danger
-        onConfirm={() => call('share.end', refOf(share))}
-      >
-        <p>{t('end.text')}</p>
-        <p>{t('end.stays')}</p>
-        <KeyValueList items={[{ label: t('delivered'), value: <Delivered share={share} /> }]} />
-      </ConfirmDialog>
     </DetailPane>
   );
 }
