@@ -120,10 +120,10 @@ async function measureAll(running: RunningApp): Promise<void> {
   await savePicture(app, 'bench-library');
   const sorts = [];
   const reversals = [];
-  for (const header of ['Name', 'Period', 'Rows', 'Where it has gone']) {
+  for (const header of ['Name', 'Period', 'Rows', 'Who has it']) {
     sorts.push(await measure(running, `sorting by ${header}`, { header }));
     // No dataset has gone anywhere, so reversing that order would change no row.
-    if (header !== 'Where it has gone') reversals.push(await measure(running, '  and reversing', { header }));
+    if (header !== 'Who has it') reversals.push(await measure(running, '  and reversing', { header }));
   }
   await window.getByRole('button', { name: 'Imported' }).click();
   await window.waitForTimeout(SETTLE_MS);

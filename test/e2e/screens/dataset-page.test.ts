@@ -44,10 +44,14 @@ const holders: HoldersView = {
     { ...sale, datasetId: secondId, version: 2, partName: 'Morning', offerId: '7', shareId: ids.share, price: String(PRICE_MIN_WEI) },
   ],
   onOffer: [
-    { ...listed, listingId: ids.listing, title: 'Boiler, October' },
+    { ...listed, listingId: ids.listing, title: 'Boiler, October', admits: 'all' },
     { ...listed, datasetId: secondId, version: 2, shareId: ids.invitedShare, title: 'Lab', price: String(PRICE_MIN_WEI) },
   ],
-  unsold: [{ ...sale, offerId: '8', state: 'unsold' }],
+  unsold: [{ ...sale, offerId: '8', state: 'unsold', preview: 'rows' }],
+  disclosed: [
+    { ...listed, step: 'listing', title: 'Boiler, May', state: 'ended', preview: 'chart', price: null },
+    { ...listed, step: 'upload', state: 'open', price: null, columns: Array.from({ length: 12 }, (_, index) => `Sensor ${index + 1}`) },
+  ],
 };
 const earlier = { firstMs: nowMs - 20 * DAY_MS, lastMs: nowMs - 10 * DAY_MS };
 const added = { firstMs: earlier.lastMs + 1, lastMs: nowMs - DAY_MS };
@@ -96,16 +100,26 @@ test('one tab lists who has the data and what is on offer, and keeps the setting
     expect.stringMatching(/Share Delivered 2 .*From “Morning” .* Free CC-BY-4.0/),
   ]);
   expect(await rowsOf(screen, 'Table of what is on offer')).toEqual([
-    expect.stringMatching(/^Boiler, October Listing 1 .* 2 coins/),
-    expect.stringMatching(/^Lab Share Invited 2 .* Free/),
+    expect.stringMatching(/^Every member Boiler, October Listing Stop selling 1 .* 2 coins/),
+    expect.stringMatching(/^Lab Share Invited End share 2 .* Free/),
   ]);
   await screen.sees('stay with the version for which they were made');
   for (const button of ['Change the sale', 'Stop selling']) await screen.button(button).waitFor();
+  await screen.window.getByText('12 columns').click();
+  expect(await rowsOf(screen, 'Table of other readers')).toEqual([
+    expect.stringMatching(/^Every member Through “Boiler, May”, which you have ended .* Title .* a rough chart$/),
+    expect.stringMatching(/^The operator .* Delete… 1 .*Sensor 12 .* The readings$/),
+  ]);
   await screen.check('dataset-holders');
+  await screen.respond({ 'listing.end': failure('DISK_FULL') });
+  await screen.press('Stop selling');
+  await screen.agree('Stop selling');
+  await expect.poll(() => screen.calls('listing.end')).toEqual([{ listingId: ids.listing }]);
+  await screen.agree('Cancel');
 
   expect(await screen.button('Listing').getAttribute('href')).toContain(`/datasets/${firstId}/sale`);
   await screen.sees('Each offer held one of the two keys to the data');
-  expect(await rowsOf(screen, 'Table of those who got only an offer')).toEqual([expect.stringContaining('Not sold')]);
+  expect(await rowsOf(screen, 'Table of those who got only an offer')).toEqual([expect.stringMatching(/Not sold.*20 exact rows/)]);
   await screen.press('Offer');
   await expect.poll(() => hash(screen)).toBe(`/grants/${ids.paidOffer}`);
 });
@@ -279,7 +293,7 @@ test('Delete says that the listing of a part ends only if the part is deleted to
   };
   const screen = await show(page, {
     responses: {
-      'dataset.holders': { covered: [], recipients: [], onOffer: [listed], unsold: [] },
+      'dataset.holders': { covered: [], recipients: [], onOffer: [listed], unsold: [], disclosed: [] },
       'deletion.plan': ({ withParts }) => ({
         offers: { open: 0, keptUntil: null },
         deletedIds: withParts ? [secondId, part.datasetId] : [secondId],
@@ -327,7 +341,7 @@ test('deletes several datasets with one question, and says how far it came if on
   const deletion = { name: 'Deleted', askedAtMs: nowMs, state: 'deleted' as const, nodes: [], obstacle: null, parts: [] };
   const screen = await show('/datasets', {
     responses: {
-      'dataset.holders': { covered: [], recipients: [], onOffer: [], unsold: [] },
+      'dataset.holders': { covered: [], recipients: [], onOffer: [], unsold: [], disclosed: [] },
       'deletion.plan': ({ datasetId }) => ({ offers: { open: 0, keptUntil: null }, deletedIds: [datasetId], parts: [] }),
       'dataset.delete': ({ datasetId }) => (datasetId === items[0]?.datasetId ? { ...deletion, datasetId } : failure('DISK_FULL')),
     },

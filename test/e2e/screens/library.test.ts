@@ -8,7 +8,8 @@ import { ids, recorded } from '../kit/recording.ts';
 
 const idOf = (number: number) => `0x${number.toString(16).padStart(64, '0')}`;
 const model = recorded('owner', 'dataset.get', { datasetId: ids.newDataset });
-const [sold] = recorded('owner', 'dataset.trades', { datasetIds: [ids.dataset] });
+const sold = recorded('owner', 'dataset.holders', { datasetId: ids.dataset });
+const unsent = { covered: [], recipients: [], onOffer: [], unsold: [], disclosed: [] };
 
 function datasetOf(number: number, changes: Partial<DatasetView> = {}): DatasetView {
   const datasetId = idOf(number);
@@ -34,20 +35,15 @@ const responses: Responses = {
   'dataset.archive': {},
   'requirement.wanted': ({ datasetIds }) => datasetIds.map((id) => (id === idOf(2) ? 2 : 0)),
   // The sample's dataset stands for the boiler's first version.
-  'dataset.historyTrades': ({ datasetIds }) =>
-    datasetIds.map((id) =>
-      id === boiler.datasetId && sold
-        ? { datasetIds: [ids.dataset, id], openOffers: sold.openOffers, recipients: sold.recipients }
-        : { datasetIds: [id], openOffers: [], recipients: [] },
-    ),
+  'dataset.allHolders': ({ datasetIds }) => datasetIds.map((id) => (id === boiler.datasetId ? sold : unsent)),
 };
 
 test('shows what each dataset holds and where its versions have gone, and tags a selection', async () => {
   const screen = await show('/datasets', { responses });
   await screen
-    .row(/^Kesselhaus.*Version 2.*Halle 2 28\sDec\s2025.*28\sSept?\s2026 31,536,000 .*On sale.*Offered to .*Delivered to /)
+    .row(/^Kesselhaus.*Version 2.*Halle 2 28\sDec\s2025.*28\sSept?\s2026 31,536,000 .*On sale.*only a part.*Offered to .*Delivered to /)
     .waitFor();
-  await screen.row(/^Pump 2 2 matching requests .*To nobody/).waitFor();
+  await screen.row(/^Pump 2 2 matching requests .*Only you/).waitFor();
   for (const name of [/^Kesselhaus/, /^Pump 2 /]) await screen.row(name).getByRole('checkbox').click();
   await screen.sees('2 selected');
   await screen.check('library-selected');
@@ -66,6 +62,15 @@ test('shows what each dataset holds and where its versions have gone, and tags a
   await screen.agree('Save');
   await screen.window.getByRole('dialog').waitFor({ state: 'detached' });
   expect(screen.calls('dataset.tag').at(-1)).toEqual({ datasetIds: [idOf(1), idOf(2)], add: ['roof', 'Plant A'], remove: ['boiler'] });
+});
+
+test('asks for the datasets of one group of readers', async () => {
+  const screen = await show('/datasets', { responses });
+  await screen.window.getByRole('button', { name: /Which datasets/ }).click();
+  await screen.respond({ 'dataset.list': { items: [], total: 0 } });
+  await screen.window.getByRole('option', { name: 'Readable by the operator' }).click();
+  await screen.sees('No dataset fits this filter');
+  expect(screen.calls('dataset.list')).toContainEqual(expect.objectContaining({ readers: 'operator', offset: 0 }));
 });
 
 test('sorts by keyboard from any page, and keeps the focus on the heading', async () => {
@@ -125,7 +130,7 @@ test("a row's menu copies text as text, and acts on the selection if the row bel
   await expect.poll(() => entries.allInnerTexts()).toEqual(['Open', 'Copy', 'Update', 'Rename', 'Tags', 'Archive', 'Delete']);
   await screen.check('library-menu');
   await entries.getByText('Copy').click();
-  await expect.poll(() => screen.calls('app.copy')).toEqual([{ text: expect.stringMatching(/^ =1\+1\t–\t48\t[^\t]+\tTo nobody$/) }]);
+  await expect.poll(() => screen.calls('app.copy')).toEqual([{ text: expect.stringMatching(/^ =1\+1\t–\t48\t[^\t]+\tOnly you$/) }]);
   await expect.poll(() => hasFocus(/^=1\+1/)).toBe(true);
 
   await keyboard.press('Shift+ArrowDown');
@@ -148,7 +153,7 @@ test('deletes the selected datasets, and ends the selection when they have left 
           datasets.filter(({ datasetId }) => !deleted.has(datasetId)),
           request,
         ),
-      'dataset.holders': { covered: [], recipients: [], onOffer: [], unsold: [] },
+      'dataset.holders': unsent,
       'deletion.plan': ({ datasetId }) => ({ offers: null, deletedIds: [datasetId], parts: [] }),
       'dataset.delete': ({ datasetId }) => {
         deleted.add(datasetId);

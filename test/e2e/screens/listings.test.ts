@@ -41,6 +41,7 @@ test('a price is all that a sale needs', async () => {
   await buyersView.getByText('12 coins').waitFor();
   await screen.check('listings-sell');
   await screen.press('Publish');
+  await screen.agree('Publish');
   await screen.window.waitForURL(/\/sale$/);
   const { title } = recorded('owner', 'listing.suggest', { datasetId: ids.newDataset }).entry;
   const least = { title, preview: null, original: false, keepsSelling: false };
@@ -56,6 +57,10 @@ test('an owner chooses a chart, and reads how many coins delivering while locked
   await screen.window.getByRole('option', { name: /^Chart$/i }).click();
   await screen.window.getByRole('img', { name: /values of Temperature/ }).waitFor();
   await screen.press('Publish');
+  await dialog(screen).getByText('Preview: a rough chart').waitFor();
+  await screen.check('listings-publish');
+  expect(screen.calls('listing.add')).toEqual([]);
+  await screen.agree('Publish');
   await expect.poll(() => screen.calls('listing.add')).toMatchObject([{ preview: 'chart', keepsSelling: true }]);
 });
 
@@ -67,6 +72,7 @@ test('Home names a suspended listing, and its owner keeps selling the uncorrecte
   await screen.window.getByText('Keep selling the uncorrected readings').click();
   await screen.check('listings-uncorrected');
   await screen.press('Publish');
+  await screen.agree('Publish');
   await expect.poll(() => screen.calls('listing.add')).toMatchObject([{ uncorrected: true, original: false }]);
 });
 
@@ -86,12 +92,14 @@ test('an owner gives a dataset away with terms, a description and a promise of i
   const atMost = window.getByRole('group', { name: /Temperature/ }).getByRole('textbox', { name: 'At most' });
   await atMost.fill('25');
   await screen.press('Publish');
+  await screen.agree('Publish');
   await screen.sees('LISTING_NOT_MET');
   await screen.check('listings-price-refused');
   await atMost.fill('200');
   const buyersView = window.getByRole('region', { name: 'What buyers see' });
   for (const text of ['Free', 'The heat of our hall.', 'between 20 and 200', 'Owner’s text']) await buyersView.getByText(text).waitFor();
   await screen.press('Publish');
+  await screen.agree('Publish');
   await expect.poll(() => screen.calls('listing.add')).toHaveLength(2);
   const published = screen.calls('listing.add')[1];
   expect(published).toMatchObject({ price: '0', description: 'The heat of our hall.' });
@@ -120,6 +128,7 @@ test('an owner promises the suggested healthy sensors and a further test, and ke
   await window.getByRole('group', { name: 'Tests of Oil' }).getByRole('textbox').fill('10 min');
   await screen.check('listings-tests');
   await screen.press('Publish');
+  await screen.agree('Publish');
   await screen.sees('DISK_FULL');
   const tested = screen.calls('listing.add')[0]?.conditions as Requirement;
   expect(testsAsked(tested).map(({ slot, test }) => [tested.slots[slot]?.asks, test])).toEqual([
@@ -137,6 +146,7 @@ test('an owner promises the suggested healthy sensors and a further test, and ke
   });
   await changing.sees('Tests of Oil');
   await changing.press('Publish');
+  await changing.agree('Publish');
   await expect.poll(() => changing.calls('listing.add')).toMatchObject([{ conditions: tested }]);
 });
 

@@ -20,8 +20,8 @@ const dataset = recorded('owner', 'dataset.get', { datasetId: ids.newDataset });
 const responses: Responses = {
   ...refusals,
   'dataset.list': { ...recorded('owner', 'dataset.list', {}), items: [dataset], total: 1 },
-  'dataset.historyTrades': [{ datasetIds: [dataset.datasetId], openOffers: [], recipients: [] }],
-  'dataset.holders': { covered: [], recipients: [], onOffer: [], unsold: [] },
+  'dataset.allHolders': [{ covered: [], recipients: [], onOffer: [], unsold: [], disclosed: [] }],
+  'dataset.holders': { covered: [], recipients: [], onOffer: [], unsold: [], disclosed: [] },
 };
 
 test('the welcome screen offers it, and says what restores the data', async () => {

@@ -40,7 +40,7 @@ test('a share with a price needs the partner’s consent and coins, and My data 
   });
   await chart();
   await open('My data');
-  await row(/Shared with Maker \(2 coins\), Maker \(Free\)/).waitFor();
+  await row(/Delivered to /).waitFor();
   expect(await row(/Pump 7/).count()).toBe(1);
   await expectGoodLayout(owner, 'share-my-data');
 });

@@ -68,6 +68,7 @@ test('a new listing can keep delivering while locked, and be both unlisted and a
   await text('Keep delivering while locked').click();
   await check('form');
   await hands.press('Publish');
+  await hands.agree('Publish');
   await sees('Keeps delivering');
   await sees('Members with the link whom I approve');
   link = String((await listings())[0]?.priced.link);

@@ -109,8 +109,9 @@ describe('the list', () => {
       { name: 'Flow only', tags: [] },
     ]);
     expect(await tagsOf(first)).toEqual(['Halle Süd']);
-    const [trades] = await program.call('dataset.historyTrades', { datasetIds: [ids.pump2] });
-    expect(trades?.datasetIds).toEqual([first, ownPart.datasetId, ids.pump2, offerPart]);
+    const { covered } = await program.call('dataset.holders', { datasetId: ids.pump2 });
+    expect(covered.map(({ datasetId }) => datasetId)).toEqual([first, ownPart.datasetId, ids.pump2]);
+    expect(await names({ withoutOfferParts: true, readers: 'on-offer' })).toEqual(['pump 2']);
     const byReach = (descending: boolean) => names({ withoutOfferParts: true, sort: { by: 'reach', descending } });
     expect(await byReach(true)).toEqual(['pump 2', 'Flow only', 'Spare parts', 'Kühlung', 'Pump 10']);
     expect(await byReach(false)).toEqual(['Spare parts', 'Kühlung', 'Pump 10', 'pump 2', 'Flow only']);

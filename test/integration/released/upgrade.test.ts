@@ -131,7 +131,7 @@ describe('members who only run commands', () => {
     });
     await withProgram('owner', async (call) => {
       expect(await call('offer.earnings', { side: 'owner' })).toMatchObject([{ count: 1, wei: String(PRICE) }]);
-      expect(await call('dataset.trades', { datasetIds: [datasetId] })).toMatchObject([{ recipients: { length: 1 } }]);
+      expect(await call('dataset.holders', { datasetId })).toMatchObject({ recipients: { length: 1 } });
     });
   });
 

@@ -7,6 +7,7 @@ import { english } from '../../../core/base/sentence.ts';
 import { termsHash } from '../../../core/platform/rules/market/terms-of-use.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
+import type { ReaderGroup } from '../../../core/trade/operations/datasets.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { wakeOnBlocks } from '../../kit/networks/block-wake.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
@@ -87,6 +88,24 @@ test('covers the owner’s parts with their terms, and sets an offer aside that 
   expect((await holders(ids.part)).recipients).toEqual([]);
 });
 
+test('names what every member sees, also after a removal, and the list filters by the same answer', async () => {
+  await owner.call('catalogue.add', { datasetId: ids.part, title: 'Mornings' });
+  await owner.call('catalogue.remove', { datasetId: ids.part });
+  const { disclosed } = await holders(ids.part);
+  expect(Object.groupBy(disclosed, ({ step }) => step)).toMatchObject({
+    listing: [{ title: 'Boiler', admits: 'all', state: 'open' }],
+    entry: [{ title: 'Mornings', state: 'ended' }],
+    offer: [{ columns: ['flow'] }],
+  });
+
+  const unsent = await owner.call('dataset.import', { columns: null, pseudonymIndex: 0, path: writeHours('other.csv', 100, 5) });
+  const listed = async (readers: ReaderGroup) =>
+    (await owner.call('dataset.list', { readers, withoutOfferParts: true })).items.map(({ datasetId }) => datasetId);
+  expect(await listed('recipients')).toEqual([ids.second]);
+  expect(await listed('members')).toEqual([ids.second, ids.part]);
+  expect([await listed('nobody'), await listed('operator')]).toEqual([[unsent.datasetId], []]);
+});
+
 test('a share is on offer until its partner has the data, and the partner’s history names it', async () => {
   const path = join(net.folder, 'invitation');
   ({ shareId: ids.share } = await owner.call('share.add', { datasetId: ids.second, columns: [2], with: 'Lab', title: 'Speeds', path }));
@@ -123,6 +142,9 @@ test('the command prints the same, also for a deleted version and without the ne
     /\(paid\)\n.*\n {4}version: 1\n {4}columns: flow\n {4}period: 2026-01-01 00:00 UTC to 2026-01-01 23:00 UTC\n {4}date: /,
   );
   expect(output).toMatch(/On offer now:\n {2}listing 0x\w+\n {4}title: Boiler\n {4}version: 2, in "Morning"\n/);
+  expect(output).toMatch(/ {2}entry \(ended\)\n {4}to: every member\n {4}title: Mornings\n/);
+  const filtered = await vouchsafe(['dataset', 'list', '--readers', 'nobody', '--home', net.owner.home], net.lock);
+  expect(filtered.output).toMatch(/^0x\w+ +imported +other\s*$/);
   expect(JSON.parse((await show('--json')).output)).toMatchObject({
     recipients: [{ shareId: ids.share }, { offerId: ids.sold, version: 1, price: '1', period: { first: '2026-01-01T00:00:00.000Z' } }],
     onOffer: [{ title: 'Boiler', at: expect.any(String) }],

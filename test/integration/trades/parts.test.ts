@@ -176,9 +176,7 @@ describe('an offer of only the requested data', () => {
     for (const places of [decrypted, stored, await transactions()]) expect(places.some((bytes) => bytes.includes('level'))).toBe(true);
     expect(String(decrypted[3]).trim().split('\n').slice(1)).toEqual(Array.from({ length: 40 }, (_, row) => `${at(10 + row)},${10 + row}`));
     expect(await owner.chain.dataRecord(datasetId)).toBeNull();
-    expect(await call('dataset.historyTrades', { datasetIds: [datasetId] })).toMatchObject([
-      { datasetIds: [datasetId, partId], recipients: [net.buyer.pseudonyms[0]?.address] },
-    ]);
+    expect(await call('dataset.holders', { datasetId })).toMatchObject({ recipients: [{ member: net.buyer.pseudonyms[0]?.address }] });
   });
 
   test('uses the same part for a second buyer, and lists it under its source with the terms of that source', async () => {
@@ -400,13 +398,10 @@ describe('a part that the program has cut', () => {
     expect((await call('offer.get', { offerId: sold.offerId })).datasetName).toBe('Boiler');
     const events = (await call('activity.list', { datasetId })).items;
     expect(events.filter(({ event }) => event === 'DataRecorded').map(({ datasetName }) => datasetName)).toEqual(['Boiler', 'Boiler']);
-    expect(await inApp('dataset.trades', { datasetIds: [datasetId, ownPart] })).toMatchObject([
-      { openOffers: [{ offerId: open.offerId, buyer: open.consumer, isSent: true }], recipients: [sold.consumer] },
-      { openOffers: [{ offerId: staying.offerId }], recipients: [] },
-    ]);
-    expect(await inApp('dataset.historyTrades', { datasetIds: [datasetId] })).toMatchObject([
-      { openOffers: [{ offerId: open.offerId }, { offerId: staying.offerId }], recipients: [sold.consumer] },
-    ]);
+    const [whole, part] = await inApp('dataset.allHolders', { datasetIds: [datasetId, ownPart] });
+    expect(whole?.onOffer.map(({ offerId }) => offerId).toSorted()).toEqual([open.offerId, staying.offerId].toSorted());
+    expect(whole?.recipients).toMatchObject([{ member: sold.consumer }]);
+    expect(part).toMatchObject({ onOffer: [{ offerId: staying.offerId }], recipients: [] });
     expect(await inApp('deletion.plan', { datasetId })).toMatchObject({ offers: { open: 1 }, parts: [{ datasetId: ownPart }] });
 
     changedTopics.length = 0;
