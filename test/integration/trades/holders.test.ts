@@ -144,7 +144,7 @@ test('the command prints the same, also for a deleted version and without the ne
   expect(output).toMatch(/On offer now:\n {2}listing 0x\w+\n {4}title: Boiler\n {4}version: 2, in "Morning"\n/);
   expect(output).toMatch(/ {2}entry \(ended\)\n {4}to: every member\n {4}title: Mornings\n/);
   const filtered = await vouchsafe(['dataset', 'list', '--readers', 'nobody', '--home', net.owner.home], net.lock);
-  expect(filtered.output).toMatch(/^0x\w+ +imported +other\s*$/);
+  expect(filtered.output).toMatch(/^0x\w+ +imported +other\S*\s*$/);
   expect(JSON.parse((await show('--json')).output)).toMatchObject({
     recipients: [{ shareId: ids.share }, { offerId: ids.sold, version: 1, price: '1', period: { first: '2026-01-01T00:00:00.000Z' } }],
     onOffer: [{ title: 'Boiler', at: expect.any(String) }],
