@@ -67,7 +67,7 @@ import { auditorSchema } from '../../platform/rules/chain/auditors.ts';
 import { confirmationsSchema } from '../../platform/rules/network/confirmations.ts';
 import { comparisonView as evidenceComparison, evidenceView } from '../../program/operations/evidence.ts';
 import { activityView, outboxView, personView } from '../../program/operations/history.ts';
-import { holderView } from '../../program/operations/holders.ts';
+import { disclosureView, holderView } from '../../program/operations/holders.ts';
 import { checkResult, protectionStep, protectionView } from '../../program/operations/protection.ts';
 import { reconciliationView, unpaidView } from '../../program/operations/reconciliation.ts';
 import { testChecks } from '../../proofs/conditions/requirement.ts';
@@ -720,9 +720,10 @@ const declarations = {
       warnings: texts,
       removedReadings: texts,
       ...optional({ recipients: list(holderView.shape), onOffer: list(holderView.shape), unsold: list(holderView.shape) }),
+      disclosed: list(disclosureView.shape).optional(),
       obstacle: errorView.nullable(),
     },
-    '`offers` is the number of offers. `offerParts` lists the parts that Vouchsafe has cut for offers, listings and shares. `overallState` and `overallOffers` count those parts too. `warnings` and `removedReadings` both hold the notice about [an old import](spec/older-versions.md#old-imports). `obstacle` is an error or null. `recipients` lists who has the data, and `onOffer` the open offers, listings and shares. Both cover all versions and parts.',
+    '`offers` is the number of offers. `offerParts` lists the parts that Vouchsafe has cut for offers, listings and shares. `overallState` and `overallOffers` count those parts too. `warnings` and `removedReadings` both hold the notice about [an old import](spec/older-versions.md#old-imports). `obstacle` is an error or null. `recipients` lists who has the data, and `onOffer` the open offers, listings and shares. `disclosed` lists what members or the operator can read without an offer. All cover all versions and parts.',
   ),
   'dataset quality': object(
     { hasFindings: flag, ...qualityReportShape.shape, limits: texts },

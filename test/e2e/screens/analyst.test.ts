@@ -147,7 +147,7 @@ test.each([
   ['owner', '/datasets', 'Name'],
   ['buyer', '/received', 'Data'],
 ] as const)('the %s finds the list %s in its order after a visit to Home', async (as, route, column) => {
-  const screen = await show(route, { as, responses: { 'requirement.wanted': [], 'dataset.historyTrades': [] } });
+  const screen = await show(route, { as, responses: { 'requirement.wanted': [], 'dataset.allHolders': [] } });
   await screen.press(column);
   await screen.goTo('/');
   await screen.goTo(route);

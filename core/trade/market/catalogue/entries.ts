@@ -26,7 +26,7 @@ import { requireDataset, requireKnownZone } from '../../datasets/datasets.ts';
 import { requireReadyDataset } from '../../datasets/tables.ts';
 import { requireVersion2Dataset, termsOfDataset, uploadTerms } from '../../datasets/terms-of-use.ts';
 import type { DatasetWork } from '../../rules/datasets/dataset-record.ts';
-import { announcedDocument } from './entry-notes.ts';
+import { ownEntryDocument } from './entry-notes.ts';
 import { readEntries } from './read-entries.ts';
 
 export interface ListedDataset extends EntryContent {
@@ -142,13 +142,13 @@ async function replaceEntry(openHome: TradingHome, dataset: OwnedDataset, words:
   const entry = signEntry(openHome.keysOf(pseudonymIndex).account, sources.deployment, { datasetId, serial, words });
 
   // A change can reach some nodes and still fail, so an entry is noted before it is sent, and its removal afterwards.
-  const noted = await openHome.documents.load(announcedDocument(datasetId));
+  const noted = await openHome.documents.load(ownEntryDocument(datasetId));
   const title = entryContentIn(words)?.title;
   const note = { version: 1, datasetId, atMs: noted?.atMs ?? serial, isRemoved: false } as const;
-  if (title !== undefined) await openHome.documents.save(announcedDocument(datasetId), { ...note, title });
+  if (title !== undefined) await openHome.documents.save(ownEntryDocument(datasetId), { ...note, title });
   const failure = await sendToProxies(sources, (proxy) => proxy.putEntry(entry));
   if (failure !== undefined) throw notSentError(failure, say`Some members may see the change, and others may not.`);
-  if (title === undefined && noted) await openHome.documents.save(announcedDocument(datasetId), { ...noted, isRemoved: true });
+  if (title === undefined && noted) await openHome.documents.save(ownEntryDocument(datasetId), { ...noted, isRemoved: true });
 }
 
 export function notSentError(failure: AppError, consequence: Sentence): AppError {
