@@ -3,7 +3,7 @@ import { CornerDownLeft, Search } from 'lucide-react';
 import { type KeyboardEvent, useRef, useState } from 'react';
 import { Autocomplete, Dialog, Header, Input, Menu, MenuItem, MenuSection, Modal, ModalOverlay, SearchField } from 'react-aria-components';
 import { useLocation } from 'wouter';
-import { matches } from '../ui/index.ts';
+import { keepFocus, matches } from '../ui/index.ts';
 import styles from './palette.module.css';
 import { type SearchEntry, useCommands, useSearchResults } from './search-entries.ts';
 import { useTexts } from './texts.ts';
@@ -75,7 +75,7 @@ function Results({ onClose, onTasks }: Omit<PaletteProps, 'isOpen'>) {
   };
   return (
     <Autocomplete inputValue={query} onInputChange={setQuery}>
-      <SearchField aria-label={t('palette')} autoFocus className={styles.search ?? ''}>
+      <SearchField ref={keepFocus} aria-label={t('palette')} autoFocus className={styles.search ?? ''}>
         <Search />
         <Input onKeyDownCapture={openFirst} placeholder={t('palette.placeholder')} className={styles.input ?? ''} />
       </SearchField>

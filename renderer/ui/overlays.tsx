@@ -42,6 +42,14 @@ export function isDialogOpen(): boolean {
   return document.querySelector('[role="dialog"]') !== null;
 }
 
+/**
+ * A ref for a dialog's content. When the dialog closes, React Aria returns the focus in the next frame. If the element that had it is gone,
+ * the screen takes it.
+ */
+export const keepFocus = () => () => {
+  requestAnimationFrame(() => document.activeElement === document.body && document.querySelector('main')?.focus());
+};
+
 /** If the focused element disappears, keys go to the page's body and miss the dialog. Escape must still close the topmost dialog. */
 function useEscapeWithoutFocus(isOpen: boolean, onClose: () => void) {
   const dialog = useRef<HTMLElement>(null);
@@ -74,7 +82,7 @@ export function Dialog({ isOpen, onClose, title, lead, size = 'medium', footer, 
     >
       <Modal className={classNames(styles.modal, styles[size])}>
         <AriaDialog ref={dialog} className={styles.dialog ?? ''}>
-          <header className={styles.header}>
+          <header ref={keepFocus} className={styles.header}>
             <div>
               <Heading slot="title" className={styles.title ?? ''}>
                 {title}

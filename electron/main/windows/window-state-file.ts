@@ -5,7 +5,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-export const smallestWindow = { width: 1024, height: 560 } as const;
+/** The window fits half of a Full HD screen, with its borders. */
+export const smallestWindow = { width: 940, height: 560 } as const;
 
 /** The window's outer position and size when it is not maximized, in device-independent pixels. */
 export interface WindowBounds {

@@ -1,5 +1,5 @@
 /** The table in the import form where the user selects and renames columns, and sets their types and units. */
-import { memo, startTransition, useCallback, useEffect, useState } from 'react';
+import { memo, useCallback, useState } from 'react';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import { isSameUnit, readUnit, unambiguousSpelling } from '../../../core/dataset/units/spelling.ts';
 import { withoutFraction } from '../../../core/dataset/units/titles.ts';
@@ -32,8 +32,6 @@ export type OnKind = (column: string, kind: 'number' | 'text') => void;
 
 /** The number of columns that the table lists at first. A file may have thousands of columns. */
 const shownAtFirst = 40;
-/** Columns are rendered in batches of this size to keep the window responsive. */
-const drawnAtOnce = 5;
 /** A file with more columns than this gets a search field, and buttons that tick all columns or none. */
 const fewColumns = 8;
 
@@ -48,7 +46,6 @@ export const ColumnTable = memo(function ColumnTable({ inspection: { columns, la
   const t = useTexts('datasets');
   const [search, setSearch] = useState('');
   const [shown, setShown] = useState(shownAtFirst);
-  const [drawn, setDrawn] = useState(drawnAtOnce);
   const labels = useDistinctNames()(columns);
   const problems = nameProblems(columns, choices);
   // A column with an invalid name is shown even if the search does not match it, because that name blocks the import.
@@ -56,10 +53,6 @@ export const ColumnTable = memo(function ColumnTable({ inspection: { columns, la
     problems[index] !== null || matches(search, labels[index], choices[index]?.title) ? [{ column, columnIndex: index }] : [],
   );
   const lacksUnit = columns.some(({ type, unit }, at) => type === 'number' && choices[at]?.isRecorded && !(choices[at].unit ?? unit));
-  const wanted = Math.min(shown, found.length);
-  useEffect(() => {
-    if (drawn < wanted) startTransition(() => setDrawn(drawn + drawnAtOnce));
-  }, [drawn, wanted]);
   const change = useCallback((index: number, choice: ColumnChoice) => onChange((before) => before.with(index, choice)), [onChange]);
   const tick = (isRecorded: boolean) => {
     const indexes = new Set(found.flatMap(({ column, columnIndex }) => (isRowTime(column, layout) ? [] : columnIndex)));
@@ -80,7 +73,7 @@ export const ColumnTable = memo(function ColumnTable({ inspection: { columns, la
             </tr>
           </thead>
           <tbody>
-            {found.slice(0, Math.min(drawn, shown)).map(({ column, columnIndex }) => (
+            {found.slice(0, shown).map(({ column, columnIndex }) => (
               <ColumnRow
                 key={columnIndex}
                 column={column}

@@ -129,7 +129,6 @@ function Unpaid({ rows }: { readonly rows: readonly UnpaidView[] }) {
       <ShortTable
         label={t('unpaid')}
         rows={rows}
-        lines={2}
         rowKey={({ offerId }) => offerId}
         columns={[
           { id: 'title', header: t('unpaid.data'), width: '3fr', cell: ({ title, datasetId }) => title || datasetId.slice(0, 10) },

@@ -44,7 +44,6 @@ export function Misbehaviour({ networkId, groups, onReplace }: MisbehaviourProps
               ))}
               {present.length === 0 && <Text tone="quiet">{t('misbehaviourGone')}</Text>}
               <ShortTable
-                lines={2}
                 label={t('misbehaviour')}
                 rows={found.toReversed()}
                 rowKey={({ transactionHash }) => transactionHash}

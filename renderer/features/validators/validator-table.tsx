@@ -39,7 +39,6 @@ export function ValidatorTable({ networkId, seen, joined, isGroupStopped, onChan
     <Stack gap={2}>
       <ShortTable
         label={t('validators')}
-        visibleLinesMax={48}
         rows={rows}
         rowKey={({ key }) => key}
         onOpen={({ key }) => setOpenedKey(key)}

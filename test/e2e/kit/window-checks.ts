@@ -1,7 +1,7 @@
 /**
- * Checks a window's accessibility and layout at the window's smallest width. The light and the dark theme must pass the accessibility
+ * Checks a window's accessibility and layout in a narrow window. The light and the dark theme must pass the accessibility
  * check of axe-core. No content may overflow in English or in German, at 100 % or 200 % zoom. German has the longer texts, so at 100 % it
- * also gets the window's smallest height. A variant with a problem is saved as a screenshot.
+ * also gets the window's smallest size. A variant with a problem is saved as a screenshot.
  */
 
 import { readFileSync } from 'node:fs';
@@ -17,7 +17,7 @@ import { settled } from './settled.ts';
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 type Seen = Pick<RunningApp, 'app' | 'window'>;
 type Size = Readonly<Record<'width' | 'height', number>>;
-const narrowWindow: Size = { width: smallestWindow.width, height: 700 };
+const narrowWindow: Size = { width: 1024, height: 700 };
 /** The default rules of axe whose results depend on the theme. */
 const colourRules = ['color-contrast', 'link-in-text-block'];
 
@@ -89,7 +89,7 @@ async function checkPage({ app, window }: Seen, name: string, page: Page, shorte
   await check('dark-200', zoomedLayout);
   await zoom(app, page, 1);
   await shorten?.();
-  await check('dark', [...layout, squeezedAreas, () => accessibilityFaults(page, colourRules)]);
+  await check('dark', [...layout, squeezedAreas, brokenWords, () => accessibilityFaults(page, colourRules)]);
   await show(before.theme, before.language);
   // The setting may be `system`, which the page does not show.
   if (page === window) await ask(window, 'app.settings', { language: settings.language });
@@ -216,6 +216,23 @@ function strays(window: Page): Promise<string[]> {
 async function placeholders(window: Page): Promise<string[]> {
   const lines = (await window.locator('body').innerText()).split('\n');
   return lines.filter((line) => /\{\{\w/.test(line)).map((line) => `"${line}" lacks a value`);
+}
+
+/** Returns the words that break across lines, although they are short enough to be given room. Electron cannot hyphenate on every system. */
+function brokenWords(window: Page): Promise<string[]> {
+  return window.evaluate(() => {
+    const faults: string[] = [];
+    const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+    const range = document.createRange();
+    for (let text = texts.nextNode(); text !== null; text = texts.nextNode())
+      for (const { 0: word, index } of String(text.textContent).matchAll(/(?<!\S)\p{L}\p{Ll}{3,23}(?!\S)/gu)) {
+        range.setStart(text, index);
+        range.setEnd(text, index + word.length);
+        const lines = new Set([...range.getClientRects()].map(({ top }) => top));
+        if (lines.size > 1 && Number(text.parentElement?.offsetWidth) > 1) faults.push(`"${word}" breaks across lines`);
+      }
+    return faults;
+  });
 }
 
 /** Returns the numbers that end in an ellipsis. */

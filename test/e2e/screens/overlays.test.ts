@@ -38,6 +38,18 @@ test('the lock screen offers to recover if the user has forgotten the passphrase
   expect(await screen.window.getByRole('alert').count()).toBe(0);
 });
 
+test('the screen takes the focus after the command palette', async () => {
+  const { window } = await show('/shares');
+  await window.keyboard.press('ControlOrMeta+k');
+  await window.getByRole('dialog').getByRole('searchbox').press('Escape');
+  await window.locator('main:focus').waitFor();
+  // The element that has the focus disappears with its screen.
+  await window.locator('main :is(a, button, input)').first().focus();
+  await window.keyboard.press('ControlOrMeta+k');
+  await window.getByRole('menuitem', { name: 'Settings', exact: true }).first().click();
+  await window.locator('main:focus').waitFor();
+});
+
 test('the command palette, the profile menu and a deep link', async () => {
   const screen = await show('/shares');
   const { window } = screen;
@@ -158,4 +170,22 @@ test('each tab of the import form', async () => {
     await screen.tab(tab);
     await screen.check(`import-tab-${tab.toLowerCase().replaceAll(' ', '-')}`);
   }
+});
+
+test('what gets the focus does not stay under the bar of Offer', async () => {
+  const { app, window, button } = await show(`/open-requirements/${ids.openRequest}`);
+  await (await app.browserWindow(window)).evaluate((frame) => frame.setContentSize(1024, 560));
+  await window.waitForFunction(() => innerHeight <= 561);
+  const bar = window.locator('[class*="decision"]').filter({ has: button('Offer') });
+  const top = () => bar.evaluate((element) => element.getBoundingClientRect().top);
+  const control = bar.locator('xpath=preceding-sibling::*[2]').locator('button, summary').first();
+  // Without the page's scroll padding, the control would count as visible there.
+  await control.evaluate((element) => {
+    const pane = element.closest('[class*="paneBody"]') as Element;
+    pane.scrollBy(0, element.getBoundingClientRect().bottom - pane.getBoundingClientRect().bottom + 4);
+  });
+  const bottom = () => control.evaluate((element) => element.getBoundingClientRect().bottom);
+  expect(await bottom()).toBeGreaterThan(await top());
+  await control.focus();
+  expect(await bottom()).toBeLessThanOrEqual(await top());
 });
