@@ -141,7 +141,7 @@ function addCut(dataset: Command): void {
     .option('--take <which>', 'how to combine the readings of each interval: mean, min, max or last')
     .option('--round <column=places...>', 'round a column to this many decimal places; -1 rounds to tens')
     .option('--rename <old=new...>', 'give a column another name')
-    .option('--name <name>', 'name of the part (default: its columns and days)')
+    .option('--name <name>', 'name of the part (default: the name of its source, and its days)')
     .action(async (datasetId, options) => (await import('./cut-action.ts')).cut(datasetId, options));
 }
 
@@ -160,7 +160,7 @@ export function datasetCommand(): Command {
     .option('--save-preset <name>', 'save the file settings, units and columns as a preset for files with the same header')
     .option('--accept-assumed', acceptAssumedHelp)
     .option('--for <request>', "id of a buyer's request; columns that have no unit in the file get their units from that request")
-    .option('--name <name>', 'name of the dataset (default: the file name)')
+    .option('--name <name>', 'name of the dataset (default: the file name, or what the file names share)')
     .option('--pseudonym <index>', 'which of your accounts (pseudonyms) owns the dataset, by number', '0')
     .action(importActions.importFiles);
   updateCommand(dataset, 'add', 'make a new version of a dataset that also holds the readings of further files').option(

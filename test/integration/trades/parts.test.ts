@@ -194,7 +194,7 @@ describe('an offer of only the requested data', () => {
       { datasetId, part: null },
       {
         datasetId: partId,
-        name: 'level (2026-01-01 – 2026-01-03)',
+        name: `${MARK} plant, level (2026-01-01 – 2026-01-03)`,
         hasOriginal: false,
         part: { sourceId: datasetId, depth: 1, forOffer: false },
       },
