@@ -93,6 +93,7 @@ async function queueListing(datasetId: string): Promise<void> {
   await hands.type({ Price: '2' });
   await sees(LATER);
   await hands.press('Publish');
+  await hands.agree('Publish');
   await queueRows().filter({ hasText: 'Listing' }).getByText(LATER).waitFor();
 }
 

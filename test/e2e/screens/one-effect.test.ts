@@ -102,7 +102,7 @@ const ownerCases: Record<string, Case> = {
   'a listing': {
     channel: 'listing.add',
     route: `/datasets/${ids.newDataset}/sell`,
-    prepare: (screen) => screen.type({ Price: '12' }),
+    prepare: (screen) => screen.type({ Price: '12' }).then(() => screen.press('Publish')),
     button: 'Publish',
   },
   'a dataset': {

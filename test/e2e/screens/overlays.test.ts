@@ -129,7 +129,7 @@ test("a dataset's menu and dialogs", async () => {
   const offer = { ...data, offerId, listingId: null, shareId: null, state: 'open' as const, member, title: null, atMs: nowMs, price };
   const screen = await show(`/datasets/${datasetId}`, {
     responses: {
-      'dataset.holders': { covered: [], recipients: [], onOffer: [offer], unsold: [] },
+      'dataset.holders': { covered: [], recipients: [], onOffer: [offer], unsold: [], disclosed: [] },
       'deletion.plan': { ...recorded('owner', 'deletion.plan', { datasetId }), parts: [{ datasetId: ids.newDataset, name: 'Rounded' }] },
     },
   });
@@ -166,7 +166,7 @@ test("the buyer's steps of a trade", async () => {
 test('each tab of the import form', async () => {
   const screen = await show('/datasets/import', { responses: { 'file.lines': [{ line: 1, text: 'time,temperature' }] } });
   await screen.press('Use the sample data');
-  for (const tab of ['Columns', 'Preview', 'How the file was read', 'Preset', 'Who sees what']) {
+  for (const tab of ['Columns', 'Preview', 'How the file was read', 'Preset']) {
     await screen.tab(tab);
     await screen.check(`import-tab-${tab.toLowerCase().replaceAll(' ', '-')}`);
   }
