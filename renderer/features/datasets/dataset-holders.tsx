@@ -133,9 +133,7 @@ function HolderRow({ holder, dataset }: { readonly holder: Reader; readonly data
       <td className={styles.wraps}>
         {price !== null && <Price wei={price} at={state === null || state === 'open' ? 'now' : soldAt} />}
         {'step' in holder ? null : terms === null ? note(t('no-terms')) : <TermsName terms={terms} />}
-        {seen.map((fact) => (
-          <p key={fact}>{t(`fact.${fact}`)}</p>
-        ))}
+        <p>{seen.map((fact) => t(`fact.${fact}`)).join(' · ')}</p>
       </td>
     </tr>
   );

@@ -128,7 +128,7 @@ function useColumns(datasets: Datasets) {
       sort: { by: 'imported', descending: true },
       cell: ({ createdAtMs }) => <span title={formatTime(createdAtMs, language, true)}>{localDays.format(createdAtMs)}</span>,
     },
-    { id: 'reach', header: t('reach'), width: '2.5fr', sort: { by: 'reach', descending: true }, cell: reach.cellOf },
+    { id: 'reach', header: t('reach'), width: '3.5fr', sort: { by: 'reach', descending: true }, cell: reach.cellOf },
   ];
   return { columns, error: reach.error ?? findings.error };
 }
