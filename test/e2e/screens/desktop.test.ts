@@ -41,7 +41,7 @@ test('Home leads to Feeds and Fleets, which the sidebar lists only while they ar
   const { profiles } = recorded('owner', 'app.get', {});
   const screen = await show('/', {
     app: { profiles: profiles.map((profile) => ({ ...profile, roles: ['owner', 'consumer'], delegate: null })) },
-    responses: { 'offer.earnings': recorded('owner', 'offer.earnings', {}), 'supply.list': [] },
+    responses: { 'offer.earnings': recorded('owner', 'offer.earnings', {}), 'supply.list': [], 'feed.list': [], 'health.list': [] },
   });
   const links = screen.window.getByRole('navigation').first().getByRole('link');
   expect(await links.count()).toBe(11);
