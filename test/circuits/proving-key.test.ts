@@ -85,7 +85,8 @@ describe('the key loader', () => {
 it('the fast prover erases the witness from its memory after a proof, also after a cancelled one', async () => {
   const instances = vi.spyOn(WebAssembly, 'Instance');
   const watched = createWasmProver() as ProofEngine;
-  const { memory } = instances.mock.calls[0]?.[1]?.['env'] as { memory: WebAssembly.Memory };
+  const [, imports] = instances.mock.calls[0] ?? [];
+  const { memory } = (imports as { env: { memory: WebAssembly.Memory } }).env;
   instances.mockRestore();
   onTestFinished(() => watched.close());
   await watched.load(files.provingKey);

@@ -57,7 +57,7 @@ export function resume(
     if (purchase.sealed && purchase.record?.reason != null)
       throw new AppError('PURCHASE_NOT_AS_RECORDED', {
         what: `The sealed data fails its check: ${purchase.record.reason.replace(/\.$/, '')}.`,
-        consequence: 'The data is not used. The share was free, and no judge checks it.',
+        consequence: 'The data is not used. The share was free, so the operator does not check it.',
         remedy: 'Ask the owner to share the data again.',
       });
     const reason = purchase.record?.reason;

@@ -11,13 +11,13 @@ import type { Handlers, MemberContext } from '../../platform/member/work/member-
 import { requireUpgraded } from '../../platform/network-file/upgraded.ts';
 import { matches, pageOf } from '../../platform/operations/page.ts';
 import { PAGE_ENTRIES } from '../../platform/rules/market/catalogue.ts';
-import { requireDataset, requireKnownZone } from '../../trade/datasets/datasets.ts';
-import { attachTerms, requireVersion2Dataset, termsOfDataset, termsText, termsView } from '../../trade/datasets/terms-of-use.ts';
+import { requireDataset } from '../../trade/datasets/datasets.ts';
+import { attachTerms, termsOfDataset, termsText, termsView } from '../../trade/datasets/terms-of-use.ts';
 import {
-  describeDataset,
   type ListedDataset,
   listDataset,
   ownEntryContent,
+  proposedEntryContent,
   readCatalogue,
   unlistDataset,
 } from '../../trade/market/catalogue/entries.ts';
@@ -72,12 +72,8 @@ export function catalogueHandlers(
       const listing = await ownEntryContent(openHome, datasetId as Hex);
       return listing && withTerms(listing);
     },
-    // The owner sees the entry before anything is uploaded, so the dataset need not be recorded.
-    'catalogue.proposal': async ({ datasetId }, { signal }) => {
-      await requireVersion2Dataset(openHome, datasetId as Hex);
-      await requireKnownZone(openHome, datasetId as Hex);
-      return withTerms(await describeDataset(openHome, await requireDataset(openHome, datasetId as Hex), { signal }));
-    },
+    'catalogue.proposal': async ({ datasetId }, { signal }) =>
+      withTerms(await proposedEntryContent(openHome, datasetId as Hex, { signal })),
     'catalogue.add': async ({ datasetId, title, keywords }, context) => {
       // Text that was pasted into a form can contain invisible characters.
       const chosen = {

@@ -4,7 +4,7 @@ import { nameOfFiles } from '../../../core/dataset/import/formats/file-names.ts'
 import type { Preset } from '../../../core/dataset/import/preset.ts';
 import type { InspectionView } from '../../../electron/views.ts';
 import { type ColumnChoice, choicesAfter, choicesFor } from './column-choices.ts';
-import { type FormEntries, type GroupProps } from './import-batch.ts';
+import type { FormEntries, GroupProps } from './import-batch.ts';
 import { newPresetName } from './presets.tsx';
 
 const seenIn = ({ columns }: InspectionView) => columns.map(({ name, unit }) => ({ name, unit }));

@@ -90,6 +90,9 @@ test('covers the owner’s parts with their terms, and sets an offer aside that 
 
 test('names what every member sees, also after a removal, and the list filters by the same answer', async () => {
   await owner.call('catalogue.add', { datasetId: ids.part, title: 'Mornings' });
+  // A home of 0.7.0 has no notes.
+  for (const name of [`own-entry-${ids.part.slice(2)}`, 'entries-noted']) await net.owner.documents.remove({ name });
+  expect((await holders(ids.part)).disclosed).toContainEqual(expect.objectContaining({ step: 'entry', title: 'Mornings', state: 'open' }));
   await owner.call('catalogue.remove', { datasetId: ids.part });
   const { disclosed } = await holders(ids.part);
   expect(Object.groupBy(disclosed, ({ step }) => step)).toMatchObject({

@@ -12,6 +12,7 @@ import { grantCopy, noteCopies } from '../../../core/program/copies/member-copie
 import { datasetHolders } from '../../../core/program/history/trades/dataset-holders.ts';
 import { createMemberHome } from '../../../core/program/home/home-opening.ts';
 import { openProgram } from '../../../core/program/member/program.ts';
+import type { HoldersView } from '../../../core/program/operations/holders.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
 import { advanceSale, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import { restoreHome, restoreMemberHome } from '../../../core/program/recovery/restore/restore.ts';
@@ -60,6 +61,8 @@ async function sell(owner: OpenHome, requestId: Hex, id: Hex): Promise<string> {
   return (await owner.trade.publishedOffer(BigInt(offerId))).words;
 }
 
+const holdersOf = async (id: Hex) => (await datasetHolders({ openHome: net.owner } as never, [id]))[0] as HoldersView;
+
 beforeAll(async () => {
   net = await startTradeNetwork();
   ({ datasetId } = await importReadings());
@@ -93,7 +96,7 @@ test('the owner sees the buyer of an offer that the operator has read and droppe
   // A listing deletes the record of an offer that has not sold.
   await net.owner.documents.remove(saleDocument(offerId));
 
-  const { recipients, onOffer, unsold } = await datasetHolders({ openHome: net.owner } as never, datasetId);
+  const { recipients, onOffer, unsold } = await holdersOf(datasetId);
   expect([recipients, onOffer]).toEqual([[], []]);
   expect(unsold).toMatchObject([{ offerId, member: net.buyer.keysOf(0).account.address }]);
 });
@@ -104,7 +107,7 @@ test('the owner sees the buyer of an open offer whose request pretends to belong
   const pretending = { ...warm, for: { listing: id, version: 1, share: { id: id.slice(0, 18), mac: id } } };
   const { offerId } = await draftSale(net.owner, await published(pretending), id);
   await advanceSale(net.owner, offerId);
-  const { onOffer } = await datasetHolders({ openHome: net.owner } as never, id);
+  const { onOffer } = await holdersOf(id);
   expect(onOffer).toMatchObject([{ offerId, member: net.buyer.keysOf(0).account.address }]);
 });
 
@@ -114,7 +117,7 @@ test("the owner sees the buyer of a dropped offer of its delegate's copy", async
   const copyId = await takeCopy(net.buyer, await grantCopy(net.owner, id));
   await noteRecipient(net.buyer, copyId, { buyer: stranger, offerId: '1', atMs: 5 });
   await noteCopies(net.owner, await reportCopies(net.buyer), []);
-  const { unsold } = await datasetHolders({ openHome: net.owner } as never, id);
+  const { unsold } = await holdersOf(id);
   expect(unsold).toMatchObject([{ offerId: '1', member: stranger, atMs: 5 }]);
 });
 

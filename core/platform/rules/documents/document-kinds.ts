@@ -135,7 +135,9 @@ export const memberKinds = {
   /** Everybody who got an offer of a dataset, or of any period of a feed, even if the chain never showed that offer. */
   'offered-to-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** The catalogue entry that the owner has published for a dataset, even if it was removed since. */
-  'own-entry-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  'own-entry-': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
+  /** Marks that the home has looked for its catalogue entries that have no note. */
+  'entries-noted': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
   /** The copy that is offered in place of a dataset of version 1. */
   'renewed-': { belongsTo: 'dataset-', whenDeleted: 'removed', afterPhrase: 'made-again', afterNetwork: 'kept' },
   /** The copies of a dataset that a delegate sells. */

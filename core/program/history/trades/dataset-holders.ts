@@ -25,7 +25,7 @@ import { periodOf } from '../../../trade/datasets/table-facts.ts';
 import { termsOfDataset, termsView } from '../../../trade/datasets/terms-of-use.ts';
 import { footprintOfDataset, readableFinder } from '../../../trade/datasets/unsealed-uploads.ts';
 import { histories } from '../../../trade/datasets/versions.ts';
-import { ownEntryDocument } from '../../../trade/market/catalogue/entry-notes.ts';
+import { noteEarlierEntries, ownEntryDocument } from '../../../trade/market/catalogue/entry-notes.ts';
 import { loadPublishedRequest, timeNow } from '../../../trade/market/requests/views.ts';
 import { sales } from '../../../trade/owner/offers.ts';
 import { notedRecipients } from '../../../trade/owner/recipients.ts';
@@ -68,6 +68,7 @@ export async function datasetHolders(member: MemberContext, datasetIds: readonly
   const sentIds = allIds.filter((id) => works.get(id)?.state !== 'imported');
   const offersById = await offersOf(member, new Set(allIds), sentIds);
   const listingsById = Map.groupBy(await storedListings(openHome), (stored) => stored.sourceId ?? newestListing(stored).datasetId);
+  if (openHome.connection.view().chain.state !== 'down') await noteEarlierEntries(openHome, [...works.values()]);
   const entries = new Map((await openHome.records(ownEntryDocument)).map((entry) => [entry.datasetId, entry]));
   const isReadable = await readableFinder(openHome.documents, [...works.values()]);
   const known = await lineages(openHome);

@@ -65,11 +65,11 @@ export async function entryOf(openHome: TradingHome, dataset: OwnedDataset): Pro
   return entryContentIn((await ownEntry(openHome, dataset))?.words ?? '');
 }
 
-/** Previews the catalogue entry of one of the user's datasets. Nothing is sent. @throws AppError `DATASET_NOT_READY` */
+/** Previews the catalogue entry of one of the user's datasets, which need not be recorded. Nothing is sent. */
 export async function proposedEntryContent(openHome: LocalHome, datasetId: Hex, options: TransferOptions): Promise<EntryContent> {
   await requireVersion2Dataset(openHome, datasetId);
   await requireKnownZone(openHome, datasetId);
-  return describeDataset(openHome, await requireReadyDataset(openHome, datasetId), options);
+  return describeDataset(openHome, await requireDataset(openHome, datasetId), options);
 }
 
 /** Returns what an entry says about a dataset, which need not be recorded yet. The dataset's name is private, so the title names columns. */
@@ -97,6 +97,7 @@ export async function listDataset(
   options: TransferOptions = {},
 ): Promise<EntryContent> {
   const proposed = await proposedEntryContent(openHome, datasetId, options);
+  const dataset = await requireReadyDataset(openHome, datasetId);
   const { title, keywords } = { ...((await ownEntryContent(openHome, datasetId)) ?? proposed), ...chosen };
   const words = serializeEntryContent({ ...proposed, title, keywords });
   const content = entryContentIn(words);
@@ -106,7 +107,6 @@ export async function listDataset(
       consequence: 'Nothing was changed.',
       remedy: 'Correct it and try again.',
     });
-  const dataset = await requireDataset(openHome, datasetId);
   await uploadTerms(openHome, dataset.pseudonymIndex, content.terms);
   await replaceEntry(openHome, dataset, words);
   return content;
