@@ -484,7 +484,7 @@ describe('the commands', () => {
     const { offerId, datasetId: partId } = JSON.parse(offer.output);
     const shown = JSON.parse((await run('dataset', 'show', datasetId, '--json')).output);
     expect(shown).toMatchObject({ state: 'imported', offers: 0, overallState: 'ready', overallOffers: 1, offerParts: [partId] });
-    expect((await run('dataset', 'list')).output).toMatch(new RegExp(`${partId} +ready +part for an offer: flow`));
+    expect((await run('dataset', 'list')).output).toMatch(new RegExp(`${partId} +ready +part for an offer: fan, flow`));
     expect((await run('offer', 'list')).output).toContain(`${offerId}  open  dataset ${partId}  from "fan.csv"`);
     expect((await run('dataset', 'discard', datasetId)).errors).toContain('DATASET_ON_CHAIN');
   });
