@@ -84,7 +84,7 @@ export const sampleNetworkName = 'Sample network';
  * The column of the sample dataset, and the dataset's price.
  * The sample's catalogue listing and the request in the app's guide both use these values.
  */
-export const sampleData = { column: 'Temperature', coins: 2n } as const;
+export const sampleData = { column: 'Temperature', coins: 2n, files: ['machine-temperature.csv', 'made-up-stuck-sensor.csv'] } as const;
 /** The fleet that the sample gains on request. `oilLimit` is in °C. */
 export const sampleFleet = {
   name: 'Sample presses',

@@ -15,6 +15,7 @@ import type { DatasetSortKey, DatasetView, ReaderGroup } from '../../trade/opera
 import type { DatasetWork } from '../../trade/rules/datasets/dataset-record.ts';
 import { underSources } from '../../trade/rules/datasets/lineage.ts';
 import { tagsDocument } from '../../trade/rules/datasets/tags.ts';
+import { isFromSource } from '../../trade/rules/same-readings.ts';
 import { datasetHolders } from '../history/trades/dataset-holders.ts';
 import { audienceOf } from '../operations/holders.ts';
 
@@ -82,12 +83,14 @@ async function sortValues(member: MemberContext, works: Works, key: DatasetSortK
 
 /** Sums up "Who has this data?" for each dataset. Only a delegate knows the listings of its copies, so its last report stands in. */
 async function reachOf(member: MemberContext, works: Works): Promise<{ members: number; groups: Record<ReaderGroup, boolean> }[]> {
-  const parts = await knownParts(member.openHome);
-  const ownerOf = (id: Hex): string => (parts.get(id)?.forOffer ? parts.get(id)?.sourceId : undefined) ?? id;
+  const known = await lineages(member.openHome);
+  const ownerOf = (id: Hex): string => (known.get(id)?.part?.forOffer ? known.get(id)?.part?.sourceId : undefined) ?? id;
   const copies = Map.groupBy(await copiedDatasets(member.openHome), ({ datasetId }) => ownerOf(datasetId));
   const datasetIds = works.map(({ datasetId }) => datasetId);
   return (await datasetHolders(member, datasetIds)).map(({ covered, recipients, onOffer, unsold, disclosed }) => {
     const copied = covered.flatMap(({ datasetId }) => copies.get(datasetId) ?? []);
+    // A feed may send the same readings as an import from its source.
+    const fromSource = covered.flatMap(({ datasetId }) => known.get(datasetId as Hex) ?? []).filter(isFromSource);
     const audiences = disclosed.map(audienceOf);
     const groups = {
       recipients: recipients.length > 0,
@@ -95,7 +98,7 @@ async function reachOf(member: MemberContext, works: Works): Promise<{ members: 
       unsold: unsold.length > 0,
       members: audiences.includes('members') || copied.some(({ isPublic }) => isPublic),
       operator: audiences.includes('operator'),
-      nobody: [recipients, onOffer, unsold, disclosed, copied].every((list) => list.length === 0),
+      nobody: [recipients, onOffer, unsold, disclosed, copied, fromSource].every((list) => list.length === 0),
     };
     return { members: new Set(recipients.map((holder) => holder.member)).size, groups };
   });

@@ -23,7 +23,7 @@ import {
 } from '../../trade/datasets/datasets.ts';
 import { importDataset, previewImport, proposeUpdate } from '../../trade/datasets/import.ts';
 import { importSettingsDocument } from '../../trade/datasets/import-settings.ts';
-import { confirmImport, lineageOf } from '../../trade/datasets/lineage.ts';
+import { confirmImport, lineageOf, lineages } from '../../trade/datasets/lineage.ts';
 import { datasetNameOf } from '../../trade/datasets/offer-parts.ts';
 import { makePart, planPart } from '../../trade/datasets/parts.ts';
 import { nameAdoptedPart } from '../../trade/datasets/rename-and-archive.ts';
@@ -173,7 +173,9 @@ async function summarizeDatasets(member: MemberContext): Promise<ResponseOf<'dat
     datasetId,
     name: (await datasetNameOf(openHome, datasetId as Hex)) ?? name,
   });
-  return { total: newestFirst.length, stopped: await mapConcurrently(stopped, READS_AT_ONCE, withName) };
+  const known = await lineages(openHome);
+  const lastFiles = [...new Set(newestFirst.flatMap(({ datasetId }) => known.get(datasetId)?.file?.name ?? []))].slice(0, 3);
+  return { total: newestFirst.length, lastFiles, stopped: await mapConcurrently(stopped, READS_AT_ONCE, withName) };
 }
 
 async function describeImportSettings({ openHome }: MemberContext, anyVersionId: Hex): Promise<ResponseOf<'dataset.importSettings'>> {

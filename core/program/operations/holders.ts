@@ -39,9 +39,9 @@ export type HolderView = z.infer<typeof holderView>;
 
 /** What each step shows to those who have not received the data. The first three show it to members, and the others to the operator. */
 const disclosures = {
-  listing: ['title', 'description', 'column-names', 'rows-and-days', 'conditions', 'price'],
-  entry: ['title', 'column-names', 'rows-and-days'],
-  offer: ['requested-column-names', 'rows-and-days', 'conditions', 'price'],
+  listing: ['title', 'description', 'column-names', 'rows-and-days', 'conditions', 'price', 'owner'],
+  entry: ['title', 'column-names', 'rows-and-days', 'owner'],
+  offer: ['requested-column-names', 'rows-and-days', 'conditions', 'price', 'owner'],
   upload: ['readings'],
   complaint: ['readings'],
 } as const;

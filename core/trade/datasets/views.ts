@@ -17,6 +17,7 @@ import { type DatasetView, encryptionView, furthestState } from '../operations/d
 import { type DatasetWork, datasetDocument } from '../rules/datasets/dataset-record.ts';
 import { lineageDocument } from '../rules/datasets/lineage.ts';
 import { type SaleWork, saleDocument } from '../rules/sale-record.ts';
+import { isFromSource } from '../rules/same-readings.ts';
 import { tableColumnView } from './column-view.ts';
 import { datasets, isRemovable, requireDataset } from './datasets.ts';
 import { describeBeyond, knownParts, lineageOfTable } from './lineage.ts';
@@ -58,6 +59,7 @@ export async function datasetView(member: MemberContext, work: DatasetWork): Pro
   const works = await datasets(openHome);
   const isReadable = await memoizedReadable(openHome, [works], () => readableDatasetFinder(openHome.documents, works));
   const uploadedBeyond = file?.hasOriginal ? await beyondInUpload(openHome, work) : [];
+  const lineage = await openHome.record(lineageDocument(datasetId));
 
   return {
     datasetId,
@@ -65,7 +67,8 @@ export async function datasetView(member: MemberContext, work: DatasetWork): Pro
     ...noFile,
     ...(work.version === 1 && { isOfVersion1: true }),
     ...file,
-    ...((await openHome.record(lineageDocument(datasetId)))?.isOldImport && { isOldImport: true }),
+    ...(lineage?.isOldImport && { isOldImport: true }),
+    ...(lineage && isFromSource(lineage) && { isFromSource: true }),
     ...(uploadedBeyond.length > 0 && { uploadedBeyond }),
     part: await partView(member, datasetId),
     versions: await versionViews(member, datasetId, file?.rows ?? 0),

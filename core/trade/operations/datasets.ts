@@ -139,6 +139,8 @@ export const datasetView = z.strictObject({
   sealed: z.boolean(),
   /** Set if a release up to 0.7.0 has uploaded some or all of the dataset's readings without a seal. */
   readableByOperator: z.literal(true).exactOptional(),
+  /** Set if the readings come from a source, whose feeds may send them too. */
+  isFromSource: z.literal(true).exactOptional(),
   /** The owner's own labels, which all versions have in common. */
   tags: z.array(line(TAG_LENGTH_MAX)),
   rows: z.int(),
@@ -300,6 +302,8 @@ export const datasetOperations = {
     nothing,
     z.strictObject({
       total: z.int(),
+      /** The last three different names of imported files, which is one more than the sample brings. */
+      lastFiles: z.array(z.string()),
       stopped: z.array(datasetView.pick({ datasetId: true, name: true })),
     }),
     ['datasets'],

@@ -80,8 +80,8 @@ async function createSampleProfiles(ports: SamplePorts, network: string, context
   };
   const lines = await sampleLines();
   // The real readings come last, because the lists show the newest dataset first.
-  await importLines(stuckDatasetName, 'made-up-stuck-sensor.csv', withStuckSensor(lines), 0.9);
-  await importLines(sampleDatasetName, 'machine-temperature.csv', lines, 0.95);
+  await importLines(stuckDatasetName, sampleData.files[1], withStuckSensor(lines), 0.9);
+  await importLines(sampleDatasetName, sampleData.files[0], lines, 0.95);
   context.onProgress({ step: 'import', fraction: 1 });
   installation.updateProfile(owner, { sampleMachine: 'wanted' });
   installation.update({ activeProfile: owner });

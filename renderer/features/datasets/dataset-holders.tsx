@@ -35,16 +35,17 @@ type Reader = HolderView | DisclosureView;
 
 export function DatasetHolders({ dataset, holders }: { readonly dataset: DatasetView; readonly holders: HoldersView }) {
   const t = useTexts('holders');
+  const ofLibrary = useTexts('library');
   const { recipients, onOffer, unsold, disclosed, covered } = holders;
-  const hasVersions = covered.some(({ version }) => version > 1);
   const table = (label: string, rows: readonly Reader[]) => <HolderTable label={label} rows={rows} dataset={dataset} />;
   return (
     <>
       {useIsOffline() && <Notice kind="neutral">{t('offline')}</Notice>}
+      {dataset.isFromSource && <Notice kind="neutral">{ofLibrary('sees.feeds')}</Notice>}
       <Section title={t('recipients')}>
         {recipients.length === 0 ? <Text tone="quiet">{t('recipients.none')}</Text> : table(t('recipients.table'), recipients)}
       </Section>
-      <Section title={t('onOffer')} lead={hasVersions ? t('versions.stay') : undefined}>
+      <Section title={t('onOffer')} lead={covered.some(({ version }) => version > 1) ? t('versions.stay') : undefined}>
         {onOffer.length === 0 ? <Text tone="quiet">{t('onOffer.none')}</Text> : table(t('onOffer.table'), onOffer)}
       </Section>
       {unsold.length > 0 && (

@@ -71,6 +71,7 @@ function useLines(): (dataset: DatasetView, holders: HoldersView) => string[] {
       ...line('access.unsold', unsold),
       ...disclosed.map((each) => ofLibrary(`sees.${audienceOf(each)}`)),
       ...disclosed.flatMap(({ preview }) => (preview ? ofLibrary(`sees.${preview}`) : [])),
+      ...(dataset.isFromSource ? [ofLibrary('sees.feeds')] : []),
     ];
   };
 }

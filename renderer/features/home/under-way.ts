@@ -42,7 +42,7 @@ export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: b
       offers: offers.data?.items ?? [],
       moreOffers: Math.max(0, (offers.data?.total ?? 0) - TRADES_MAX),
       paidOfferId: paid.data?.items[0]?.offerId ?? sold.data?.items[0]?.offer.offerId ?? null,
-      datasets: datasets.data ?? { total: 0, stopped: [] },
+      datasets: datasets.data ?? { total: 0, lastFiles: [], stopped: [] },
       listings: listings.data?.items ?? [],
       watched: watched.data ?? { folder: null, files: [] },
       open: open.data ?? { items: [], total: 0, open: 0 },

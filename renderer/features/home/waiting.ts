@@ -10,7 +10,7 @@ import type { WatchedFolderView } from '../../../core/trade/operations/datasets.
 import { isMyTurn, isOver } from '../../../core/trade/operations/offer-states.ts';
 import type { OfferView } from '../../../core/trade/operations/offers.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
-import { type AppView, sampleNetworkName } from '../../../electron/views.ts';
+import { type AppView, sampleData, sampleNetworkName } from '../../../electron/views.ts';
 import { turnKey } from '../my-offers/offer-turn.ts';
 import { buyerTurn } from '../my-requests/buyer-turn.ts';
 
@@ -179,14 +179,16 @@ function addOwn(
     });
   }
   const profile = app.profiles.find(({ id }) => id === app.activeProfile);
-  if (profile !== undefined && profile.networkName !== sampleNetworkName && (datasets.total > 0 || profile.delegate !== null)) {
-    // A profile has a delegate once it has a source, a subscription or a fleet.
+  const isSample = profile?.networkName === sampleNetworkName;
+  const hasOwnFile = datasets.lastFiles.some((name) => sampleData.files.every((file) => file !== name));
+  // A profile has a delegate once it has a source, a subscription or a fleet.
+  if (profile !== undefined && (isSample ? hasOwnFile : datasets.total > 0 || profile.delegate !== null)) {
     if (app.lastBackupAtMs === null || isBackupOld(app.lastBackupAtMs, 1000 * nowSeconds)) {
       const text = app.lastBackupAtMs === null ? home('backup') : home('backup.old', { days: BACKUP_DAYS });
       forMe.push({ id: 'backup', kind: 'backup', text, subject: null, to: '/settings/backup', dueAt: null });
     }
     const network = app.networks.find(({ id }) => id === profile.networkId);
-    if (network?.lastBackupAtMs === null) {
+    if (!isSample && network?.lastBackupAtMs === null) {
       const to = `/network/${network.id}`;
       forMe.push({ id: 'backup-network', kind: 'backup', text: home('backup.network'), subject: network.name, to, dueAt: null });
     }

@@ -112,7 +112,7 @@ test("a newcomer sells Ada's data to Carl", async () => {
   await step('Carl sees what happened', async () => {
     await press('Show me');
     await waitForText('Your first trade is complete.');
-    await window.getByText('and not jointly in a ceremony').waitFor();
+    await window.getByText('and not with others in a ceremony').waitFor();
     await bilingualPicture(running, 'newcomer-protection');
     await press('Check now');
     await window.getByText('The proof is valid').waitFor({ timeout: PATIENCE_MS });

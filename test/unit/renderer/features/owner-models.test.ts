@@ -158,7 +158,7 @@ describe('money', () => {
 });
 
 describe('outside the sample network, the first-trade guide', () => {
-  const none = { total: 0, stopped: [] };
+  const none = { total: 0, lastFiles: [], stopped: [] };
   const next = (role: 'owner' | 'consumer', over: Partial<UnderWay>) => {
     const profile = { id: 'ada', roles: [role], networkId: null } as ProfileView;
     const app = { profiles: [profile] } as AppView;
