@@ -174,7 +174,14 @@ test('the newest version leads to the earlier one, which says that it is not the
 
   await screen.press('Version 1');
   await screen.sees('Version 1 is not the newest');
-  expect(await menuEntries(screen)).toEqual(['Make a part', 'Save the original file', 'Rename', 'Archive', 'Delete']);
+  expect(await menuEntries(screen)).toEqual([
+    'Make a part',
+    'Upload encrypted copy',
+    'Save the original file',
+    'Rename',
+    'Archive',
+    'Delete',
+  ]);
   await screen.check('dataset-earlier');
   await screen.press('Open the newest');
   await expect.poll(() => hash(screen)).toBe(page);
