@@ -9,6 +9,7 @@ import { withColumnTests } from '../../../core/features/listings/rules/listed-te
 import { depositLimitError } from '../../../core/features/listings/selling/deposits.ts';
 import { type Requirement, testsAsked } from '../../../core/proofs/conditions/requirement.ts';
 import { describePart } from '../../../core/proofs/quality/findings.ts';
+import type { PreviewView } from '../../../core/trade/operations/previews.ts';
 import { failure, type Responses, type Screen, show } from '../kit/recorded.ts';
 import { ids, nowMs, recorded } from '../kit/recording.ts';
 
@@ -21,6 +22,11 @@ const { consumer: buyer } = recorded('owner', 'offer.get', { offerId: ids.paidOf
 
 const dialog = ({ window }: Screen) => window.getByRole('dialog');
 const listed = (changes: Partial<OwnListingView>): Responses => ({ 'listing.mine': { items: [{ ...own, ...changes }], total: 1 } });
+const withChart: Responses = {
+  'offer.planPreview': { preview: recorded('buyer', 'listing.preview', { listing: ids.listing }) as PreviewView, together: null },
+  'market.pastTrades': { paid: 0, buyers: 0, atFault: 0 },
+  'listing.add': own,
+};
 
 function withBuyer(changes: Partial<ListingBuyerView>): Pick<OwnListingView, 'buyers'> {
   return { buyers: [{ buyer, state: 'admitted', isActive: true, version: 1, openOffers: 0, paid: 0, earned: '0', ...changes }] };
@@ -49,7 +55,7 @@ test('a price is all that a sale needs', async () => {
 });
 
 test('an owner chooses a chart, and reads how many coins delivering while locked sets aside', async () => {
-  const screen = await show(`/datasets/${ids.newDataset}/sell`, { responses: { 'listing.add': own } });
+  const screen = await show(`/datasets/${ids.newDataset}/sell`, { responses: withChart });
   await screen.type({ Price: '10' });
   await screen.window.getByText('Keep delivering while locked').click();
   await screen.sees('Vouchsafe sets aside up to 4 coins');
@@ -65,7 +71,7 @@ test('an owner chooses a chart, and reads how many coins delivering while locked
 });
 
 test('Home names a suspended listing, and its owner keeps selling the uncorrected readings', async () => {
-  const responses = { ...listed({ suspended: 'corrected' }), 'market.pastTrades': { paid: 0, buyers: 0, atFault: 0 }, 'listing.add': own };
+  const responses = { ...listed({ suspended: 'corrected' }), ...withChart };
   const home = await show('/', { responses });
   await home.sees('This listing answers no orders, because you have corrected its readings.');
   const screen = await show(`/datasets/${ids.newDataset}/sell`, { responses });
