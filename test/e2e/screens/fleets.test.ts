@@ -228,7 +228,7 @@ test("Home lists the recorded fleet once, and neither Shares nor Purchases lists
   expect(await flows.filter({ hasText: /press/i }).allInnerTexts()).toEqual([expect.stringContaining(ids.fleet)]);
   for (const route of ['/shares', '/received']) {
     await screen.goTo(route);
-    await screen.row(/Boiler/).waitFor();
+    await screen.row(/Readings 2026-03-02/).waitFor();
     expect(await screen.row(/press\d/).count()).toBe(0);
   }
 });

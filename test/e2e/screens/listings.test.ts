@@ -295,7 +295,7 @@ test('a buyer sees why an order waits, and cancels it', async () => {
     as: 'buyer',
     responses: { ...ordered({ reason }), 'order.cancel': orderOf({ state: 'cancelled' }) },
   });
-  await screen.row(/Boiler.*Complete/).waitFor();
+  await screen.row(/Readings 2026-03-02.*Complete/).waitFor();
   await screen.choose(/Machine temperature.*Waiting/);
   await screen.sees('Waiting for the owner');
   await screen.sees(reason);

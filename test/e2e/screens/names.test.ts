@@ -205,7 +205,7 @@ test('a partner who was confirmed by name still sees its code', async () => {
   await screen.sees(code);
   expect(await screen.window.getByText('Tell the owner this code').count()).toBe(0);
   await screen.goTo('/received');
-  await screen.row(/Boiler.*Ada Machines Ltd/).waitFor();
+  await screen.row(/Readings 2026-03-02.*Ada Machines Ltd/).waitFor();
 });
 
 test('the part of a sealed share cannot be sold', async () => {
