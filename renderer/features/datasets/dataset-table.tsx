@@ -93,7 +93,7 @@ function useColumns(datasets: Datasets) {
     {
       id: 'name',
       header: ofDatasets('name'),
-      width: '3fr',
+      width: '3.5fr',
       sort: { by: 'name', descending: false },
       cell: (dataset) => (
         <NameCell
@@ -107,7 +107,7 @@ function useColumns(datasets: Datasets) {
     {
       id: 'period',
       header: t('period'),
-      width: '10rem',
+      width: '8rem',
       secondary: true,
       sort: { by: 'period', descending: true },
       cell: (dataset) => periodText(dataset, language),
