@@ -218,7 +218,8 @@ export function ContextMenu({
       isOpen
       onOpenChange={onClose}
       triggerRef={trigger}
-      getTargetRect={() => new DOMRect(anchor.x, anchor.y)}
+      // After a zoom or a resize, the point can lie below the window.
+      getTargetRect={() => new DOMRect(anchor.x, Math.min(anchor.y, innerHeight))}
       placement="bottom start"
       offset={0}
       aria-label={menu.label}
