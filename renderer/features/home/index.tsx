@@ -32,6 +32,7 @@ import {
   Notice,
   Page,
   PageHeader,
+  Row,
   Skeleton,
   Text,
   Timeline,
@@ -173,7 +174,7 @@ function MemberHome() {
           <QueueCard />
           <Running />
           <RecentActivity />
-          <LiveReadings isOwner={sells} />
+          {!(trade?.isSample && trade.next) && <LiveReadings isOwner={sells} />}
           {trade?.next !== undefined && !isNew && (
             <Card title={t('market')} actions={<Button onPress={() => setWantsToTrade(true)}>{t('market.go')}</Button>}>
               <Text tone="quiet">{t('market.text')}</Text>
@@ -196,8 +197,8 @@ function LiveReadings({ isOwner }: { readonly isOwner: boolean }) {
   ));
   if (links.length === 0) return null;
   return (
-    <Card title={t('live')} actions={links}>
-      <Text tone="quiet">{t('live.text')}</Text>
+    <Card title={t('live')}>
+      <Row>{links}</Row>
     </Card>
   );
 }

@@ -111,7 +111,7 @@ test('proofs beyond the budget need a choice and a confirmation', async () => {
   await screen.check('request-budget');
   await screen.press('Publish');
   const dialog = window.getByRole('dialog');
-  await dialog.getByText(/^To offer 5,000,000 rows, .* proofs for about/).waitFor();
+  await dialog.getByText(/^An owner proves 5,000,000 rows in about/).waitFor();
   expect(await dialog.getByRole('button', { name: 'Publish' }).isDisabled()).toBe(true);
   await screen.check('request-budget-confirmation');
   await dialog.getByText(/^I accept that the proofs take/).click();

@@ -22,7 +22,7 @@ test('the request form asks what an ambiguous unit means, and repeats the reques
   await window.getByRole('button', { name: /Which unit do you mean/ }).click();
   await window.getByRole('option', { name: 'mm³' }).click();
   await screen.type({ Price: '1', 'Rows, at least': '1500000' });
-  await window.getByText(/^To offer 1,500,000 rows, .* proofs for about \d+ minutes/).scrollIntoViewIfNeeded();
+  await window.getByText(/^An owner proves 1,500,000 rows in about \d+ minutes/).scrollIntoViewIfNeeded();
   await screen.check('units-much-data');
   await window.getByText('Check on delivery', { exact: true }).click();
   await screen.press('Publish');
