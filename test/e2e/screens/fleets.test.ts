@@ -153,7 +153,7 @@ test('an invitation waits for consent to its price, and its row then shows the c
   await screen.window.getByRole('dialog').getByText(MAKER_CODE).waitFor();
   await confirm(screen, 'Close');
   await screen.respond({ 'invitation.list': [] });
-  await screen.row(new RegExp(`SN-3.*${MAKER_CODE}.*Also the operator`)).waitFor();
+  await screen.row(new RegExp(`SN-3.*${MAKER_CODE}.*Sealed, no partner yet`)).waitFor();
   await screen.check('fleet-machines');
 });
 
