@@ -3,9 +3,9 @@
  * If the service crashes, only the running jobs fail, and the main process restarts the service.
  */
 import { z } from 'zod';
+import { hexOfLength } from '../../core/base/hex-shapes.ts';
 import type { CallContext } from '../../core/platform/hosting/link.ts';
 import { type ProofJob, ProofJobs } from '../../core/platform/proving/proof-jobs.ts';
-import { hexOfLength } from '../../core/platform/rules/membership/enrolment.ts';
 import type { StartedService } from './service-process.ts';
 
 const file = z.strictObject({ path: z.string().min(1).max(4096), sha256: hexOfLength(32), bytes: z.int().min(0) });

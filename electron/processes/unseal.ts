@@ -5,9 +5,9 @@
  */
 import { z } from 'zod';
 import { fromHex, toHex } from '../../core/base/bytes.ts';
+import { hexOfLength } from '../../core/base/hex-shapes.ts';
 import { openDocument, requireAcceptablePassphrase, sealDocument } from '../../core/crypto/sealed-document.ts';
 import { systemSealing } from '../../core/platform/home/argon2id.ts';
-import { hexOfLength } from '../../core/platform/rules/membership/enrolment.ts';
 import { runService } from './service-process.ts';
 
 const documentName = 'sealing-key';

@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import { assert } from '../../base/assert.ts';
 import { toHex } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import { delegateSeed, seedOfPhrase } from '../../crypto/key-derivation.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { homeDocuments } from '../../platform/home/home-documents.ts';
@@ -20,7 +21,6 @@ import {
   requireDelegate,
 } from '../../platform/member/membership/delegate-records.ts';
 import type { Documents } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { addressesDocument, addressRecordSchema } from '../../platform/rules/network/network-addresses.ts';
 import { readNetworkFile } from '../../platform/rules/network/network-file.ts';
 

@@ -7,13 +7,13 @@
 
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { withChainErrors } from '../../platform/chain/contracts/contract-events.ts';
 import { gasPrices } from '../../platform/chain/transactions/fees.ts';
 import { weiText } from '../../platform/member/home/delegation.ts';
 import type { ReadingHome, TradingHome } from '../../platform/member/home/ports.ts';
 import { documentFamily, type StoredDocument } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 
 const seriesSchema = z.strictObject({
   version: z.literal(1),

@@ -5,9 +5,9 @@
  */
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import { type Documents, documentFamily, recordReader } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { type Listing, listingSchema, signedListingSchema } from './rules/listing.ts';
 import { shareSchema } from './rules/share-rules.ts';
 

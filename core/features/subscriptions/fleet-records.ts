@@ -7,9 +7,9 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
 import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import { storedDestination } from '../../platform/operations/destination.ts';
 import { type Documents, documentFamily } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { type Template, takeOf, templateSchema } from '../feeds/rules/template.ts';
 import { folded, requiredColumns } from '../feeds/tables/shapes.ts';
 import type { Destination, FleetMembership } from './destination.ts';

@@ -6,10 +6,10 @@
 
 import { z } from 'zod';
 import { assert } from '../../base/assert.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import { storedDestination } from '../../platform/operations/destination.ts';
 import { wei } from '../../platform/operations/shapes.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { acceptedShape } from '../listings/orders/record.ts';
 import type { Subscribed } from '../listings/rules/buyer-rules.ts';
 import { claimedColumns, columnsHash } from '../listings/rules/delivery.ts';

@@ -4,9 +4,9 @@
  */
 import { z } from 'zod';
 import { type Hex, toHex } from '../../base/bytes.ts';
+import { hexOfLength, hexUpTo } from '../../base/hex-shapes.ts';
 import type { Random } from '../../base/ports.ts';
 import { type Documents, singleDocument } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength, hexUpTo } from '../../platform/rules/membership/enrolment.ts';
 
 /**
  * Only the single key service (PKG) of a version 1 network has `masterSecret`.

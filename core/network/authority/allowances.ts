@@ -8,11 +8,11 @@ import { z } from 'zod';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { ALLOWANCE_WEI } from '../../base/coins.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import type { Clock } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { type Documents, documentFamily, hexIdsIn } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { Outbox } from '../../platform/rules/workflows/outbox.ts';
 
 /**

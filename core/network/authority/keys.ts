@@ -4,12 +4,12 @@
  */
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import type { Random } from '../../base/ports.ts';
 import { addressOfPrivateKey, type PseudonymKeys } from '../../crypto/key-derivation.ts';
 import { messageKeyFrom } from '../../crypto/message-box.ts';
 import { requestKeyFrom } from '../../crypto/request-key.ts';
 import { type Documents, singleDocument } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { AuthorityCard } from '../../platform/rules/network/network-file.ts';
 import { openAccountKey } from './account.ts';
 

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { isAppError } from '../../base/app-error.ts';
 import { toHex } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { homeDocuments } from '../../platform/home/home-documents.ts';
 import { HomeStore } from '../../platform/home/home-store.ts';
 import { closing, withDocuments } from '../../platform/hosting/open-home.ts';
 import { singleDocument } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { retry } from '../../platform/system/polling.ts';
 import { systemRandom } from '../../platform/system/system-random.ts';
 

@@ -7,12 +7,12 @@
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import type { Sentence } from '../../base/sentence.ts';
 import type { PairingEngine } from '../../crypto/pairing-engine.ts';
 import { decodePublicParameters } from '../../crypto/scheme-encodings.ts';
 import { publicParametersHash } from '../../crypto/scheme-hashes.ts';
 import { noContract } from '../../platform/rules/chain/chain.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { Network } from '../../platform/rules/network/network-file.ts';
 import { marketIdOf, type Proposal, termsId, termsOf } from './changes/document.ts';
 

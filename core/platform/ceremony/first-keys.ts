@@ -5,6 +5,7 @@
  * The hash is either built into this program (*pinned*) or computed on this machine.
  */
 import { z } from 'zod';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import { say } from '../../base/sentence.ts';
 import { marketCircuits } from '../../proofs/conditions/statements.ts';
 import type { ArtifactFile } from '../proving/artifact-files.ts';
@@ -12,7 +13,6 @@ import { computeFirstKeys, computeFixedParts, type FirstKey, type PowersFacts } 
 import { pinnedFirstKey } from '../proving/ceremony/pinned-keys.ts';
 import { constraintsOf } from '../proving/circuit-artifacts.ts';
 import { documentFamily } from '../rules/documents/documents.ts';
-import { hexOfLength } from '../rules/membership/enrolment.ts';
 import {
   type CeremonyFile,
   type CeremonyWatch,

@@ -6,6 +6,7 @@
  */
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import { createKeyedQueue } from '../../base/task-queue.ts';
 import { newestListing, storedListings } from '../../features/listings/listing-records.ts';
 import { answersEveryMember } from '../../features/listings/rules/listing.ts';
@@ -13,7 +14,6 @@ import { suspendListings } from '../../features/listings/selling/suspension.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { copyTable } from '../../platform/tables/table-copy.ts';
 import { readTableDocument } from '../../platform/tables/table-folder.ts';
 import { datasets } from '../../trade/datasets/datasets.ts';

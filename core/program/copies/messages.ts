@@ -4,9 +4,9 @@
  * The member sends a grant to let the delegate copy a dataset, and the delegate reports the state of its copies.
  */
 import { z } from 'zod';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import { listingSchema } from '../../features/listings/rules/listing.ts';
 import { path } from '../../platform/operations/shapes.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { noteSchema } from '../../trade/owner/recipients.ts';
 import { lineageSchema } from '../../trade/rules/datasets/lineage.ts';
 

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex } from '../../base/bytes.ts';
+import { hexOfLength, hexUpTo } from '../../base/hex-shapes.ts';
 import { decodeSourceContext } from '../../crypto/context.ts';
 import type { OpenHome } from '../../platform/member/home/open-home.ts';
 import { offerIdText, type RoleName, secondsView } from '../../platform/operations/shapes.ts';
@@ -10,7 +11,6 @@ import { noContract } from '../../platform/rules/chain/chain.ts';
 import { whileOnline } from '../../platform/rules/chain/while-online.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import type { SaleState } from '../../platform/rules/market/market.ts';
-import { hexOfLength, hexUpTo } from '../../platform/rules/membership/enrolment.ts';
 import { hasReceived } from '../../platform/tables/received-files.ts';
 import type { OfferView, PaymentView } from '../../trade/operations/offers.ts';
 import { datasetDocument } from '../../trade/rules/datasets/dataset-record.ts';

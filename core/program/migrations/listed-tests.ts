@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { fromHex, type Hex, utf8 } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import { once } from '../../base/once.ts';
 import { pseudonymKeys, seedOfPhrase, storedSeed } from '../../crypto/key-derivation.ts';
 import { boxOverheadBytes } from '../../crypto/message-box.ts';
@@ -13,7 +14,6 @@ import { openListing, secretOf, withPublishedTests } from '../../features/listin
 import type { HomeStore } from '../../platform/home/home-store.ts';
 import { notAParticipant } from '../../platform/member/home/person-home.ts';
 import { idsIn } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { loadUnlessDamaged, type MigrationContext } from './step.ts';
 
 const secretSchema = z.union([z.object({ phrase: z.string() }), z.object({ delegate: z.object({ seed: hexOfLength(64) }) })]);

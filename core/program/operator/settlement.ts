@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import type { Clock } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
@@ -34,7 +35,6 @@ import {
 import { currencyCode, moneyText, type Rates } from '../../platform/rules/accounting/rates.ts';
 import type { TradePayment } from '../../platform/rules/chain/chain-index.ts';
 import { type Documents, singleDocument } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { statementNumberOf, tradingName } from '../statements/statement-entries.ts';
 
 const mark = z.strictObject({

@@ -6,10 +6,10 @@
  */
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
+import { hexOfLength, hexUpTo } from '../../base/hex-shapes.ts';
 import { transactionFailed } from '../../platform/chain/transactions/ethers-transaction-sender.ts';
 import { REPLACEMENTS_MAX, type Replacing, type SignedTransaction, type TransactionFate } from '../../platform/rules/chain/chain.ts';
 import { type Documents, documentFamily, hasDocument, type StoredDocument } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength, hexUpTo } from '../../platform/rules/membership/enrolment.ts';
 
 export const transferSchema = z.strictObject({
   raw: hexUpTo(1024),

@@ -5,11 +5,11 @@
  */
 
 import { z } from 'zod';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import type { FieldHash } from '../../dataset/field.ts';
 import type { Handlers, Link } from '../../platform/hosting/link.ts';
 import { path } from '../../platform/operations/shapes.ts';
 import { createProver } from '../../platform/proving/prover.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { folderName } from '../../platform/tables/home-folders.ts';
 import { HomeTables } from '../../platform/tables/home-tables.ts';
 import { proveAhead } from '../../platform/tables/readings-ahead.ts';

@@ -5,6 +5,7 @@
  */
 
 import { z } from 'zod';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import { importOptionsSchema } from '../../dataset/import/options.ts';
 import { cutChoice } from '../../dataset/table/cut-choice.ts';
 import { exportFormats } from '../../dataset/table/exported.ts';
@@ -28,7 +29,6 @@ import { fileBytesMax, largestDelivery } from '../../features/listings/rules/siz
 import { cadenceSchema } from '../../features/periods/rules/periods.ts';
 import { offerIdText, path } from '../../platform/operations/shapes.ts';
 import { deliverySchema } from '../../platform/rules/market/delivery-claim.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { folderName } from '../../platform/tables/home-folders.ts';
 import type { TableWorker } from '../../platform/tables/home-tables.ts';

@@ -5,8 +5,8 @@
 
 import { z } from 'zod';
 import { assert } from '../../base/assert.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import { path } from '../../platform/operations/shapes.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { FolderKeys } from '../../platform/tables/home-folders.ts';
 
 export const bytes = (least: number, most: number) =>

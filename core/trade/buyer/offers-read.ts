@@ -5,9 +5,9 @@
 
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { offerChanged } from '../rules/purchase-workflow.ts';
 
 const readDocument = documentFamily('read-offer-', z.strictObject({ version: z.literal(1), described: hexOfLength(32) }));

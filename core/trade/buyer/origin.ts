@@ -5,11 +5,11 @@
  */
 
 import { z } from 'zod';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import type { LocalHome, ReadingHome } from '../../platform/member/home/ports.ts';
 import { loadPoseidon } from '../../platform/proving/poseidon.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import { deliveredPeriod } from '../../platform/rules/market/delivery-claim.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { ifWritable } from '../../platform/system/atomic-file.ts';
 import { readPublishedMapping } from '../../proofs/conditions/column-mapping.ts';
 import type { Requirement } from '../../proofs/conditions/requirement.ts';

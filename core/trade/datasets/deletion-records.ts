@@ -6,11 +6,11 @@
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import { say } from '../../base/sentence.ts';
 import { matches, pageOf } from '../../platform/operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import { type Documents, documentFamily, hexIdsIn, type RecordReader } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { type DeletionView, mergeDeletions, nodeDeletionView } from '../operations/deletions.ts';
 
 const deletionSchema = z.strictObject({

@@ -2,11 +2,11 @@
 
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import { topicsOf } from '../../dataset/import/doubts.ts';
 import type { Preset } from '../../dataset/import/preset.ts';
 import { keyOf } from '../../dataset/import/topics.ts';
 import { type Documents, documentFamily } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { ImportChoices, ImportReport } from '../../platform/tables/home-tables.ts';
 import type { Lineage } from '../rules/datasets/lineage.ts';
 import { presetSchema } from './import-presets.ts';

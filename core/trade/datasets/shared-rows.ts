@@ -6,9 +6,9 @@
 
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
 import type { Lineage } from '../rules/datasets/lineage.ts';
 import { datasetOverview } from './datasets.ts';

@@ -7,13 +7,13 @@
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import { licences, TERMS_LENGTH_MAX } from '../../base/licences.ts';
 import { say } from '../../base/sentence.ts';
 import type { LocalHome, TradingHome } from '../../platform/member/home/ports.ts';
 import { catalogueSources, sendToProxies } from '../../platform/member/home/storage-nodes.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import { licenceOf, termsHash, termsSchema } from '../../platform/rules/market/terms-of-use.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { resultsOf } from '../../platform/rules/messages/service-ports.ts';
 import type { TermsOfUseView } from '../operations/catalogue.ts';
 import { lineageDocument } from '../rules/datasets/lineage.ts';

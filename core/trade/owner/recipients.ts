@@ -7,11 +7,11 @@
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { RequestWithDescription } from '../market/requests/published-requests.ts';
 import { type DatasetWork, datasetDocument, isPlainDataset, isReadableByOperator } from '../rules/datasets/dataset-record.ts';
 import { recipientOf, requestHashOf, requireKey } from '../rules/seals/recipient.ts';

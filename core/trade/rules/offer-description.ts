@@ -5,13 +5,13 @@
 
 import { z } from 'zod';
 import { type Hex, utf8 } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { extentShape } from '../../dataset/table/extent.ts';
 import type { Delivery } from '../../platform/rules/market/delivery-claim.ts';
 import type { PreviewClaim } from '../../platform/rules/market/preview-claim.ts';
 import { outliersField } from '../../platform/rules/market/stated-outliers.ts';
 import type { Withheld } from '../../platform/rules/market/withheld.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { ColumnMapping } from '../../proofs/conditions/column-mapping.ts';
 import { PUBLISHED_JSON_BYTES_MAX, serializeForPublishing } from '../../proofs/conditions/requirement.ts';
 import type { StatedPrice } from './stated-price.ts';

@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 
 /** A footprint describes which readings a dataset holds, without their values. */
 export const footprintShape = z.strictObject({

@@ -16,6 +16,7 @@ import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { decodedOrNothing } from '../../base/codec.ts';
 import { isFree } from '../../base/coins.ts';
 import type { ErrorCode } from '../../base/error-codes/index.ts';
+import { decimal, hexOfLength, hexUpTo } from '../../base/hex-shapes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { decodeGrantContext, decodeSourceContext } from '../../crypto/context.ts';
 import { type FileLabel, fileLabelOf } from '../../crypto/file-stream.ts';
@@ -34,7 +35,6 @@ import { type MarketOutcome, marketOutcomes, type TradeOffer } from '../../platf
 import { describedHash } from '../../platform/rules/market/messages.ts';
 import type { SaleProxy } from '../../platform/rules/market/ports.ts';
 import { receiverOf, type TradeTools } from '../../platform/rules/market/tools.ts';
-import { decimal, hexOfLength, hexUpTo } from '../../platform/rules/membership/enrolment.ts';
 import { downloadFromFastest } from '../../platform/rules/messages/fastest-download.ts';
 import { failureToReport, resultsOf } from '../../platform/rules/messages/service-ports.ts';
 import type { Guard } from '../../platform/rules/workflows/outbox.ts';

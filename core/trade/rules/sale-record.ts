@@ -5,12 +5,12 @@
  */
 
 import { z } from 'zod';
+import { decimal, hexOfLength, hexUpTo } from '../../base/hex-shapes.ts';
 import { previewLevel } from '../../dataset/table/preview-shape.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import { deliverySchema } from '../../platform/rules/market/delivery-claim.ts';
 import { marketOutcomes } from '../../platform/rules/market/market.ts';
 import { withheldSchema } from '../../platform/rules/market/withheld.ts';
-import { decimal, hexOfLength, hexUpTo } from '../../platform/rules/membership/enrolment.ts';
 import { REQUEST_SLOTS_MAX } from '../../proofs/conditions/requirement.ts';
 import { provedStatementSchema } from '../../proofs/proof.ts';
 

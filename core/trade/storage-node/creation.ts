@@ -6,6 +6,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { utf8 } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { keySources } from '../../platform/ceremony/hosts.ts';
 import { homeDocuments } from '../../platform/home/home-documents.ts';
@@ -17,7 +18,6 @@ import { certifyServices } from '../../platform/network-file/certificates.ts';
 import { renewedNetwork } from '../../platform/network-file/renewal.ts';
 import { requireUpgraded } from '../../platform/network-file/upgraded.ts';
 import { ArtifactStore } from '../../platform/proving/artifact-store.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { marketProxy, readNetworkFile } from '../../platform/rules/network/network-file.ts';
 import { QUALITY_CIRCUIT } from '../../platform/rules/network/quality-keys.ts';
 import { writeFileAtomically, writeJsonAtomically } from '../../platform/system/atomic-file.ts';

@@ -4,12 +4,12 @@
  */
 import { z } from 'zod';
 import { fromHex, toHex } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import type { Random } from '../../base/ports.ts';
 import { addressOfPrivateKey, type ChainAccount } from '../../crypto/key-derivation.ts';
 import { type MessageKey, messageKeyFrom } from '../../crypto/message-box.ts';
 import { type RequestKey, requestKeyFrom } from '../../crypto/request-key.ts';
 import { type Documents, singleDocument } from '../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { systemRandom } from '../../platform/system/system-random.ts';
 
 /** The tables in version 1 of the proxy's database. */

@@ -4,12 +4,12 @@
  */
 
 import { z } from 'zod';
+import { hexOfLength } from '../../../core/base/hex-shapes.ts';
 import type { CallContext, Handlers } from '../../../core/platform/hosting/link.ts';
 import type { ProgressView } from '../../../core/platform/operations/shapes.ts';
 import { morePaths, path } from '../../../core/platform/operations/shapes.ts';
 import { viewerOperations } from '../../../core/platform/operations/viewer.ts';
 import { loadPoseidon } from '../../../core/platform/proving/poseidon.ts';
-import { hexOfLength } from '../../../core/platform/rules/membership/enrolment.ts';
 import { firstLines, inspectTable } from '../../../core/platform/tables/import/inspect.ts';
 import { PATIENCE_MS, viewerMethods } from '../../../core/platform/tables/viewer/viewer.ts';
 import { readInvitees } from '../../../core/program/operator/invitee-list.ts';

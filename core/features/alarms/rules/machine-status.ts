@@ -1,7 +1,7 @@
 /** What a customer's status message says of one machine: its state, and its recent values (docs/spec/alarms.md#status-messages). */
 import { z } from 'zod';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { visibleLine } from '../../../base/visible-text.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { reportedStates } from '../operations/machine-status.ts';
 
 const TEXT_LENGTH_MAX = 32;

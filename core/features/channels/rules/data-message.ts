@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { derived } from '../../../platform/rules/seals/derived.ts';
 import { ANCESTORS_MAX, EMPTY_ROOT, revisionNumber } from '../../feeds/rules/revisions.ts';
 import { periodNumber } from '../../listings/rules/listing.ts';

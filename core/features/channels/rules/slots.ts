@@ -6,8 +6,8 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
 import { concatBytes, type Hex, toHex } from '../../../base/bytes.ts';
 import { DAY_MS } from '../../../base/durations.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { saleFragmentSchema } from '../../../platform/rules/market/messages.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { SLOT_NAME_BYTES } from './channel.ts';
 
 export const PIECE_BYTES = 2 ** 20;

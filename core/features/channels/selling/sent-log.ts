@@ -3,9 +3,9 @@
  * It holds no readings. The log is split into pages, so a new entry costs the same after years.
  */
 import { z } from 'zod';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import type { ShareRef } from '../../listings/selling/ports.ts';
 import { isSameRevision, type PeriodRevision } from '../rules/sender-state.ts';
 import { documentIdOf } from './acknowledged.ts';

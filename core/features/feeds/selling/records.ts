@@ -6,11 +6,11 @@
  */
 import { z } from 'zod';
 import { DAY_SECONDS } from '../../../base/durations.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { conversionSchema } from '../../../dataset/readings/series-conversion.ts';
 import { takes } from '../../../dataset/table/cut-choice.ts';
 import { localizedText } from '../../../platform/operations/shapes.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { requirementSchemaFor } from '../../../proofs/conditions/requirement.ts';
 import { cadenceSchema, periodRange } from '../../periods/rules/periods.ts';
 import { type FeedSettings, feedSettings } from '../operations/feeds.ts';

@@ -7,7 +7,7 @@ import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { type Hex, utf8 } from '../../../base/bytes.ts';
 import { DAY_MS } from '../../../base/durations.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { systemClock } from '../../../platform/system/system-clock.ts';
 import { COMMIT, commitName, type DeltaLog, LOG, versionOf } from './delta-log.ts';
 import { logRetentionMs } from './delta-properties.ts';

@@ -6,11 +6,11 @@
 import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { NAME_LENGTH_MAX } from '../../../base/company-name.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { COLUMNS_MAX, KINDS } from '../../../dataset/table/constants.ts';
 import type { Table } from '../../../dataset/table/table.ts';
 import { bucketAccess, destinationFields } from '../../../platform/operations/destination.ts';
 import { offerIdText, path } from '../../../platform/operations/shapes.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { cadenceSchema } from '../../periods/rules/periods.ts';
 import { type HeldRevision, type RevisionRun, revisionNumber } from '../rules/revisions.ts';
 import { checkResults } from '../rules/template-check.ts';

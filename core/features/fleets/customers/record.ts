@@ -4,8 +4,8 @@
  * A slot outlives a single feed, so a new feed can continue a machine under the same name (docs/spec/invited-fleets.md).
  */
 import { z } from 'zod';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { sentSchema } from '../fleet-letters.ts';
 import { customerLetterSchema, makerLetterSchema } from '../rules/letters.ts';
 import { refusalCauses } from '../rules/limits.ts';

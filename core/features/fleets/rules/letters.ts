@@ -7,13 +7,13 @@
 import { z } from 'zod';
 import { isAppError } from '../../../base/app-error.ts';
 import { concatBytes, fromHex, type Hex, utf8 } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { tryParseJson } from '../../../base/json.ts';
 import { isVisibleName } from '../../../base/names.ts';
 import type { Random } from '../../../base/ports.ts';
 import { visibleText } from '../../../base/visible-text.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import { type BoxLabel, type MessageKey, messageKeyFrom, openBox, sealBox } from '../../../crypto/message-box.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { derived } from '../../../platform/rules/seals/derived.ts';
 import { templateSchema } from '../../feeds/rules/template.ts';
 import { boxKeyOf, type InvitationKey, invitationIdOf } from './invitation.ts';

@@ -4,9 +4,9 @@
  * It also tracks the letters, the encrypted messages that maker and customer exchange through a mailbox at the storage nodes.
  */
 import { z } from 'zod';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { sentSchema } from '../fleet-letters.ts';
 import { makerLetterSchema } from '../rules/letters.ts';
 

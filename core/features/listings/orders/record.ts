@@ -4,8 +4,8 @@
  */
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { MARKETS_MAX } from '../../../platform/rules/network/network-file.ts';
 import { listingSchema } from '../rules/listing.ts';
 

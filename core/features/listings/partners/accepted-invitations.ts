@@ -6,12 +6,12 @@
  */
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { say } from '../../../base/sentence.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { destinationFields } from '../../../platform/operations/destination.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { type ShareReadersView, shareConsent } from '../operations/partners.ts';
 import { invitedShareSchema } from '../rules/invitation.ts';
 import type { Listing } from '../rules/listing.ts';

@@ -3,10 +3,10 @@
  * have the data. The home keeps one record for each such purchase, and calls the purchase *kept* until it is paid again.
  */
 import { z } from 'zod';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import type { LocalHome, ReadingHome } from '../../../platform/member/home/ports.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
 import { deliveredPeriod } from '../../../platform/rules/market/delivery-claim.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { FREE_WEI } from '../rules/feed-books.ts';
 
 const lostPaymentSchema = z.strictObject({

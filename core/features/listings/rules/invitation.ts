@@ -4,10 +4,10 @@
  */
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { tryParseJson } from '../../../base/json.ts';
 import { visibleText } from '../../../base/visible-text.ts';
 import { type InvitationExtras, invitationExtrasSchema } from '../../../platform/rules/membership/admission.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 
 export const INVITATION_EXTENSION = 'vouchsafe-share';
 /** A sealed (end-to-end encrypted) share has its own format name. */

@@ -9,6 +9,7 @@ import { TypedDataEncoder } from 'ethers/hash';
 import { z } from 'zod';
 import { isAppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { tryParseJson } from '../../../base/json.ts';
 import type { Random } from '../../../base/ports.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
@@ -22,7 +23,7 @@ import { isDigestSignedBy, signDigest } from '../../../platform/rules/chain/sign
 import type { CatalogueDeployment } from '../../../platform/rules/market/catalogue.ts';
 import { datasetDescriptionSchema } from '../../../platform/rules/market/dataset-description.ts';
 import { outliersField } from '../../../platform/rules/market/stated-outliers.ts';
-import { contractDomain, hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
+import { contractDomain } from '../../../platform/rules/membership/enrolment.ts';
 import { derived, listingIdOf } from '../../../platform/rules/seals/derived.ts';
 import { hasTests, requirementSchemaFor } from '../../../proofs/conditions/requirement.ts';
 import { cadenceSchema } from '../../periods/rules/periods.ts';

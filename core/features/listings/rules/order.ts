@@ -6,8 +6,8 @@
 import { z } from 'zod';
 import { fromHex, type Hex, toHex, utf8 } from '../../../base/bytes.ts';
 import { PRICE_MIN_WEI } from '../../../base/coins.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { tryParseJson } from '../../../base/json.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { derived } from '../../../platform/rules/seals/derived.ts';
 import {
   hasTests,

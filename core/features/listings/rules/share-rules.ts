@@ -8,10 +8,10 @@
 import { hashMessage } from 'ethers/hash';
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { say } from '../../../base/sentence.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import { isDigestSignedBy, signDigest, signerOfDigest } from '../../../platform/rules/chain/signatures.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { inGroups } from '../../../platform/rules/network/signer-code.ts';
 import { derived } from '../../../platform/rules/seals/derived.ts';
 import { type Cadence, periodAt } from '../../periods/rules/periods.ts';

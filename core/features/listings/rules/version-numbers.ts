@@ -3,7 +3,7 @@
  * With this call, a client asks a storage node for the newest version numbers of many listings at once (docs/spec/catalogue.md).
  */
 import { z } from 'zod';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 
 /** The most listings in one request. This keeps the request within a service's usual limit for a body. */
 export const VERSIONS_ASKED_MAX = 500;

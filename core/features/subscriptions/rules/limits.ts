@@ -5,8 +5,8 @@
  */
 import { z } from 'zod';
 import { fromBigEndian, type Hex, toBigEndian, toHex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import type { Random } from '../../../base/ports.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { derived } from '../../../platform/rules/seals/derived.ts';
 import type { Limits } from '../../listings/rules/feed-books.ts';
 

@@ -11,6 +11,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import { BackgroundStep } from '../../../platform/ceremony/background-step.ts';
@@ -25,7 +26,6 @@ import { sha256OfFile } from '../../../platform/proving/artifact-files.ts';
 import { beginPowers, preparePowers } from '../../../platform/proving/ceremony/ceremony.ts';
 import { circuitArtifacts } from '../../../platform/proving/circuit-artifacts.ts';
 import { singleDocument } from '../../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import {
   type Beginning,
   type CeremonyFile,

@@ -8,6 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexUpTo } from '../../../base/hex-shapes.ts';
 import { say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import { providerOf } from '../../../platform/chain/connection/connect.ts';
@@ -18,7 +19,6 @@ import type { Freshness } from '../../../platform/hosting/service-chain.ts';
 import { requireKnownContracts } from '../../../platform/network-file/renewal.ts';
 import type { AuthoritiesCall } from '../../../platform/rules/authorities/calls.ts';
 import type { AuthoritiesState } from '../../../platform/rules/authorities/reader.ts';
-import { hexUpTo } from '../../../platform/rules/membership/enrolment.ts';
 import { type AuthorityCard, networkFileHash, readNetworkFile } from '../../../platform/rules/network/network-file.ts';
 import { noteShare } from '../../company/backup-notes.ts';
 import {

@@ -8,6 +8,7 @@
 import { join } from 'node:path';
 import type { FastifyInstance } from 'fastify';
 import { z } from 'zod';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import { providerOf } from '../../../platform/chain/connection/connect.ts';
@@ -15,7 +16,6 @@ import { askValidators } from '../../../platform/chain/validators/epoch-reader.t
 import { bodyBytes, readJsonBody } from '../../../platform/http/server/http-service.ts';
 import { APPROVAL_SECONDS } from '../../../platform/rules/authorities/approvals.ts';
 import { singleDocument } from '../../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { writeJsonAtomically } from '../../../platform/system/atomic-file.ts';
 import { authorityNodeCard } from '../../company/node-cards.ts';
 import { type ChangeResponse, isSignedPiece, type Piece, signPiece, termsId, termsOf } from '../../rules/changes/document.ts';

@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import { isAppError } from '../../../base/app-error.ts';
 import { toHex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { english, listed, type Sentence, say } from '../../../base/sentence.ts';
 import { providerOf } from '../../../platform/chain/connection/connect.ts';
 import { deployAuthorities } from '../../../platform/chain/contracts/contract-deployment.ts';
@@ -13,7 +14,6 @@ import { withChainErrors } from '../../../platform/chain/contracts/contract-even
 import { authorityConnection } from '../../../platform/clients/authority.ts';
 import { keySigner } from '../../../platform/http/request-signature.ts';
 import { singleDocument } from '../../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import type { AuthorityCard } from '../../../platform/rules/network/network-file.ts';
 import { retry } from '../../../platform/system/polling.ts';
 import { type DeploymentSite, deployerAt, deployNetwork } from '../../founding/deployment.ts';

@@ -6,6 +6,7 @@
  */
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
+import { hexOfLength, hexUpTo } from '../../../base/hex-shapes.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import { decodeTwins } from '../../../crypto/authority-encodings.ts';
 import { type KeyShare, wholeShareOf } from '../../../crypto/key-parts.ts';
@@ -13,7 +14,6 @@ import { type G2Element, g2Bytes, type PairingEngine } from '../../../crypto/pai
 import { decodeMasterSecret } from '../../../crypto/scheme-encodings.ts';
 import type { AuthoritiesState } from '../../../platform/rules/authorities/reader.ts';
 import { type Documents, singleDocument } from '../../../platform/rules/documents/documents.ts';
-import { hexOfLength, hexUpTo } from '../../../platform/rules/membership/enrolment.ts';
 import { accountDocument } from '../account.ts';
 
 /**

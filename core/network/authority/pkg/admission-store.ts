@@ -5,9 +5,9 @@
  */
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { type Documents, documentFamily, loadAll } from '../../../platform/rules/documents/documents.ts';
 import { type IssuedAdmission, issuedAdmissionSchema } from '../../../platform/rules/membership/admission-messages.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 
 const recordSchema = z.strictObject({
   ...issuedAdmissionSchema.shape,

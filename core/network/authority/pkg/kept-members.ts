@@ -10,6 +10,7 @@ import { id as hashOf } from 'ethers';
 import type { FastifyInstance } from 'fastify';
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { say } from '../../../base/sentence.ts';
 import { APPROVAL_SECONDS } from '../../../platform/rules/authorities/approvals.ts';
 import {
@@ -24,7 +25,6 @@ import {
 } from '../../../platform/rules/authorities/member-lists.ts';
 import { panelOf } from '../../../platform/rules/authorities/panel.ts';
 import { singleDocument } from '../../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import type { Approvals } from '../approvals.ts';
 import type { AuthorityContext } from '../context.ts';
 import { askPeers } from '../peers.ts';

@@ -9,13 +9,14 @@ import type { FastifyInstance } from 'fastify';
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { looksAlike } from '../../../base/names.ts';
 import { say } from '../../../base/sentence.ts';
 import { bodyBytes, readJsonBody } from '../../../platform/http/server/http-service.ts';
 import type { MemberName } from '../../../platform/rules/authorities/member-lists.ts';
 import { documentFamily, loadAll } from '../../../platform/rules/documents/documents.ts';
 import { signName } from '../../../platform/rules/membership/confirmed-name.ts';
-import { hexOfLength, nameStates } from '../../../platform/rules/membership/enrolment.ts';
+import { nameStates } from '../../../platform/rules/membership/enrolment.ts';
 import {
   type NameDecision,
   type NameRequest,

@@ -3,10 +3,10 @@
  * to whom the operator has given read access. Only an auditor's public key is stored.
  */
 import { z } from 'zod';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import { auditorSchema } from '../../../platform/rules/chain/auditors.ts';
 import { type Documents, singleDocument } from '../../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 
 const readersSchema = z.strictObject({
   version: z.literal(1),

@@ -8,9 +8,10 @@ import type { DatabaseSync } from 'node:sqlite';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import { type Documents, documentFamily, loadAll } from '../../../platform/rules/documents/documents.ts';
-import { applicationStates, hexOfLength, signedEnrolmentSchema } from '../../../platform/rules/membership/enrolment.ts';
+import { applicationStates, signedEnrolmentSchema } from '../../../platform/rules/membership/enrolment.ts';
 import { roleStatusSchema } from '../../../platform/rules/membership/role-requests.ts';
 import { type Applicant, applicationUnknown } from '../../../platform/rules/messages/pkg-messages.ts';
 

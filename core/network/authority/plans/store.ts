@@ -5,11 +5,11 @@
  */
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import { REVOKED_ACCESS_MS } from '../../../platform/rules/chain/chain-access.ts';
 import { documentFamily, loadAll } from '../../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { isSignedPiece, signPiece } from '../../rules/changes/document.ts';
 import { type Consents, consentsSchema, lastSecondOf, planCode, planId, planSchema } from '../../rules/nodes/plan.ts';
 import { effectsOf, type PlanEffects, withAccount } from '../../rules/nodes/plan-effects.ts';

@@ -10,12 +10,12 @@ import canonicalize from 'canonicalize';
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import { type Hex, toHex, utf8 } from '../../../base/bytes.ts';
+import { hexOfLength, hexUpTo } from '../../../base/hex-shapes.ts';
 import { authoritiesMax } from '../../../base/limits.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import { signerOf } from '../../../platform/rules/authorities/calls.ts';
 import { signDigest } from '../../../platform/rules/chain/signatures.ts';
-import { hexOfLength, hexUpTo } from '../../../platform/rules/membership/enrolment.ts';
 import {
   type AuthorityCard,
   authorityCard,

@@ -5,10 +5,10 @@
  */
 import { z } from 'zod';
 import { errorCodeShape } from '../../../base/error-code-shape.ts';
+import { hexOfLength, hexUpTo } from '../../../base/hex-shapes.ts';
 import { authoritiesMax } from '../../../base/limits.ts';
 import { localizedTextShape } from '../../../base/localized-text-shape.ts';
 import { callSchema } from '../../../platform/rules/authorities/calls.ts';
-import { hexOfLength, hexUpTo } from '../../../platform/rules/membership/enrolment.ts';
 import { proposalSchema } from './document.ts';
 
 const version = z.literal(3);

@@ -7,10 +7,10 @@
  */
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { authoritiesMax, networkNameMax } from '../../../base/limits.ts';
 import { localizedTextShape } from '../../../base/localized-text-shape.ts';
 import { listed, type Sentence, say, sentenceOf } from '../../../base/sentence.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import {
   type Ceremony,
   type CeremonyFile,

@@ -7,6 +7,7 @@ import { type JsonRpcPayload, makeError } from 'ethers';
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { say } from '../../../base/sentence.ts';
 import { type BlockCertificate, certificateBytesMax, headerBytesMax } from '../../../ledger/block.ts';
 import {
@@ -19,7 +20,6 @@ import {
 import type { BlockSource } from '../../../ledger/chain-walk.ts';
 import { type GenesisDocument, parseGenesisDocument } from '../../../ledger/genesis.ts';
 import { batchBlocksMax, blockBytesMax } from '../../../ledger/limits.ts';
-import { hexOfLength } from '../../rules/membership/enrolment.ts';
 import { unpackReceipts } from './packed-receipts.ts';
 
 /** Returns a schema that converts hexadecimal text to at most `bytesMax` bytes. */

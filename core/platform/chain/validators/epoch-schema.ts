@@ -3,10 +3,10 @@
  * Chain nodes send an epoch in this form, and members store it. The validators are listed by consensus group.
  */
 import { z } from 'zod';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { groupMembersMax, groupsMax } from '../../../consensus/limits.ts';
 import type { LedgerEpoch } from '../../../ledger/system-transactions.ts';
 import { listedValidatorSchema } from '../../../ledger/validators.ts';
-import { hexOfLength } from '../../rules/membership/enrolment.ts';
 
 export const ledgerEpochSchema: z.ZodType<LedgerEpoch> = z.object({
   number: z.int().min(0),

@@ -4,7 +4,7 @@
  * evidence of a fork. A checkpoint is a block that the network file names as the starting point for verification.
  */
 import { z } from 'zod';
-import { hexOfLength } from '../../rules/membership/enrolment.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { ledgerEpochSchema } from '../validators/epoch-schema.ts';
 
 const hash = hexOfLength(32);

@@ -7,12 +7,12 @@
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import type { Clock } from '../../../base/ports.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import type { ChainDependent } from '../../chain/index/chain-index.ts';
 import type { BlockMark } from '../../chain/index/final-events.ts';
 import { type Documents, singleDocument } from '../../rules/documents/documents.ts';
-import { hexOfLength } from '../../rules/membership/enrolment.ts';
 import { isDamage } from '../../rules/workflows/finished-steps.ts';
 import { ifWritable } from '../../system/atomic-file.ts';
 

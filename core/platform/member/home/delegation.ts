@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
-import { hexOfLength } from '../../rules/membership/enrolment.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 
 export const weiText = z.string().regex(/^\d{1,78}$/);
 

@@ -7,9 +7,9 @@
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { say } from '../../../base/sentence.ts';
 import { type Documents, singleDocument } from '../../rules/documents/documents.ts';
-import { hexOfLength } from '../../rules/membership/enrolment.ts';
 import { weiText } from '../home/delegation.ts';
 import type { OpenHome } from '../home/open-home.ts';
 import type { LocalHome } from '../home/ports.ts';

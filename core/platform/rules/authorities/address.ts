@@ -7,7 +7,7 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import canonicalize from 'canonicalize';
 import { z } from 'zod';
 import { toHex, utf8 } from '../../../base/bytes.ts';
-import { hexOfLength } from '../membership/enrolment.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { type AuthorityCard, authorityCard } from '../network/network-file.ts';
 
 const FINGERPRINT_BYTES = 16;

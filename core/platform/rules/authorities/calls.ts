@@ -6,9 +6,10 @@
 import { TypedDataEncoder } from 'ethers/hash';
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength, hexUpTo } from '../../../base/hex-shapes.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import { signDigest, signerOfDigest } from '../chain/signatures.ts';
-import { contractDomain, hexOfLength, hexUpTo } from '../membership/enrolment.ts';
+import { contractDomain } from '../membership/enrolment.ts';
 
 export const callSchema = z.strictObject({
   target: hexOfLength(20),

@@ -6,10 +6,10 @@
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import { utf8 } from '../../../base/bytes.ts';
+import { hexUpTo } from '../../../base/hex-shapes.ts';
 import { identityLengthMax } from '../../../crypto/identity.ts';
 import type { BoxLabel } from '../../../crypto/message-box.ts';
 import { saleFragmentSchema } from '../market/messages.ts';
-import { hexUpTo } from '../membership/enrolment.ts';
 
 export const keyPartRequestSchema = z.strictObject({
   version: z.literal(3),

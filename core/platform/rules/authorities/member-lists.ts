@@ -6,10 +6,10 @@
  */
 
 import { z } from 'zod';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { nameSkeleton, withoutJoiners } from '../../../base/names.ts';
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
 import { entityRoles } from '../chain/chain-reader.ts';
-import { hexOfLength } from '../membership/enrolment.ts';
 import { companyNameSchema } from '../membership/name-messages.ts';
 import { applicantSchema } from '../messages/pkg-messages.ts';
 import { largestGroup } from './panel.ts';

@@ -5,8 +5,8 @@
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { tryParseJson } from '../../../base/json.ts';
-import { hexOfLength } from '../membership/enrolment.ts';
 import { NETWORK_FILE_BYTES_MAX } from '../network/network-file.ts';
 
 /** `secret` is an Ed25519 private key, and `network` the text of the network file. */

@@ -5,8 +5,8 @@
  */
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { statedName } from '../membership/admission.ts';
-import { hexOfLength } from '../membership/enrolment.ts';
 
 export const AUDITOR_DAYS_MAX = 365;
 

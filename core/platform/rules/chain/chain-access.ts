@@ -9,9 +9,9 @@ import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex, isHex, toHex, utf8 } from '../../../base/bytes.ts';
 import { DAY_MS } from '../../../base/durations.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { type RequestKey, signWithRequestKey, verifyRequestSignature } from '../../../crypto/request-key.ts';
-import { hexOfLength } from '../membership/enrolment.ts';
 import { NETWORK_FILE_BYTES_MAX, type Network, networkFileHash } from '../network/network-file.ts';
 import { nodeUrls } from '../nodes/urls.ts';
 

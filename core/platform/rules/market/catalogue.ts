@@ -8,11 +8,12 @@
 import { TypedDataEncoder } from 'ethers/hash';
 import { z } from 'zod';
 import { utf8 } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { tryParseJson } from '../../../base/json.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import { firstRecords, type RecordAddresses } from '../chain/chain.ts';
 import { isDigestSignedBy, signDigest } from '../chain/signatures.ts';
-import { contractDomain, hexOfLength } from '../membership/enrolment.ts';
+import { contractDomain } from '../membership/enrolment.ts';
 import { datasetDescriptionSchema } from './dataset-description.ts';
 
 export const ENTRY_CONTENT_BYTES_MAX = 8192;

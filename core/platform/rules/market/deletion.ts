@@ -5,9 +5,9 @@
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
 import { Encoder } from '../../../base/codec.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
 import { signWithRequestKey, verifyRequestSignature } from '../../../crypto/request-key.ts';
-import { hexOfLength } from '../membership/enrolment.ts';
 
 const version = z.literal(2);
 

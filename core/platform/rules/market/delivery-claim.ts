@@ -3,9 +3,9 @@
  * core/features/listings/rules/delivery.ts creates the claim, and checks a table against it.
  */
 import { z } from 'zod';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { tryParseJson } from '../../../base/json.ts';
 import { COLUMNS_MAX } from '../../../dataset/table/constants.ts';
-import { hexOfLength } from '../membership/enrolment.ts';
 
 export const DELIVERY_VERSION = 1;
 /** What an offer claims about the period of a feed that it sells (docs/spec/subscriptions.md#deliveries). */

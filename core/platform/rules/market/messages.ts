@@ -7,9 +7,10 @@ import { keccak_256 } from '@noble/hashes/sha3.js';
 import { TypedDataEncoder } from 'ethers/hash';
 import { z } from 'zod';
 import { concatBytes, type Hex, toBigEndian, toHex, utf8 } from '../../../base/bytes.ts';
+import { hexOfLength, hexUpTo } from '../../../base/hex-shapes.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import { isDigestSignedBy, signDigest } from '../chain/signatures.ts';
-import { contractDomain, hexOfLength, hexUpTo } from '../membership/enrolment.ts';
+import { contractDomain } from '../membership/enrolment.ts';
 
 export const tradeMessagesVersion = 2;
 const version = z.literal(tradeMessagesVersion);

@@ -7,11 +7,11 @@
 import { z } from 'zod';
 import { isAppError } from '../../../base/app-error.ts';
 import { toBigEndian } from '../../../base/bytes.ts';
+import { hexOfLength, hexUpTo } from '../../../base/hex-shapes.ts';
 import { tryParseJson } from '../../../base/json.ts';
 import { type BoxLabel, boxOverheadBytes, type MessageKey, openBox } from '../../../crypto/message-box.ts';
 import { previewHash } from '../../../dataset/table/preview.ts';
 import { PREVIEW_BYTES_MAX, PREVIEW_VERSION, type Preview, previewLevel, readPreview } from '../../../dataset/table/preview-shape.ts';
-import { hexOfLength, hexUpTo } from '../membership/enrolment.ts';
 import { tradeMessagesVersion } from './messages.ts';
 
 const claimShape = z.object({ version: z.literal(PREVIEW_VERSION), level: previewLevel, hash: hexOfLength(32) });

@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import { concatBytes, equalBytes, type Hex, toBigEndian, utf8 } from '../../../base/bytes.ts';
-import { hexOfLength } from '../membership/enrolment.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { outliersField } from './stated-outliers.ts';
 
 /**

@@ -5,10 +5,10 @@
  */
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { applicantSchema } from '../messages/pkg-messages.ts';
 import { ADMISSION_DAYS_MAX, admissionStates, statedName } from './admission.ts';
-import { hexOfLength } from './enrolment.ts';
 
 const version = z.literal(3);
 const wei = z.string().regex(/^(0|[1-9][0-9]{0,35})$/);

@@ -4,8 +4,8 @@
  * the secret (admission-proof.ts) to the authority, the service that admits members, which knows only the public key.
  */
 import { z } from 'zod';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { isVisibleName } from '../../../base/names.ts';
-import { hexOfLength } from './enrolment.ts';
 
 export const NETWORK_INVITATION_EXTENSION = 'vouchsafe-invitation';
 export const ADMISSION_DAYS_MAX = 365;

@@ -7,13 +7,14 @@ import { TypedDataEncoder } from 'ethers/hash';
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { authoritiesMax } from '../../../base/limits.ts';
 import { majorityOf } from '../../../base/quorums.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import { orderedSignatures, signerOf } from '../authorities/calls.ts';
 import { signTypedData } from '../chain/typed-data.ts';
 import type { Network } from '../network/network-file.ts';
-import { contractDomain, hexOfLength } from './enrolment.ts';
+import { contractDomain } from './enrolment.ts';
 import { companyNameSchema } from './name-messages.ts';
 
 const nameTypes = {

@@ -4,20 +4,10 @@
  * possession. The enrolment and the proof are EIP-712 messages for `EntityRegistry` (docs/spec/formats-contracts.md).
  */
 import { z } from 'zod';
-import { type Hex, isHex } from '../../../base/bytes.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { decimal, hexOfLength } from '../../../base/hex-shapes.ts';
 import { entityRolesAll } from '../chain/chain-reader.ts';
 
-/** Returns a schema for exactly `byteLength` bytes in lower-case hexadecimal. */
-export const hexOfLength = (byteLength: number) =>
-  z.custom<Hex>((text) => isHex(text) && text.length === 2 + 2 * byteLength, `must be ${byteLength} bytes in lower-case hexadecimal`);
-/** Returns a schema for at most `byteLengthMax` bytes in lower-case hexadecimal. */
-export const hexUpTo = (byteLengthMax: number) =>
-  z.custom<Hex>(
-    (text) => isHex(text) && text.length <= 2 + 2 * byteLengthMax,
-    `must be at most ${byteLengthMax} bytes in lower-case hexadecimal`,
-  );
-/** An integer of up to 78 digits, which is enough for 256 bits. */
-export const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 /** A bit mask with at least one role. */
 export const rolesSchema = z.int().min(1).max(entityRolesAll);
 

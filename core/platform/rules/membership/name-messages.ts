@@ -6,9 +6,10 @@ import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { isCompanyName, NAME_LENGTH_MAX } from '../../../base/company-name.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { say } from '../../../base/sentence.ts';
 import { reasonSchema } from '../messages/pkg-messages.ts';
-import { hexOfLength, nameStates } from './enrolment.ts';
+import { nameStates } from './enrolment.ts';
 
 export const companyNameSchema = z.string().refine(isCompanyName, `must be one line of 1 to ${NAME_LENGTH_MAX} visible characters, in NFC`);
 

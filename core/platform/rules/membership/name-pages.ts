@@ -3,8 +3,8 @@
  * Storage nodes serve these statements to members in pages, whose format and limits are defined here (docs/spec/membership.md).
  */
 import { z } from 'zod';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { nameEntrySchema } from './confirmed-name.ts';
-import { hexOfLength } from './enrolment.ts';
 
 export const PAGE_NAMES = 50;
 /** The most names that a storage node stores. A member's home can keep that many in a single document. */

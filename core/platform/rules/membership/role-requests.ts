@@ -3,9 +3,10 @@
  * request separately. This file defines the HTTP bodies, and combines the decisions (docs/spec/membership.md#adding-a-role).
  */
 import { z } from 'zod';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import type { Panel } from '../authorities/panel.ts';
 import { reasonSchema } from '../messages/pkg-messages.ts';
-import { hexOfLength, roleRequestStates } from './enrolment.ts';
+import { roleRequestStates } from './enrolment.ts';
 
 const version = z.literal(3);
 /** The roles that a member can request. Service roles, such as validator, are excluded. */

@@ -4,8 +4,8 @@
  */
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { proxiesMax } from '../../../base/limits.ts';
-import { hexOfLength } from '../membership/enrolment.ts';
 import { MARKETS_MAX } from '../network/network-file.ts';
 
 export const PAGE_ITEMS = 1000;

@@ -7,17 +7,10 @@
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength, hexUpTo } from '../../../base/hex-shapes.ts';
 import { isVisibleName } from '../../../base/names.ts';
 import { say } from '../../../base/sentence.ts';
-import {
-  applicationStates,
-  enrolmentBatchMax,
-  hexOfLength,
-  hexUpTo,
-  pseudonymSchema,
-  rolesSchema,
-  signedEnrolmentSchema,
-} from '../membership/enrolment.ts';
+import { applicationStates, enrolmentBatchMax, pseudonymSchema, rolesSchema, signedEnrolmentSchema } from '../membership/enrolment.ts';
 
 export const pkgMessagesVersion = 1;
 const version = z.literal(pkgMessagesVersion);

@@ -7,10 +7,10 @@
 import { z } from 'zod';
 import { fromHex, type Hex } from '../../../base/bytes.ts';
 import { Encoder } from '../../../base/codec.ts';
+import { hexOfLength, hexUpTo } from '../../../base/hex-shapes.ts';
 import { encodeGrantContext, type GrantContext } from '../../../crypto/context.ts';
 import type { BoxLabel } from '../../../crypto/message-box.ts';
 import { verifyRequestSignature } from '../../../crypto/request-key.ts';
-import { hexOfLength, hexUpTo } from '../membership/enrolment.ts';
 
 export const proxyMessagesVersion = 1;
 const version = z.literal(proxyMessagesVersion);

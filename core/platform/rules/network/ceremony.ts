@@ -6,10 +6,10 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
 import { type Hex, toHex, utf8 } from '../../../base/bytes.ts';
+import { hexOfLength, hexUpTo } from '../../../base/hex-shapes.ts';
 import { localizedTextShape } from '../../../base/localized-text-shape.ts';
 import type { Sentence } from '../../../base/sentence.ts';
 import { visibleLine } from '../../../base/visible-text.ts';
-import { hexOfLength, hexUpTo } from '../membership/enrolment.ts';
 
 /**
  * The maximum number of contributions per phase.

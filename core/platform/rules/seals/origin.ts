@@ -6,6 +6,7 @@
 import { hashMessage } from 'ethers/hash';
 import { z } from 'zod';
 import { fromHex, type Hex, toBigEndian, toHex, utf8 } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { tryParseJson } from '../../../base/json.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import { isDigestSignedBy, signDigest } from '../chain/signatures.ts';
@@ -17,7 +18,6 @@ import {
   type SignedData,
   sealPurposeSchema,
 } from '../market/sealed-payload.ts';
-import { hexOfLength } from '../membership/enrolment.ts';
 import { derived, listingIdOf } from './derived.ts';
 
 const signedSchema = z.object({ signature: hexOfLength(65) });

@@ -7,11 +7,11 @@
 import canonicalize from 'canonicalize';
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
+import { decimal, hexOfLength, hexUpTo } from '../../../base/hex-shapes.ts';
 import { isBoundedJson, tryParseJson } from '../../../base/json.ts';
 import { say } from '../../../base/sentence.ts';
 import { certificateBytesMax, headerBytesMax } from '../../../ledger/block.ts';
 import { transactionBytesMax } from '../../../ledger/limits.ts';
-import { decimal, hexOfLength, hexUpTo } from '../../../platform/rules/membership/enrolment.ts';
 import { REQUEST_SLOTS_MAX, REQUEST_TESTS_MAX } from '../../../proofs/conditions/requirement.ts';
 import { proofShape } from '../../../proofs/proof.ts';
 import { TESTS_MAX } from '../../../proofs/quality/tests.ts';

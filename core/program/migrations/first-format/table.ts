@@ -8,6 +8,7 @@ import { pipeline } from 'node:stream';
 import { CsvError, parse } from 'csv-parse';
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { type Sentence, say, verbatim } from '../../../base/sentence.ts';
 import { compareDecimals, DECIMAL_ZERO, type Decimal, decimalPlaces, parseDecimal, toFixedPoint } from '../../../dataset/decimal.ts';
 import { fittingDecimals } from '../../../dataset/import/columns/precision.ts';
@@ -20,7 +21,6 @@ import { powerOfTen } from '../../../dataset/table/integers.ts';
 import { type Column, EMPTY } from '../../../dataset/table/table.ts';
 import { parseTimestamp } from '../../../dataset/timestamp.ts';
 import { readUnit } from '../../../dataset/units/spelling.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { KeyedFile, type KeyedPath } from '../../../platform/system/keyed-file.ts';
 
 const MS_DECIMALS = 3;

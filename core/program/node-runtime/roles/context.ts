@@ -3,10 +3,10 @@
  * This file defines what a role receives at its start. A role gets the keys of its own homes, and never the passphrase.
  */
 import { z } from 'zod';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { roleNames } from '../../../network/company/node-folder.ts';
 import type { HomeStore } from '../../../platform/home/home-store.ts';
 import type { ServiceLog } from '../../../platform/http/server/http-service.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import type { ServiceScheduler } from '../../../platform/scheduler/service-scheduler.ts';
 import type { Metrics } from '../../launch/metrics.ts';
 import type { Running } from '../../launch/service-home.ts';

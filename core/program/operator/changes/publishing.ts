@@ -11,6 +11,7 @@ import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import { fromHex, type Hex, utf8 } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { say } from '../../../base/sentence.ts';
 import { addressOfPrivateKey } from '../../../crypto/key-derivation.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
@@ -28,7 +29,6 @@ import { networkFolders } from '../../../platform/network-file/folders.ts';
 import { withProvider } from '../../../platform/network-file/home-provider.ts';
 import { type HeldNetwork, renewedNetwork } from '../../../platform/network-file/renewal.ts';
 import { singleDocument } from '../../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import {
   type Network,
   type NetworkContent,

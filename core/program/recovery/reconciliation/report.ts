@@ -3,11 +3,11 @@
  * The report lists the member's lost datasets, requests, offers and purchases, and the steps that still have to run to repeat lost actions.
  */
 import { z } from 'zod';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import type { IndexTables } from '../../../platform/chain/index/index-tables.ts';
 import type { Loss } from '../../../platform/member/home/chain-memory.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { singleDocument } from '../../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 
 /**
  * The steps that repeat lost actions, in the order in which they run. `stops` withdraws offers and closes requests again.

@@ -1,11 +1,11 @@
 /** Only the storage nodes hold the catalogue. The home notes its own entries, so that "Who has this data?" knows them offline too. */
 import { z } from 'zod';
 import { isAppError } from '../../../base/app-error.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import type { TradingHome } from '../../../platform/member/home/ports.ts';
 import { catalogueSources } from '../../../platform/member/home/storage-nodes.ts';
 import { documentFamily, singleDocument } from '../../../platform/rules/documents/documents.ts';
 import { entryContentIn, entryName } from '../../../platform/rules/market/catalogue.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { ifWritable } from '../../../platform/system/atomic-file.ts';
 import { hasBacklog } from '../../datasets/restore-backlog.ts';
 import type { DatasetWork } from '../../rules/datasets/dataset-record.ts';

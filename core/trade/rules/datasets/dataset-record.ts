@@ -5,10 +5,10 @@
 
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
+import { decimal, hexOfLength, hexUpTo } from '../../../base/hex-shapes.ts';
 import { say } from '../../../base/sentence.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
 import { sealPurposeSchema } from '../../../platform/rules/market/sealed-payload.ts';
-import { decimal, hexOfLength, hexUpTo } from '../../../platform/rules/membership/enrolment.ts';
 
 export const DATASET_NAME_LENGTH_MAX = 200;
 

@@ -5,10 +5,10 @@
  */
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { beyondShape } from '../../../dataset/import/beyond-table.ts';
 import { columnOutliersShape } from '../../../dataset/table/outliers.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { footprintShape } from '../overlap.ts';
 
 export const lineageSchema = footprintShape.extend({

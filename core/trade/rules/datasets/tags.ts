@@ -4,10 +4,10 @@
  */
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { say } from '../../../base/sentence.ts';
 import { visibleLine } from '../../../base/visible-text.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 
 export const TAG_LENGTH_MAX = 40;
 export const TAGS_MAX = 20;

@@ -4,8 +4,8 @@
  */
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 
 export const updateMode = z.enum(['add', 'correct', 'replace']);
 export type UpdateMode = z.infer<typeof updateMode>;

@@ -5,12 +5,12 @@
 import { hashMessage } from 'ethers/hash';
 import { z } from 'zod';
 import { fromHex, type Hex, toBigEndian, toHex, utf8 } from '../../../base/bytes.ts';
+import { hexOfLength, hexUpTo } from '../../../base/hex-shapes.ts';
 import { tryParseJson } from '../../../base/json.ts';
 import type { Random } from '../../../base/ports.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import { type BoxLabel, type MessageKey, openBox, sealBox } from '../../../crypto/message-box.ts';
 import { isDigestSignedBy, signDigest } from '../../../platform/rules/chain/signatures.ts';
-import { hexOfLength, hexUpTo } from '../../../platform/rules/membership/enrolment.ts';
 import { derived } from '../../../platform/rules/seals/derived.ts';
 import { INNER_KEY_BYTES } from './inner-key.ts';
 

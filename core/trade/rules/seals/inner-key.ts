@@ -6,11 +6,11 @@
 import { z } from 'zod';
 import { isAppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex, toBigEndian, toHex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { tryParseJson } from '../../../base/json.ts';
 import type { Random } from '../../../base/ports.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import { type BoxLabel, boxOverheadBytes, type MessageKey, openBox, sealBox } from '../../../crypto/message-box.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { derived } from '../../../platform/rules/seals/derived.ts';
 
 export const INNER_KEY_BYTES = 32;

@@ -7,11 +7,11 @@ import { hashMessage } from 'ethers/hash';
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { tryParseJson } from '../../../base/json.ts';
 import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
 import { isDigestSignedBy, signDigest } from '../../../platform/rules/chain/signatures.ts';
 import type { TradeRequest } from '../../../platform/rules/market/market.ts';
-import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { derived } from '../../../platform/rules/seals/derived.ts';
 
 const recipientSchema = z.object({ to: z.object({ key: hexOfLength(32), signature: hexOfLength(65) }) });

@@ -7,10 +7,10 @@
 import { z } from 'zod';
 import { assert } from '../../../base/assert.ts';
 import { equalBytes, fromHex, type Hex, toHex, utf8 } from '../../../base/bytes.ts';
+import { decimal, hexOfLength } from '../../../base/hex-shapes.ts';
 import type { Random } from '../../../base/ports.ts';
 import type { ChainDataRecord, ChainReader } from '../../../platform/rules/chain/chain-reader.ts';
 import type { TradeOffer, TradeReader } from '../../../platform/rules/market/market.ts';
-import { decimal, hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import type { Network } from '../../../platform/rules/network/network-file.ts';
 import { derived } from '../../../platform/rules/seals/derived.ts';
 import { identityOfDataset } from '../header-check.ts';

@@ -11,12 +11,13 @@ import { TypedDataEncoder } from 'ethers/hash';
 import { z } from 'zod';
 import { fromHex, type Hex, toHex, utf8 } from '../../../../base/bytes.ts';
 import { Encoder } from '../../../../base/codec.ts';
+import { hexOfLength, hexUpTo } from '../../../../base/hex-shapes.ts';
 import type { ChainAccount } from '../../../../crypto/key-derivation.ts';
 import { type RequestKey, requestKeyFrom, signWithRequestKey, verifyRequestSignature } from '../../../../crypto/request-key.ts';
 import { firstRecords } from '../../../../platform/rules/chain/chain.ts';
 import { isDigestSignedBy, signDigest } from '../../../../platform/rules/chain/signatures.ts';
 import type { CatalogueDeployment } from '../../../../platform/rules/market/catalogue.ts';
-import { contractDomain, hexOfLength, hexUpTo } from '../../../../platform/rules/membership/enrolment.ts';
+import { contractDomain } from '../../../../platform/rules/membership/enrolment.ts';
 import { GUEST_BOX_BYTES_MAX, MAILBOXES_MAX, NAMED_MAX, OPENER_BOX_BYTES_MAX, UNNAMED_MAX } from './limits.ts';
 
 /** What the opener and its guests know of a mailbox. Storage nodes never see `secret`. */

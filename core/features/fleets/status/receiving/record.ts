@@ -1,7 +1,7 @@
 /** The document in which a maker keeps the newest status message from one computer of a customer. */
 import { z } from 'zod';
+import { hexOfLength } from '../../../../base/hex-shapes.ts';
 import { documentFamily } from '../../../../platform/rules/documents/documents.ts';
-import { hexOfLength } from '../../../../platform/rules/membership/enrolment.ts';
 import { machineStatusSchema } from '../../../alarms/rules/machine-status.ts';
 import { statusSchema } from '../../rules/status.ts';
 

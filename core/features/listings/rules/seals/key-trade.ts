@@ -5,11 +5,11 @@
  */
 import { isAppError } from '../../../../base/app-error.ts';
 import { concatBytes, fromHex, type Hex, toHex } from '../../../../base/bytes.ts';
+import { hexOfLength } from '../../../../base/hex-shapes.ts';
 import type { Random } from '../../../../base/ports.ts';
 import { type BoxLabel, boxOverheadBytes, type MessageKey, openBox, sealBox } from '../../../../crypto/message-box.ts';
 import { type MadeTable, TIME_TITLE } from '../../../../dataset/readings/table-of-readings.ts';
 import type { SizeBound } from '../../../../dataset/table/size-limit.ts';
-import { hexOfLength } from '../../../../platform/rules/membership/enrolment.ts';
 import { derived } from '../../../../platform/rules/seals/derived.ts';
 
 const KEY_BYTES = 32;

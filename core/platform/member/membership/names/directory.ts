@@ -7,13 +7,13 @@
 import { hash } from 'node:crypto';
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
+import { hexOfLength } from '../../../../base/hex-shapes.ts';
 import { createKeyedQueue } from '../../../../base/task-queue.ts';
 import type { PseudonymKeys } from '../../../../crypto/key-derivation.ts';
 import type { ConfirmedNameView } from '../../../operations/confirmed-names.ts';
 import { whileOnline } from '../../../rules/chain/while-online.ts';
 import { singleDocument } from '../../../rules/documents/documents.ts';
 import { type NameEntry, type NameNetwork, nameEntrySchema, validEntry } from '../../../rules/membership/confirmed-name.ts';
-import { hexOfLength } from '../../../rules/membership/enrolment.ts';
 import { NAMES_MAX } from '../../../rules/membership/name-pages.ts';
 import { ifWritable } from '../../../system/atomic-file.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';

@@ -7,12 +7,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
+import { hexOfLength } from '../../../../base/hex-shapes.ts';
 import { proxiesMax } from '../../../../base/limits.ts';
 import { signerOf } from '../../../rules/authorities/calls.ts';
 import { panelOf } from '../../../rules/authorities/panel.ts';
 import { singleDocument } from '../../../rules/documents/documents.ts';
 import { currentSignatures, type NameEntry, nameDigest, validEntry } from '../../../rules/membership/confirmed-name.ts';
-import { hexOfLength, nameStates } from '../../../rules/membership/enrolment.ts';
+import { nameStates } from '../../../rules/membership/enrolment.ts';
 import type { OpenHome } from '../../home/open-home.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { delegatesIn } from '../delegate-records.ts';

@@ -5,10 +5,10 @@
  */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
+import { hexOfLength } from '../../../../base/hex-shapes.ts';
 import { claimedName, PRIVATE_NAME_LENGTH_MAX } from '../../../../base/names.ts';
 import { createKeyedQueue } from '../../../../base/task-queue.ts';
 import { singleDocument } from '../../../rules/documents/documents.ts';
-import { hexOfLength } from '../../../rules/membership/enrolment.ts';
 import { ifWritable } from '../../../system/atomic-file.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
