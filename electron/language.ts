@@ -1,10 +1,10 @@
 /**
  * Translates the messages that `core` and the main process create (core/base/sentence.ts). The English text is in the source code.
- * `texts/de.json` has the German text for every sentence template.
+ * `texts/de` has the German text for every sentence template.
  */
 import { type LocalizedText, type Speech, spoken } from '../core/base/sentence.ts';
 import { type Language, languageName } from '../core/platform/operations/shapes.ts';
-import german from './texts/de.json' with { type: 'json' };
+import { german } from './texts/german.ts';
 
 /** Re-exported for the renderer. */
 export { english, type LocalizedText, say } from '../core/base/sentence.ts';

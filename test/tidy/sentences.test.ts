@@ -1,12 +1,14 @@
 /** Checks that the catalogue of German translations has exactly the message templates that the source uses. */
+import { readdirSync } from 'node:fs';
+import { basename } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { listed, say, sentenceOf, verbatim } from '../../core/base/sentence.ts';
 import { inLanguage } from '../../electron/language.ts';
+import { german } from '../../electron/texts/german.ts';
 import { messagesInSource, stringsIn } from './messages-in-source.ts';
 import { projectFiles, readProjectFile } from './project.ts';
 
 const { templates, loose } = messagesInSource();
-const german = JSON.parse(readProjectFile('electron/texts/de.json')) as Record<string, string>;
 const placeholders = (text: string) => (text.match(/\{\d+\}/g) ?? []).toSorted().join();
 
 describe('sentences', () => {
@@ -25,10 +27,17 @@ describe('sentences', () => {
     expect(missing.map(([template, file]) => `${file}: ${template}`)).toEqual([]);
   });
 
-  test('are sorted in the German catalogue, which has no unused entries', () => {
-    const keys = Object.keys(german);
-    expect(keys.filter((template) => !templates.has(template))).toEqual([]);
-    expect(keys).toEqual(keys.toSorted());
+  // With --update, this test moves each translation into its file, and removes the unused ones.
+  test('are sorted in the German file of their folder, which has no unused entries', async () => {
+    const names = readdirSync(new URL('../../electron/texts/de', import.meta.url)).map((file) => basename(file, '.json'));
+    const nameFor = (source: string) =>
+      source.startsWith('core/') ? (names.find((name) => source.startsWith(`core/${name}/`)) ?? 'base') : 'electron';
+    const byName = Map.groupBy([...templates.keys()].sort(), (template) => nameFor(templates.get(template) as string));
+    for (const [name, own] of byName) {
+      const catalogue = Object.fromEntries(own.map((template) => [template, german[template]]));
+      await expect(`${JSON.stringify(catalogue, null, 2)}\n`).toMatchFileSnapshot(`../../electron/texts/de/${name}.json`);
+    }
+    expect([...byName.keys()].sort()).toEqual(names.sort());
   });
 
   test('have the same placeholders in both languages', () => {

@@ -1,7 +1,7 @@
 /** Tests how the app chooses its language, and how it words a message. */
 import { expect, test } from 'vitest';
 import { chosenLanguage, english, inLanguage, say } from '../../../electron/language.ts';
-import german from '../../../electron/texts/de.json' with { type: 'json' };
+import { german } from '../../../electron/texts/german.ts';
 
 test.each([
   ['system', ['en-DE', 'de-DE'], 'en'],
