@@ -59,24 +59,22 @@ export interface SalePorts {
 }
 
 /** Creates the state machine of an offer. */
-export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWork['state'], SaleWork> {
+export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWork> {
   const { documents, keysOf, trade } = tools;
   return {
     save: (work) => documents.save(saleDocument(work.offerId), work),
     stages: {
       drafted: {
         waitsFor: 'me',
-        step: async (work) => (work.state === 'drafted' ? { ...work, state: 'proved', ...(await ports.prove(work)) } : undefined),
+        step: async (work) => ({ ...work, state: 'proved', ...(await ports.prove(work)) }),
       },
       proved: {
         waitsFor: 'me',
-        step: async (work) =>
-          work.state === 'proved' ? { ...work, state: 'granted', ...(await makeGrant(tools, ports, work.offerId)) } : undefined,
+        step: async (work) => ({ ...work, state: 'granted', ...(await makeGrant(tools, ports, work.offerId)) }),
       },
       granted: {
         waitsFor: 'proxies',
         step: async (work) => {
-          if (work.state !== 'granted') return undefined;
           // The offer may already exist, if the program crashed right after sending the offer to the chain.
           const existingOffer = await trade.offer(BigInt(work.offerId)).catch(async (error: unknown) => {
             // If the chain is unreachable, compute the proofs of the columns now, because that works offline.

@@ -171,7 +171,7 @@ type EncodedHeader = Pick<WorkIn<'fetched'>, 'header' | 'context'>;
  * Creates the state machine for one attempt at a purchase. The steps share one read of the chain, except that a step reads the chain again
  * before it buys or confirms, if another step came in between.
  */
-export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<BoughtWork['state'], BoughtWork> {
+export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<BoughtWork> {
   const { decided } = ports;
   const save = (work: BoughtWork) => tools.documents.save(boughtDocument(work.offerId), work);
   let isFirstStep = true;
@@ -242,7 +242,6 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
       fetched: {
         waitsFor: 'me',
         step: async (work) => {
-          if (work.state !== 'fetched') return undefined;
           const seen = await look(work, decided.buy);
           const { offer } = seen;
           assert(offer !== null, 'a purchase must begin with an offer on chain');
@@ -266,7 +265,6 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
       bought: {
         waitsFor: 'proxies',
         step: async (work) => {
-          if (work.state !== 'bought') return undefined;
           const end = await endIfUnpaid(tools, work, await look(work));
           if (end !== undefined) return end;
           if (work.sale === undefined) return adopt(work);
@@ -278,7 +276,6 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
       opened: {
         waitsFor: 'me',
         step: async (work) => {
-          if (work.state !== 'opened') return undefined;
           isFirstStep = false;
           return check(work).catch(async (error: unknown) => {
             const end = isAppError(error)
@@ -303,7 +300,7 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
         waitsFor: 'pkg',
         step: async (work) => {
           // An attempt ends with its complaint, so its caller learns of the refusal even if the judges decide at once.
-          if (work.state !== 'refused' || hasComplained) return undefined;
+          if (hasComplained) return undefined;
           // The judges can store a complaint while the chain does not answer.
           const end = await whileOnline(async () => ended(tools, work, await look(work), isKept(work)), undefined);
           if (end !== undefined) return end;

@@ -78,18 +78,17 @@ export function requestMachine(
   { documents, outbox, keysOf, transfer }: TradeTools,
   prove: (work: RequestWork) => Promise<ProvedStatement>,
   requireSupported: () => Promise<void>,
-): Machine<RequestWork['state'], RequestWork> {
+): Machine<RequestWork> {
   return {
     save: (work) => documents.save(requestDocument(work.requestId), work),
     stages: {
       drafted: {
         waitsFor: 'me',
-        step: async (work) => (work.state === 'drafted' ? { ...work, state: 'proved', statement: await prove(work) } : undefined),
+        step: async (work) => ({ ...work, state: 'proved', statement: await prove(work) }),
       },
       proved: {
         waitsFor: 'me',
         step: async (work) => {
-          if (work.state !== 'proved') return undefined;
           await requireSupported();
           const { statement, ...published } = work;
           const keys = keysOf(work.pseudonymIndex);

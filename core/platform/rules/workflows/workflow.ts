@@ -12,33 +12,31 @@ import { isAppError } from '../../../base/app-error.ts';
  */
 export type Party = 'me' | 'owner' | 'consumer' | 'proxies' | 'pkg' | 'nobody';
 
-/** The result of a step: the workflow's updated record, or undefined if the workflow must wait. */
-export type Outcome<Work> = Work | undefined;
-
-/** One state of a machine. */
-export interface Stage<Work> {
+/** One state of a machine. `Current` is the record in that state. */
+interface Stage<Current, Work> {
   readonly waitsFor: Party;
-  /** Tries to advance to the next state. Final states have no step. */
-  readonly step?: (work: Work) => Promise<Outcome<Work>>;
+  /** Returns the updated record, or undefined if the workflow must wait. Final states have no step. */
+  readonly step?: (work: Current) => Promise<Work | undefined>;
 }
 
 /** A state machine. The `state` field of the workflow's record selects the current entry of `stages`. */
-export interface Machine<State extends string, Work extends { readonly state: State }> {
-  readonly stages: Readonly<Record<State, Stage<Work>>>;
+export interface Machine<Work extends { readonly state: string }> {
+  readonly stages: { readonly [State in Work['state']]: Stage<Work & { readonly state: State }, Work> };
   /** Writes the workflow's record to disk. */
   readonly save: (work: Work) => Promise<void>;
 }
 
 /** Runs steps until the workflow ends or must wait for a party. Saves the record after every step, and returns the last record. */
-export async function advance<State extends string, Work extends { readonly state: State }>(
-  machine: Machine<State, Work>,
+export async function advance<Work extends { readonly state: string }>(
+  machine: Machine<Work>,
   work: Work,
   options: { signal?: AbortSignal; onState?: (work: Work) => void } = {},
 ): Promise<Work> {
   let current = work;
   for (;;) {
     options.signal?.throwIfAborted();
-    const next = await machine.stages[current.state].step?.(current);
+    const stage = machine.stages[current.state as Work['state']] as Stage<Work, Work>;
+    const next = await stage.step?.(current);
     if (next === undefined) return current;
     await machine.save(next);
     current = next;

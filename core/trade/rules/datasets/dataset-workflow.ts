@@ -87,7 +87,7 @@ export function contextOfDataset({ context }: Pick<ReadyDataset, 'context'>): So
 type DatasetIn<State extends DatasetState> = Extract<DatasetWork, { state: State }>;
 
 /** Creates the state machine that prepares an imported dataset for offers. */
-export function datasetMachine(ports: DatasetPorts): Machine<DatasetState, DatasetWork> {
+export function datasetMachine(ports: DatasetPorts): Machine<DatasetWork> {
   const { documents, files, transfer } = ports;
   return {
     save: (work) => documents.save(datasetDocument(work.datasetId), work),
@@ -99,10 +99,10 @@ export function datasetMachine(ports: DatasetPorts): Machine<DatasetState, Datas
           return { ...work, state: 'committed', datasetRoot: String(datasetRoot), payloadBytes: sealedLength(payloadBytes), manifestHash };
         },
       },
-      committed: { waitsFor: 'me', step: async (work) => (work.state === 'committed' ? encryptDataset(ports, work) : undefined) },
-      encrypted: { waitsFor: 'proxies', step: async (work) => (work.state === 'encrypted' ? uploadDataset(ports, work) : undefined) },
-      uploaded: { waitsFor: 'me', step: async (work) => (work.state === 'uploaded' ? recordDataset(ports, work) : undefined) },
-      recorded: { waitsFor: 'pkg', step: async (work) => (work.state === 'recorded' ? fetchIdentityKey(ports, work) : undefined) },
+      committed: { waitsFor: 'me', step: (work) => encryptDataset(ports, work) },
+      encrypted: { waitsFor: 'proxies', step: (work) => uploadDataset(ports, work) },
+      uploaded: { waitsFor: 'me', step: (work) => recordDataset(ports, work) },
+      recorded: { waitsFor: 'pkg', step: (work) => fetchIdentityKey(ports, work) },
       ready: { waitsFor: 'nobody' },
     },
   };

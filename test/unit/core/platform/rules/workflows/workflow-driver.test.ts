@@ -10,7 +10,7 @@ interface Work {
   readonly steps: number;
 }
 
-function machineOf(log: string[], options: { waitIn?: State; failIn?: State } = {}): Machine<State, Work> {
+function machineOf(log: string[], options: { waitIn?: State; failIn?: State } = {}): Machine<Work> {
   const next: Partial<Record<State, State>> = { one: 'two', two: 'three', three: 'done' };
   const stage = (state: State) => ({
     waitsFor: 'me' as const,
