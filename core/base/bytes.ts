@@ -5,10 +5,6 @@ import { assert } from './assert.ts';
 export type Hex = `0x${string}`;
 
 const encoder = new TextEncoder();
-const decoder = new TextDecoder();
-const hexOfByte = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
-/** The two characters of each byte, as one 16-bit unit. */
-const digitsOfByte = new Uint16Array(encoder.encode(hexOfByte.join('')).buffer);
 const hexPattern = /^0x(?:[0-9a-f]{2})*$/;
 
 /** Returns whether `text` has the `0x` prefix, followed by an even number of lower-case hexadecimal digits. */
@@ -17,26 +13,13 @@ export function isHex(text: unknown): text is Hex {
 }
 
 export function toHex(bytes: Uint8Array): Hex {
-  // String concatenation is fastest for short input, such as a hash.
-  // For longer input it builds a string of many pieces that is slow to read, so decode a buffer instead.
-  if (bytes.length > 64) return `0x${decoder.decode(new Uint16Array(bytes).map((byte) => digitsOfByte[byte] as number))}`;
-  let text = '0x';
-  for (let index = 0; index < bytes.length; index++) text += hexOfByte[bytes[index] as number];
-  return text as Hex;
+  return `0x${bytes.toHex()}`;
 }
 
 /** Converts hexadecimal text to bytes. The caller must validate the text first, because invalid text fails an assertion. */
 export function fromHex(text: string): Uint8Array {
   assert(isHex(text), 'the text must be canonical hexadecimal');
-  const bytes = new Uint8Array((text.length - 2) / 2);
-  for (let index = 0; index < bytes.length; index++)
-    bytes[index] = 16 * digit(text.charCodeAt(2 + 2 * index)) + digit(text.charCodeAt(3 + 2 * index));
-  return bytes;
-}
-
-/** Returns the value of a lower-case hexadecimal digit from its character code. */
-function digit(code: number): number {
-  return code <= 0x39 ? code - 0x30 : code - 0x57;
+  return Uint8Array.fromHex(text.slice(2));
 }
 
 export function concatBytes(...parts: readonly Uint8Array[]): Uint8Array {
