@@ -20,6 +20,7 @@ import { bindingClaimIn } from '../platform/rules/market/preview-claim.ts';
 import type { Watch } from '../platform/rules/workflows/watch.ts';
 import { inspectTable } from '../platform/tables/import/inspect.ts';
 import { advanceBuying } from '../program/policies/buyer.ts';
+import { ownerPolicy } from '../program/policies/owner.ts';
 import { advanceSale, draftSale } from '../program/policies/owner-steps.ts';
 import { type Requirement, testsAsked } from '../proofs/conditions/requirement.ts';
 import { describeTest } from '../proofs/quality/sentences.ts';
@@ -32,7 +33,7 @@ import { advanceTable, importTable, proveReadings } from '../trade/datasets/tabl
 import { fetchPreview } from '../trade/market/previews/previews.ts';
 import { requirePublishedRequest } from '../trade/market/requests/published-requests.ts';
 import { offeredData } from '../trade/owner/offered-data.ts';
-import { sales, type Trial, tryRequest } from '../trade/owner/offers.ts';
+import { draftSale as draftSaleUnder, sales, type Trial, tryRequest } from '../trade/owner/offers.ts';
 import type { RequestWork } from '../trade/rules/request-workflow.ts';
 import { datasetSteps, formatCount, narrator, offerSteps, purchaseSteps, requestSentence, requestSteps } from './narration.ts';
 import { playOperator } from './operator-attempt.ts';
@@ -195,9 +196,15 @@ async function playSecondSale(
     const warned = await codeOf(draftSale(owner, requestId, datasetId));
     listener.check("Ada's program warns her that the data was sold exclusively", warned === 'OFFER_EXCLUSIVE');
   }
-  const { offerId } = await draftSale(owner, requestId, datasetId, { breaksExclusive: true });
+  const { offerId } = await draftDespiteExclusive(owner, requestId, datasetId);
   const refusal = await refusalOf(advanceSale(owner, offerId));
   listener.check(`the contract refuses the offer: ${refusal.slice(0, refusal.indexOf('('))}`, refusal.startsWith('ExclusivelyTaken'));
+}
+
+/** Drafts an offer without the check for exclusive trades, to show that the later guards refuse the offer too. */
+export function draftDespiteExclusive(owner: OpenHome, requestId: Hex, datasetId: Hex) {
+  const ofSale: typeof ownerPolicy.ofSale = async (sale) => ({ ...(await ownerPolicy.ofSale(sale)), checksOverlaps: false });
+  return draftSaleUnder(owner, { ...ownerPolicy, ofSale }, requestId, datasetId);
 }
 
 /** Awaits `work`, and returns the code of its AppError, or 'none' if it succeeds. Rethrows other errors. */

@@ -22,7 +22,6 @@ import type { TransferOptions } from '../../platform/rules/messages/service-port
 import { supervision, transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
 import { advance } from '../../platform/rules/workflows/workflow.ts';
 import { boundsTimes } from '../../proofs/conditions/asked-period.ts';
-import { columnMappingOf } from '../../proofs/conditions/column-mapping.ts';
 import { columnsAsked } from '../../proofs/conditions/columns-asked.ts';
 import { encodeSlots } from '../../proofs/conditions/encoding.ts';
 import { tradeBinding, tradeOfferId } from '../../proofs/conditions/identifiers.ts';
@@ -127,8 +126,6 @@ export interface OfferChoices {
   readonly preview?: PreviewLevel | undefined;
   /** The hash of the request that the caller has checked (`requestHashOf`). */
   readonly requestHash?: Hex;
-  /** Skips the check for exclusive trades, to show that the market refuses the offer too. */
-  readonly breaksExclusive?: boolean;
 }
 
 /**
@@ -145,7 +142,7 @@ export async function requireOfferable(
   offered: OfferedReadings,
   options: TransferOptions = {},
 ): Promise<number[]> {
-  const { columns, part, acceptUnits = false, acceptOverlap = false, breaksExclusive } = choices;
+  const { columns, part, acceptUnits = false, acceptOverlap = false } = choices;
   const { request, requirement } = published;
   // After a restored backup, an offer can be on the market although this home has no record of it.
   const isSent = await whileOnline(() => isOfferSent(openHome, request.requestId, offered.datasetId), 'offline' as const);
@@ -157,8 +154,7 @@ export async function requireOfferable(
   await whileOnline(() => openHome.membership.requireLive(pseudonymIndex, 'owner'), undefined);
   const { slots } = await tryRequest(openHome, published, datasetId, columns, part, options);
   if (!isMet(slots, acceptUnits)) throw notMetError(slots.find(({ doubt }) => doubt !== null && !acceptUnits)?.doubt);
-  if (!breaksExclusive && policy.checksOverlaps)
-    await whileOnline(() => requireNoExclusiveConflict(openHome, request, offered, acceptOverlap), undefined);
+  if (policy.checksOverlaps) await whileOnline(() => requireNoExclusiveConflict(openHome, request, offered, acceptOverlap), undefined);
   if (isSent === false) await whileOnline(() => requireCoins(openHome, request, owner), undefined);
   return slots.map(({ position }) => position as number);
 }
@@ -301,37 +297,6 @@ async function lacksPromise({ outbox }: TradingHome, work: SaleWork, { request, 
   if (work.state !== 'proved' && work.state !== 'granted') return false;
   if (promisedTests(work.words) === testsHash(requirement, request.words)) return false;
   return !(await outbox.pending()).includes(`offer-${work.offerId}`);
-}
-
-/** Submits an offer without checking the given proof. The demo uses this to show that the contract refuses an invalid proof. */
-export async function sendSale(
-  openHome: TradingHome,
-  requestId: Hex,
-  datasetId: Hex,
-  positions: readonly number[],
-  statement: ProvedStatement,
-): Promise<SaleWork> {
-  const dataset = await requireReadyDataset(openHome, datasetId);
-  const { request } = await requirePublishedRequest(openHome, requestId);
-  const tables = await openHome.tables;
-  const { columns } = await tables.document(datasetId);
-  const words = JSON.stringify(columnMappingOf(columns, positions));
-
-  const { pseudonymIndex } = dataset;
-  const offerId = tradeOfferId(requestId, datasetId).toString();
-  const work: SaleWork = { version: 2, state: 'drafted', offerId, requestId, datasetId, pseudonymIndex, positions: [...positions] };
-  const ports = {
-    dataset,
-    request,
-    ciphertextPath: tables.ciphertextPath(datasetId),
-    prove: async () => ({ statement, words }),
-    proveColumns: async () => undefined,
-    noteRecipient: async () => undefined,
-    leaveTerms: async () => undefined,
-    leavePreview: async () => undefined,
-    requireStillWanted: async () => undefined,
-  };
-  return advance(saleMachine(tradeTools(openHome, {}, request.market), ports), work);
 }
 
 interface ProvedOffer {

@@ -9,6 +9,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
+import { draftDespiteExclusive } from '../../../core/demo/sale.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { networkIn } from '../../../core/platform/network-file/renewal.ts';
 import { singleDocument } from '../../../core/platform/rules/documents/documents.ts';
@@ -70,9 +71,9 @@ async function drafted(isExclusive = false): Promise<Hex> {
   return (await saveRequestDraft(buyer, warm, terms, 0)).requestId;
 }
 
-async function offered(requestId: Hex, datasetId: Hex, breaksExclusive = false): Promise<bigint> {
+async function offered(requestId: Hex, datasetId: Hex, draft = draftSale): Promise<bigint> {
   await publishRequest(buyer, requestId);
-  const { offerId } = await draftSale(owner, requestId, datasetId, { breaksExclusive });
+  const { offerId } = await draft(owner, requestId, datasetId);
   await advanceSale(owner, offerId);
   return BigInt(offerId);
 }
@@ -157,7 +158,7 @@ test('a dataset cannot be offered on the new market until its exclusive offer on
   await expect(offered(newRequest, reserved)).rejects.toMatchObject({ code: 'OFFER_EXCLUSIVE' });
   // The owner's program would refuse again before its proofs. With those made, the offer reaches the storage nodes.
   await proveReadings(owner, reserved);
-  await expect(offered(newRequest, reserved, true)).rejects.toThrow('on another market');
+  await expect(offered(newRequest, reserved, draftDespiteExclusive)).rejects.toThrow('on another market');
   await takeBack(owner, String(before.exclusive));
   await takeBack(owner, String(await offered(newRequest, reserved)));
 });

@@ -9,6 +9,7 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { csvOf } from '../../../core/dataset/table/csv.ts';
 import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
+import { draftDespiteExclusive } from '../../../core/demo/sale.ts';
 import { createDelegateHome, grantDelegate } from '../../../core/features/delegates/creation.ts';
 import { ChainProvider } from '../../../core/platform/chain/connection/ethers-provider.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
@@ -295,7 +296,7 @@ describe('exclusivity', () => {
 
     // A confirmation counts for one offer.
     await takeBackSale(owner, confirmed.offerId);
-    await draftSale(owner, other, confirmed.datasetId as Hex, { breaksExclusive: true });
+    await draftDespiteExclusive(owner, other, confirmed.datasetId as Hex);
     expect(await codeOf(advanceSale(owner, confirmed.offerId))).toBe('OFFER_OVERLAP_UNKNOWN');
     expect(await call('offer.make', { ...unsure, acceptOverlap: true })).toMatchObject({ chainState: 'open' });
     // Otherwise every later offer would need that confirmation too.
