@@ -496,4 +496,8 @@ export class OpenHome {
       await this.#store.close();
     }
   }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
 }
