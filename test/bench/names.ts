@@ -2,6 +2,7 @@
  * Measures what confirmed names add to a catalogue of 1,000 listings. All its owners have a name from five authorities.
  * `--owners N` (default 20) is their number. The storage nodes run in processes of their own.
  */
+
 import assert from 'node:assert/strict';
 import type { ChildProcess } from 'node:child_process';
 import { parseArgs } from 'node:util';
@@ -10,6 +11,7 @@ import { english } from '../../core/base/sentence.ts';
 import { ready, spawnService, stopService } from '../../core/demo/service-processes.ts';
 import { putListing } from '../../core/features/listings/node-requests.ts';
 import { signListing } from '../../core/features/listings/rules/listing.ts';
+import { commandOptions } from '../../core/platform/hosting/link.ts';
 import { catalogueSources } from '../../core/platform/member/home/storage-nodes.ts';
 import { advanceName } from '../../core/platform/member/membership/names/confirm-name.ts';
 import { newRecord } from '../../core/platform/member/membership/names/own-name-records.ts';
@@ -93,10 +95,10 @@ async function measure(when: 'at first' | 'every ten minutes' | 'otherwise'): Pr
     if (when === 'at first') await buyer.documents.remove({ name: 'confirmed-names' });
     const { call, close } = await openProgram(buyer, { notify: () => undefined, log: () => undefined, translate: english });
     const begunMs = performance.now();
-    const { items } = await call('listing.search', {}, { isCommand: true });
+    const { items } = await call('listing.search', {}, commandOptions);
     const listedMs = performance.now();
     const addresses = items.map(({ owner }) => owner);
-    const names = await call('person.confirmed', { addresses, refresh: when === 'every ten minutes' }, { isCommand: true });
+    const names = await call('person.confirmed', { addresses, refresh: when === 'every ten minutes' }, commandOptions);
     namesMs += (performance.now() - listedMs) / ROUNDS;
     catalogueMs += (listedMs - begunMs) / ROUNDS;
     await close();

@@ -2,8 +2,10 @@
  * Connects the command line to the *operations* with which an operator manages a network, such as `ownNetwork.fund`. Operations are the
  * named calls that the app and the commands share. This module unlocks the operator's folder, and runs them in the command's own process.
  */
+
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { OperatorOperation, OperatorRequest, OperatorResponse } from '../../network/operations/operator.ts';
+import { commandOptions } from '../../platform/hosting/link.ts';
 import type { ProgressView } from '../../platform/operations/shapes.ts';
 import { openOperatorProgram } from '../../program/operator/program.ts';
 import { type HomeOptions, lockOf } from '../homes/unlock.ts';
@@ -26,6 +28,6 @@ export async function withOperator<Result>(
   const lock = options.lock ?? (await lockOf(options));
   const { handlers, operator } = openOperatorProgram({ home, lock, signal, peer: null, network, log: printMessage });
   const call: Call = (name, request, caller) =>
-    handlers[name](request, { signal, isCommand: true, onProgress: (progress) => caller?.onProgress(progress as never) }) as never;
+    handlers[name](request, { signal, ...commandOptions, onProgress: (progress) => caller?.onProgress(progress as never) }) as never;
   return work(call).finally(() => operator.close());
 }

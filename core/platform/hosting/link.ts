@@ -17,12 +17,45 @@ export interface Port {
   on(event: 'message', listener: (message: unknown) => void): unknown;
 }
 
+/** How a call wants to be served. Every option is off by default, which is what a window passes. */
+export interface CallOptions {
+  /** Reads the network now. By default, a cache or an older index of the chain may answer. */
+  readonly readsFresh?: boolean;
+  /** Fails if the network is down. By default, the call answers with stored data, or its work waits for the network. */
+  readonly throwsEveryError?: boolean;
+  /** Waits for slow work, such as the first reading of the chain. By default, the call soon answers with what it has. */
+  readonly waitsWithoutLimit?: boolean;
+  /** Refuses an unknown id, or a network that is not upgraded, with the exact error. By default, a list is just empty. */
+  readonly checksStrictly?: boolean;
+  /** Leaves out the slow details that only a window shows. By default, they are included. */
+  readonly skipsDetails?: boolean;
+  /** Does at once what the call needs, and nothing for later. By default, it may queue jobs and download files in advance. */
+  readonly skipsBackgroundWork?: boolean;
+  /** Its decisions replace a job's earlier ones, and end if the call fails. By default, they are added, and outlast the call. */
+  readonly decidesAlone?: boolean;
+  /** Takes a request's text as it is. By default, the text is cleaned, because it may have been pasted into a form. */
+  readonly keepsText?: boolean;
+  /** Matches requests with every version of a dataset. By default, earlier versions are left out. */
+  readonly matchesAllVersions?: boolean;
+}
+
+/** The options of every command, whether it works alone or through `vouchsafe run`. */
+export const commandOptions: Required<CallOptions> = {
+  readsFresh: true,
+  throwsEveryError: true,
+  waitsWithoutLimit: true,
+  checksStrictly: true,
+  skipsDetails: true,
+  skipsBackgroundWork: true,
+  decidesAlone: true,
+  keepsText: true,
+  matchesAllVersions: true,
+};
+
 /** Lets a handler notice that its call was cancelled, and report progress. */
-export interface CallContext {
+export interface CallContext extends CallOptions {
   readonly signal: AbortSignal;
   readonly onProgress: (progress: unknown) => void;
-  /** Set if the caller is a command and not a window. */
-  readonly isCommand?: boolean;
 }
 
 /** Maps the name of each method to the function that handles its calls. */

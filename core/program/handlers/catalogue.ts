@@ -39,10 +39,10 @@ export function catalogueHandlers(
    * These operations need a network that has been upgraded.
    * Before that upgrade, only command-line calls are refused, because the app still shows these screens.
    */
-  const refuseCommandBeforeUpgrade = ({ isCommand }: CallContext) => isCommand && requireUpgraded(openHome);
+  const refuseCommandBeforeUpgrade = ({ checksStrictly }: CallContext) => checksStrictly && requireUpgraded(openHome);
   let cached: { readonly entries: readonly ListedDataset[]; readonly untilMs: number } | undefined;
-  const readCachedCatalogue = async ({ isCommand }: CallContext) => {
-    if (!isCommand && cached !== undefined && openHome.clock.nowMs() < cached.untilMs) return cached.entries;
+  const readCachedCatalogue = async ({ readsFresh }: CallContext) => {
+    if (!readsFresh && cached !== undefined && openHome.clock.nowMs() < cached.untilMs) return cached.entries;
     const entries = await readCatalogue(openHome);
     cached = entries.length > PAGE_ENTRIES ? { entries, untilMs: openHome.clock.nowMs() + CACHE_MS } : undefined;
     return entries;

@@ -30,17 +30,19 @@ import { draftSale } from '../policies/owner-steps.ts';
 export function offerHandlers(member: MemberContext) {
   const { openHome } = member;
   return {
-    'requirement.open': async (query, { isCommand, signal }) => {
-      if (isCommand) {
+    'requirement.open': async (query, { checksStrictly, matchesAllVersions, signal }) => {
+      if (checksStrictly) {
         requireUpgraded(openHome);
         // Read the chain first, so a command fails while offline instead of listing outdated requests.
         await openHome.trade.timeSeconds();
       }
-      return tradesByVersion2(openHome) ? unlessAborted(openRequests(member, query, isCommand), signal) : { items: [], total: 0, open: 0 };
+      return tradesByVersion2(openHome)
+        ? unlessAborted(openRequests(member, query, matchesAllVersions), signal)
+        : { items: [], total: 0, open: 0 };
     },
-    'requirement.matches': (query, { isCommand, signal }) => unlessAborted(requestMatches(member, query, isCommand), signal),
-    'requirement.wanted': async ({ datasetIds }, { isCommand, signal }) => {
-      if (isCommand) {
+    'requirement.matches': (query, { matchesAllVersions, signal }) => unlessAborted(requestMatches(member, query, skipsDetails), signal),
+    'requirement.wanted': async ({ datasetIds }, { checksStrictly, signal }) => {
+      if (checksStrictly) {
         for (const datasetId of datasetIds) await requireDataset(openHome, datasetId as Hex);
         await openHome.trade.timeSeconds();
       }
@@ -80,7 +82,7 @@ async function makeOffer(member: MemberContext, query: RequestOf<'offer.make'>, 
   const { requestId, datasetId, columns, part, ...accepted } = query;
   requireUpgraded(openHome);
   // Start the prover's process now, so it loads on another core while the offer is checked.
-  if (caller.isCommand) openHome.prover.engine().catch(() => undefined); // the proof reports a prover that does not start
+  if (caller.skipsBackgroundWork) openHome.prover.engine().catch(() => undefined); // the proof reports a prover that does not start
   openHome.prepareToSign();
   const source = await tableOfDataset(openHome, datasetId as Hex, { signal: caller.signal });
   requirePlainDataset(source);

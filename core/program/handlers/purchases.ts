@@ -25,7 +25,7 @@ export function purchaseHandlers(member: MemberContext): Handlers<'purchase.'> {
     // A command's job has just read the chain.
     // The app can queue a purchase while it is offline, so its view may come from an outdated chain index.
     const view = () => requireOfferView(member, offerId, { side: 'consumer' }, caller);
-    return openHome.index.reading(view, caller.isCommand ? { freshMs: Infinity } : { orOld: true });
+    return openHome.index.reading(view, caller.readsFresh ? { freshMs: Infinity } : { orOld: true });
   };
   return {
     'purchase.read': async ({ offers }) => {

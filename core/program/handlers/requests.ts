@@ -31,13 +31,13 @@ export function requestHandlers(member: MemberContext) {
   const { openHome } = member;
   return {
     'requirement.export': (request, caller) => exportPurchases(member, request, caller),
-    'requirement.mine': (request, { isCommand }) => {
-      if (isCommand) requireUpgraded(openHome);
+    'requirement.mine': (request, { checksStrictly }) => {
+      if (checksStrictly) requireUpgraded(openHome);
       return listOwnRequests(member, request, isListed);
     },
-    'requirement.get': ({ requestId }, { isCommand }) =>
+    'requirement.get': ({ requestId }, { checksStrictly }) =>
       requestView(member, requestId as Hex).catch((error: unknown) => {
-        throw !isCommand && isAppError(error, 'REQUIREMENT_UNKNOWN') ? unknownRequirement(requestId as Hex) : error;
+        throw !checksStrictly && isAppError(error, 'REQUIREMENT_UNKNOWN') ? unknownRequirement(requestId as Hex) : error;
       }),
     'requirement.check': (request) => checkRequest(openHome, request),
     'requirement.publish': (request, context) => publish(member, request, context),
@@ -51,7 +51,7 @@ export function requestHandlers(member: MemberContext) {
 async function publish(member: MemberContext, { draft, ...request }: RequestOf<'requirement.publish'>, context: CallContext) {
   const { openHome } = member;
   requireUpgraded(openHome);
-  const now = context.isCommand ? await openHome.trade.timeSeconds() : await timeNow(member);
+  const now = context.readsFresh ? await openHome.trade.timeSeconds() : await timeNow(member);
   const lacksCoins = draft === true && (await balanceOf(member, request.pseudonymIndex)) < BigInt(request.price);
   const input = JSON.stringify(request);
   const earlier = await findUnreported(openHome, input, now);
@@ -89,14 +89,14 @@ async function saveDraft({ openHome }: MemberContext, request: RequestOf<'requir
   const exclusiveUntil = request.exclusiveUntil ?? (request.exclusiveDays === 0 ? 0 : deadline + request.exclusiveDays * DAY_SECONDS);
   // `words` holds the request's title and conditions.
   // Input from the app is parsed again to clean it, because text that was pasted into a form can contain invisible characters.
-  const requirement = context.isCommand ? request.words : requirementDescriptionView.parse(request.words);
+  const requirement = context.keepsText ? request.words : requirementDescriptionView.parse(request.words);
   return saveRequestDraft(
     openHome,
     inNewestEdition(requirement),
     { price, deadline, exclusiveUntil, everyReading: !checkOnDelivery },
     pseudonymIndex,
     // On the command line, no draft is saved while offline, because a script expects that its failed command has done nothing.
-    { worksOffline: !context.isCommand },
+    { worksOffline: !context.throwsEveryError },
   );
 }
 

@@ -33,26 +33,26 @@ const pending: Status = { version: 1, state: 'pending', reason: '' };
  * While the network is down, the app's window gets the stored state, but a command gets the chain's error.
  * For a command, the application's status is not refreshed here, because commands ask the authorities themselves.
  */
-async function identityView(member: MemberContext, { isCommand }: Caller): Promise<IdentityView> {
+async function identityView(member: MemberContext, { readsFresh, throwsEveryError, skipsDetails }: Caller): Promise<IdentityView> {
   const { openHome } = member;
   const { applied, membership } = openHome;
   const readOrFallback = <Result, Other>(question: () => Promise<Result>, otherwise: Other) =>
-    isCommand ? question() : whileOnline(question, otherwise);
+    throwsEveryError ? question() : whileOnline(question, otherwise);
   const terms = await readOrFallback(() => membership.terms(), []);
   if (openHome.delegate !== undefined) await readOrFallback(() => membership.readRoles(), undefined);
 
   const isEnrolled = openHome.pseudonyms.length > 0;
   const isRevoked = terms.length > 0 && terms.every((term) => term.isRevoked);
   const stored = await openHome.documents.load(statusDocument);
-  const status = applied.applicationId === null || isCommand ? stored : await applicationStatus(member, stored, isRevoked);
+  const status = applied.applicationId === null || skipsDetails ? stored : await applicationStatus(member, stored, isRevoked);
   const unsent = await membership.unsent();
   const applicationState = status?.state ?? (openHome.applied.applicationId !== null ? 'pending' : unsent ? 'sending' : 'not-applied');
   const state = isRevoked || status?.state === 'revoked' ? 'revoked' : isEnrolled ? 'enrolled' : applicationState;
 
   // For a user who is not enrolled yet, the window asks the chain only if the chain has answered recently.
   // Otherwise the window would show an outdated state while it waits.
-  const mayAskChain = !isEnrolled && (isCommand || (await openHome.connection.recentView()).chain.state === 'working');
-  const isOffline = !isCommand && openHome.connection.view().chain.state === 'down';
+  const mayAskChain = !isEnrolled && (readsFresh || (await openHome.connection.recentView()).chain.state === 'working');
+  const isOffline = !throwsEveryError && openHome.connection.view().chain.state === 'down';
   const coins = isOffline ? [] : await readOrFallback(() => openHome.balances(openHome.pseudonyms.map(({ address }) => address)), []);
   const problem = openHome.delegate === undefined ? membership.problem?.error : delegateWarning(terms, openHome.clock.nowMs());
   const roleRequest = await openRoleRequest(member);

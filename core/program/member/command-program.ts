@@ -7,6 +7,7 @@
 import { type AppError, isAppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
+import { commandOptions } from '../../platform/hosting/link.ts';
 import type { HomeConfig } from '../../platform/member/home/home-opening.ts';
 import type { Call, MemberHost } from '../../platform/member/work/member-context.ts';
 import { unlockMemberHome, withLatestNetwork } from '../home/home-opening.ts';
@@ -60,7 +61,7 @@ export async function withCommandProgram<Result>(
       }
       await program.member.openHome.prepareFolders();
       if (!hasLoss() && !(await storedReport(program.member.openHome))?.stepsLeft.length) return;
-      await program.call('reconciliation.run', {}, { isCommand: true }).catch((error: unknown) => {
+      await program.call('reconciliation.run', {}, commandOptions).catch((error: unknown) => {
         if (!isAppError(error)) throw error;
         onError(error);
       });
@@ -71,7 +72,7 @@ export async function withCommandProgram<Result>(
   const gate = createQueue();
   const calls = createQueue(Number.POSITIVE_INFINITY);
   const call: Call = async (name, request, caller) => {
-    const send = () => calls(() => program.call(name, request, { ...caller, isCommand: true }));
+    const send = () => calls(() => program.call(name, request, { ...caller, ...commandOptions }));
     const { hadLoss, response } = await gate(async () => ({ hadLoss: hasLoss(), response: send() }));
     await Promise.allSettled([response]);
     const isQuery = operations[name].kind === 'query';

@@ -145,7 +145,7 @@ async function withKeyMeanwhile({ openHome }: MemberContext, { signal }: Caller,
   }
 }
 
-async function publishDataset(member: MemberContext, job: Job, watch: CallerWatch, { isCommand }: Caller): Promise<Outcome> {
+async function publishDataset(member: MemberContext, job: Job, watch: CallerWatch, { skipsBackgroundWork }: Caller): Promise<Outcome> {
   const { openHome } = member;
   requireUpgraded(openHome);
   const table = await tableOfDataset(openHome, job.id as Hex, watch);
@@ -156,7 +156,7 @@ async function publishDataset(member: MemberContext, job: Job, watch: CallerWatc
 
   watch.begin('fetch-proving-keys', recorded && { recorded });
   // These files let the member prove offline later. A command downloads only the files that it needs now.
-  if (!isCommand) await fetchProvingKeys(member, await circuitsInAdvance(openHome, table), watch);
+  if (!skipsBackgroundWork) await fetchProvingKeys(member, await circuitsInAdvance(openHome, table), watch);
   if (!job.decided.prove) return done;
   watch.begin('prove');
   await proveReadings(openHome, datasetId, watch);

@@ -171,18 +171,18 @@ async function fetchIfPostponed(member: MemberContext, name: OperationName, requ
 }
 
 function createCall(member: MemberContext, handlers: Handlers, onSent: () => void): Call {
-  return async (name, value, { signal = new AbortController().signal, onProgress = () => undefined, isCommand = false } = {}) => {
+  return async (name, value, { signal = new AbortController().signal, onProgress = () => undefined, ...options } = {}) => {
     const request = operations[name].request.parse(value);
     const { openHome } = member;
     if (operations[name].renewsMembership && !openHome.isStandalone) await renewFirst(member, signal);
     await withTransferProgress(onProgress, () => fetchIfPostponed(member, name, request, signal));
 
     const handler = handlers[name] as (request: unknown, caller: Caller) => Promise<never>;
-    const handle = () => withTransferProgress(onProgress, (onStep) => handler(request, { signal, onProgress: onStep, isCommand }));
+    const handle = () => withTransferProgress(onProgress, (onStep) => handler(request, { ...options, signal, onProgress: onStep }));
     if (operations[name].kind === 'query' && !openHome.isStandalone) {
       // The app gets old data instead of waiting for a slow chain.
       // A command waits, and only the queries in `offlineQueries` fall back to old data.
-      if (!isCommand) return openHome.index.reading(handle, { orOld: true, freshMs: FRESH_MS, skipsBuild: true });
+      if (!options.readsFresh) return openHome.index.reading(handle, { orOld: true, freshMs: FRESH_MS, skipsBuild: true });
       return openHome.index.reading(offlineQueries.includes(name) ? () => orStoredIndex(openHome, handle) : handle);
     }
     try {

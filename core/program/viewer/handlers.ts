@@ -52,7 +52,7 @@ export function openViewer(member: MemberContext, features: Features): Feature<'
   const { openHome } = member;
   const allowingStaleIndex = <Result>(work: () => Promise<Result>) =>
     openHome.isStandalone ? work() : openHome.index.reading(work, { orOld: true });
-  const waitLimitMsFor = ({ isCommand }: Caller) => (isCommand ? Infinity : PATIENCE_MS);
+  const waitLimitMsFor = ({ waitsWithoutLimit }: Caller) => (waitsWithoutLimit ? Infinity : PATIENCE_MS);
   /** Returns a subscription's state. The cached state is preferred, because zooming must not wait for a blockchain that does not answer. */
   const lastSnapshot = async (subscription: Subscription) => subscription.lastSnapshot ?? subscription.snapshot();
 

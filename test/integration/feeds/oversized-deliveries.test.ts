@@ -1,10 +1,12 @@
 /** An owner's program builds larger periods than its feed lists. The subscriber takes none of them. */
+
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { english } from '../../../core/base/sentence.ts';
 import type { MadeTable } from '../../../core/dataset/readings/table-of-readings.ts';
 import { ClosedPeriods } from '../../../core/features/feeds/selling/closed-periods.ts';
 import { ProxyClient } from '../../../core/platform/clients/proxy.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
 import { loadAllPurchases } from '../../../core/trade/buyer/purchases.ts';
@@ -56,7 +58,7 @@ async function deliver(name: string, notes: string[]) {
     pseudonymIndex: 0,
   });
   return {
-    shown: () => buyer.call('subscription.get', { subscriptionId }, { isCommand: true }),
+    shown: () => buyer.call('subscription.get', { subscriptionId }, commandOptions),
     stop: () => buyer.call('subscription.stop', { subscriptionId }),
   };
 }

@@ -1,9 +1,11 @@
 /** A buyer has two subscriptions, a shared feed and a shared dataset on one account. A block wakes only those that it concerns. */
+
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { Task } from '../../../core/platform/scheduler/task.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
@@ -33,7 +35,7 @@ const open = (openHome: OpenHome) =>
     translate: english,
   });
 const write = (machine: string, hour: number) => sendLines(source, `${machine} heat=20.5 ${(fromMs + hour * HOUR_MS) / 1000}`);
-const shown = (subscriptionId: string) => buyer.call('subscription.get', { subscriptionId }, { isCommand: true });
+const shown = (subscriptionId: string) => buyer.call('subscription.get', { subscriptionId }, commandOptions);
 
 /** Returns the names in {@link ids} whose tasks the buyer's running program has woken during this test. */
 async function woken(): Promise<string[]> {

@@ -1,4 +1,5 @@
 /** Follows delegates from their creation to their end, with one authority and with three (docs/spec/delegates.md). */
+
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,6 +9,7 @@ import { english } from '../../../core/base/sentence.ts';
 import { createDelegateHome, grantDelegate, keepOnly } from '../../../core/features/delegates/creation.ts';
 import { topUp } from '../../../core/features/delegates/maintenance.ts';
 import { payOutEarnings } from '../../../core/features/delegates/own-work.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { requireDelegate } from '../../../core/platform/member/membership/delegate-records.ts';
 import { createMemberHome } from '../../../core/program/home/home-opening.ts';
@@ -49,7 +51,7 @@ describe('with one authority', () => {
   async function newDelegate(name: string, coins: bigint) {
     const grant = await grantDelegate(ada.member, { name, coins });
     await createDelegateHome({ home: join(net.folder, name), lock: net.lock }, grant);
-    const view = async () => (await ada.call('delegate.list', {}, { isCommand: true })).find(({ number }) => number === grant.number);
+    const view = async () => (await ada.call('delegate.list', {}, commandOptions)).find(({ number }) => number === grant.number);
     return { grant, view, number: grant.number, home: await net.reopen(name) };
   }
 
@@ -194,7 +196,7 @@ describe('with one authority', () => {
     shiftDate(1000 * step);
     await net.wait(step);
     const { call } = await programOf(home);
-    const problem = async () => (await call('identity.get', {}, { isCommand: true })).problem?.code;
+    const problem = async () => (await call('identity.get', {}, commandOptions)).problem?.code;
     expect(await problem()).toBe('DELEGATE_EXPIRING');
     await ada.begin();
     await expect.poll(problem, { timeout: 120_000 }).toBeUndefined();

@@ -10,6 +10,7 @@ import { z } from 'zod';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { draftDespiteExclusive } from '../../../core/demo/sale.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { networkIn } from '../../../core/platform/network-file/renewal.ts';
 import { singleDocument } from '../../../core/platform/rules/documents/documents.ts';
@@ -224,7 +225,7 @@ test('a deletion does not wait for retired proxies that have been off for 30 day
   const faults: string[] = [];
   const program = await openProgram(owner, { notify: () => undefined, log: (line) => faults.push(line), translate: english });
   onTestFinished(() => program.close());
-  const deleted = (datasetId: Hex) => program.call('dataset.delete', { datasetId }, { isCommand: true });
+  const deleted = (datasetId: Hex) => program.call('dataset.delete', { datasetId }, commandOptions);
   expect(await deleted(first)).toMatchObject({ state: 'deleting' });
 
   // The proxies would refuse the requests of a clock that is ahead, so the record is aged instead.

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { proxyClients } from '../../../core/platform/network-file/proxy-clients.ts';
 import { networkIn } from '../../../core/platform/network-file/renewal.ts';
@@ -28,7 +29,6 @@ import { tableCsvOf } from '../../kit/tables/table-csv.ts';
 
 const price = String(10n ** 18n);
 const patience = { timeout: 120_000, interval: 500 };
-const asCommand = { isCommand: true };
 const any: Requirement = { version: 2, slots: [{ asks: 'temperature', kind: 'number', unit: '', claims: [] }], keywords: [] };
 const programs: MemberProgram[] = [];
 const orders = new Map<string, string>();
@@ -72,7 +72,7 @@ async function offered(): Promise<bigint> {
 
 async function placeOrder(name: string): Promise<OpenHome> {
   const person = await net.person(name, entityRoles.consumer);
-  const order = await (await programOf(person)).call('order.place', { listing, price, pseudonymIndex: 0, waitSeconds: 0 }, asCommand);
+  const order = await (await programOf(person)).call('order.place', { listing, price, pseudonymIndex: 0, waitSeconds: 0 }, commandOptions);
   orders.set(name, order.requestId);
   return person;
 }
@@ -108,7 +108,7 @@ beforeAll(async () => {
   const listed = await owner.call(
     'listing.add',
     { datasetId, price, keywords: [], checkOnDelivery: true, admits: 'all', preview: 'chart' },
-    asCommand,
+    commandOptions,
   );
   listing = listed.priced.link;
   await owner.begin();
@@ -160,7 +160,7 @@ test('a new computer gets the data that its buyer has paid for, and the proving 
 test('an owner restores a dataset and its listing', async () => {
   const owner = await programOf(await restored('owner'));
   expect(await owner.member.openHome.documents.list('dataset-')).toHaveLength(1);
-  expect((await owner.call('listing.mine', { datasetId }, asCommand)).items).toHaveLength(1);
+  expect((await owner.call('listing.mine', { datasetId }, commandOptions)).items).toHaveLength(1);
   await closePrograms();
 });
 
@@ -175,7 +175,11 @@ test('orders move to the newest market and pay once, also if a backup orders aga
       .toMatchObject([{ listingTitle: expect.any(String) }]);
   }
   const backup = await renewed('backup');
-  const again = await (await programOf(backup)).call('order.place', { listing, price, pseudonymIndex: 0, waitSeconds: 120 }, asCommand);
+  const again = await (await programOf(backup)).call(
+    'order.place',
+    { listing, price, pseudonymIndex: 0, waitSeconds: 120 },
+    commandOptions,
+  );
   expect(again.state).toBe('paid');
   const [old, newest] = backup.network.markets.map(({ address }) => address);
   await expect

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { english } from '../../../core/base/sentence.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import type { Call } from '../../../core/platform/member/work/member-context.ts';
 import { createMemberHome } from '../../../core/program/home/home-opening.ts';
@@ -60,8 +61,7 @@ async function withHome<Result>(member: string, work: (openHome: OpenHome) => Pr
 
 async function withProgram(member: string, work: (call: Call) => Promise<void>): Promise<void> {
   const program = await openProgram(await net.open(member), host);
-  const call: Call = async (name, request) =>
-    operations[name].response.parse(await program.call(name, request, { isCommand: true })) as never;
+  const call: Call = async (name, request) => operations[name].response.parse(await program.call(name, request, commandOptions)) as never;
   await work(call).finally(() => program.close());
 }
 

@@ -1,10 +1,12 @@
 /** Tests deleting with real services: during a sale, with a storage node away, after a crash, and with homes that are restored. */
+
 import { once } from 'node:events';
 import { cpSync, existsSync, readdirSync, readFileSync, watch } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import type { Call } from '../../../core/platform/member/work/member-context.ts';
 import { createMemberHome } from '../../../core/program/home/home-opening.ts';
@@ -27,8 +29,8 @@ const faults: string[] = [];
 
 const programOf = (openHome: OpenHome) =>
   openProgram(openHome, { notify: () => undefined, log: (line) => faults.push(line), translate: english });
-const ada: Call = (name, request) => owner.call(name, request, { isCommand: true });
-const carl: Call = (name, request) => buyer.call(name, request, { isCommand: true });
+const ada: Call = (name, request) => owner.call(name, request, commandOptions);
+const carl: Call = (name, request) => buyer.call(name, request, commandOptions);
 const at = (...names: string[]) => join(net.folder, ...names);
 const statesOf = ({ nodes }: DeletionView) => nodes.map(({ state }) => state);
 const filesAtNodes = () => net.services.proxies.map((home) => readdirSync(join(home, 'ciphertexts')).length);
@@ -112,7 +114,7 @@ test('lets a running sale finish, takes everything else back, and is not undone 
   // The buyer pays, but has not received the data when the owner deletes it.
   const stop = new AbortController();
   const onProgress = ({ state }: { state?: string }) => (state === 'bought' ? stop.abort() : undefined);
-  await expect(buyer.call('purchase.accept', { offerId: sold }, { isCommand: true, signal: stop.signal, onProgress })).rejects.toThrow();
+  await expect(buyer.call('purchase.accept', { offerId: sold }, { ...commandOptions, signal: stop.signal, onProgress })).rejects.toThrow();
   expect((await ada('deletion.plan', { datasetId })).offers).toEqual({ open: 1, keptUntil: expect.any(Number) });
 
   const away = net.services.proxies[3] as string;

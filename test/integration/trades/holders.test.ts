@@ -1,9 +1,11 @@
 /** Tests "Who has this data?" with real services: sales, a share, versions, parts, the command, and a network that does not answer. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { licences } from '../../../core/base/licences.ts';
 import { english } from '../../../core/base/sentence.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import { termsHash } from '../../../core/platform/rules/market/terms-of-use.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
@@ -23,7 +25,7 @@ let owner: MemberProgram;
 let buyer: MemberProgram;
 let buyerAddress: string;
 
-const holders = (datasetId = ids.second) => owner.call('dataset.holders', { datasetId }, { isCommand: true });
+const holders = (datasetId = ids.second) => owner.call('dataset.holders', { datasetId }, commandOptions);
 
 function writeHours(name: string, first: number, count: number): string {
   const rows = Array.from({ length: count }, (_, row) => `${new Date(hourMs(first + row)).toISOString()},${first + row},${row % 9}\n`);
@@ -59,7 +61,7 @@ test('an offer stays with its version, and its buyer gets only the part that was
   expect(await holders()).toMatchObject({ recipients: [], onOffer: [{ ...data, ...contents, state: 'open', title: 'Flow' }] });
 
   await advanceBuying(net.buyer, BigInt(ids.sold), { buy: true, confirm: true });
-  const { items } = await owner.call('activity.list', { offerId: ids.sold }, { isCommand: true });
+  const { items } = await owner.call('activity.list', { offerId: ids.sold }, commandOptions);
   const atMs = 1000 * (items.find(({ event }) => event === 'Bought')?.atSeconds ?? 0);
   expect(await holders()).toMatchObject({ recipients: [{ ...data, ...contents, state: 'paid', atMs }], onOffer: [] });
   expect(await holders(ids.first)).toEqual(await holders(ids.second));

@@ -1,4 +1,5 @@
 /** Sells a dataset and a feed whose listings promise quality tests, with real services. The tests build on each other. */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
@@ -10,6 +11,7 @@ import { draftSuccessor } from '../../../core/features/listings/orders/successor
 import { withColumnTests } from '../../../core/features/listings/rules/listed-tests.ts';
 import { runningListing } from '../../../core/features/listings/selling/dataset-draft.ts';
 import { saltOf, storeDraft } from '../../../core/features/listings/selling/own-listings.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
 import { freePorts } from '../../../core/platform/system/free-ports.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
@@ -23,7 +25,6 @@ import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-n
 import { sendLines } from '../../kit/sources/line-protocol.ts';
 
 const host = { notify: () => undefined, log: () => undefined, translate: english };
-const asCommand = { isCommand: true };
 const SENSORS = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i'];
 /** The position of the frozen column, which follows the time and the healthy sensors. */
 const FROZEN = 10;
@@ -56,10 +57,14 @@ afterAll(async () => {
 });
 
 const list = (conditions: Requirement, checkOnDelivery = true) =>
-  owner.call('listing.add', { datasetId, conditions, checkOnDelivery, keywords: [], price: String(10n ** 18n), admits: 'all' }, asCommand);
+  owner.call(
+    'listing.add',
+    { datasetId, conditions, checkOnDelivery, keywords: [], price: String(10n ** 18n), admits: 'all' },
+    commandOptions,
+  );
 const withTest = (title: string, added: QualityTest) => withColumnTests(suggested, [{ title, unit: 'Cel' }], () => [added]);
 const order = (program: MemberProgram, listing: string) =>
-  program.call('order.place', { listing, price: String(10n ** 18n), pseudonymIndex: 0, waitSeconds: 180 }, asCommand);
+  program.call('order.place', { listing, price: String(10n ** 18n), pseudonymIndex: 0, waitSeconds: 180 }, commandOptions);
 
 test('suggests the measurements that are healthy, and lists no test that fails or is weakened', async () => {
   const { columns, conditions } = await owner.call('listing.suggestTests', { datasetId });
@@ -70,12 +75,12 @@ test('suggests the measurements that are healthy, and lists no test that fails o
   await expect(list(withTest('frozen', { test: 'healthy' }))).rejects.toThrow('"frozen" fails this quality test');
   await expect(list(withTest('frozen', { test: 'healthy', without: ['frozen'] }))).rejects.toMatchObject({ code: 'LISTING_INVALID' });
   await list((await owner.call('listing.suggest', { datasetId })).conditions);
-  expect((await buyer.call('listing.search', { alive: true }, asCommand)).items).toEqual([]);
+  expect((await buyer.call('listing.search', { alive: true }, commandOptions)).items).toEqual([]);
 });
 
 test('a buyer finds the listing by its tests, and pays for their promise and their proof', async () => {
   const { listingId } = (await list(withTest('a', { test: 'flat', readings: 10 }), false)).priced;
-  const { items } = await buyer.call('listing.search', { alive: true }, asCommand);
+  const { items } = await buyer.call('listing.search', { alive: true }, commandOptions);
   expect(items).toMatchObject([{ priced: { listingId, alive: { tested: 9, columns: 11 } } }]);
 
   const { state, offerId } = await order(buyer, listingId);
@@ -155,7 +160,7 @@ test('a feed proves its test for each period, and withholds the frozen one', asy
   const { link } = await owner.call('feed.add', { ...periods, ...sale });
 
   const limits = { budget: '1000', fromMs, untilMs: fromMs + 9 * HOUR_MS };
-  const { subscriptionId } = await buyer.call('subscription.add', { listing: link, pseudonymIndex: 0, ...limits }, asCommand);
+  const { subscriptionId } = await buyer.call('subscription.add', { listing: link, pseudonymIndex: 0, ...limits }, commandOptions);
   await buyer.begin();
   const subscription = () => buyer.call('subscription.get', { subscriptionId });
   await expect.poll(subscription, { timeout: 300_000, interval: 500 }).toMatchObject({ paid: 1 });

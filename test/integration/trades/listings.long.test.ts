@@ -12,6 +12,7 @@ import { columnsHash, deliveryOf } from '../../../core/features/listings/rules/d
 import { buildOrderRequirement } from '../../../core/features/listings/rules/order.ts';
 import { knownListing, requireListing } from '../../../core/features/listings/selling/own-listings.ts';
 import { periodRange } from '../../../core/features/periods/rules/periods.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { networkFolders } from '../../../core/platform/network-file/folders.ts';
 import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
@@ -31,7 +32,6 @@ import { codeOf } from '../../kit/services/services-scene.ts';
 
 const COIN = 10n ** 18n;
 const patience = { timeout: 180_000, interval: 500 };
-const asCommand = { isCommand: true };
 const faults: string[] = [];
 const notices: string[] = [];
 let net: TradeNetwork;
@@ -86,7 +86,7 @@ afterAll(async () => {
 test('sells a listed dataset, and makes no offer for a wrong price, other conditions or a copied MAC', async () => {
   const datasetId = await imported();
   const terms = await owner.call('terms.attach', { datasetId, text: 'For research only.' });
-  const { priced } = await owner.call('listing.add', { ...plain, datasetId, admits: 'link', preview: 'chart' }, asCommand);
+  const { priced } = await owner.call('listing.add', { ...plain, datasetId, admits: 'link', preview: 'chart' }, commandOptions);
   expect((await buyer.call('listing.search', {})).items).toEqual([]);
   expect(await codeOf(buyer.call('listing.get', { listing: priced.listingId }))).toBe('LISTING_NEEDS_LINK');
   expect(await buyer.call('listing.preview', { listing: priced.link })).toMatchObject({ level: 'chart', rows: 41 });
@@ -96,21 +96,21 @@ test('sells a listed dataset, and makes no offer for a wrong price, other condit
   const probe = { asks: 'temperature', kind: 'number' as const, unit: '', claims: [{ fact: 'meanUp', atMost: '23' }] };
   await ask(mallory, { ...words, slots: [probe] });
   await ask(eve, words);
-  expect((await owner.call('requirement.open', {}, asCommand)).items).toEqual([]);
+  expect((await owner.call('requirement.open', {}, commandOptions)).items).toEqual([]);
 
   // The owner's program has seen the three requests by the time it answers this one.
   const order = await buyer.call(
     'order.place',
     { listing: priced.link, price: priced.price, terms: terms?.hash, pseudonymIndex: 0, waitSeconds: 180 },
-    asCommand,
+    commandOptions,
   );
   expect(order).toMatchObject({ state: 'paid', price: String(COIN) });
   expect([await statesOf(net.buyer), await statesOf(mallory), await statesOf(eve)]).toEqual([['paid'], [], []]);
   expect((await sales(net.owner)).map(({ offerId }) => offerId)).toEqual([order.offerId]);
-  const [mine] = (await owner.call('listing.mine', { datasetId }, asCommand)).items;
+  const [mine] = (await owner.call('listing.mine', { datasetId }, commandOptions)).items;
   expect(mine).toMatchObject({ earned: String(COIN), obstacle: null, buyers: [{ buyer: addressOf(net.buyer), paid: 1, isActive: false }] });
 
-  await owner.call('dataset.delete', { datasetId }, asCommand);
+  await owner.call('dataset.delete', { datasetId }, commandOptions);
   await vi.waitFor(async () => expect((await readListing(eve, priced.link)).listing.ended).toBe(true), patience);
 }, 600_000);
 
@@ -120,13 +120,13 @@ async function importHeat(heats: Record<string, number>, update?: { datasetId: H
   writeFileSync(path, ['time,heat,secret', ...Object.entries(heats).map(([day, heat]) => `2026-03-${day}T00:00Z,${heat},7`)].join('\n'));
   return (await owner.call('dataset.import', { path, columns: ['time', 'heat'], pseudonymIndex: 0, update })).datasetId as Hex;
 }
-const ownListing = async (datasetId: Hex) => (await owner.call('listing.mine', { datasetId }, asCommand)).items[0];
+const ownListing = async (datasetId: Hex) => (await owner.call('listing.mine', { datasetId }, commandOptions)).items[0];
 const place = (listing: string, waitSeconds: number) =>
-  buyer.call('order.place', { listing, price: plain.price, pseudonymIndex: 0, waitSeconds }, asCommand);
+  buyer.call('order.place', { listing, price: plain.price, pseudonymIndex: 0, waitSeconds }, commandOptions);
 
 test('sells only the table unless the owner adds the original file, and a change keeps what is not given', async () => {
   const datasetId = await importHeat({ 10: 1, 11: 2 });
-  const add = (choices: object) => owner.call('listing.add', { datasetId, price: plain.price, ...choices }, asCommand);
+  const add = (choices: object) => owner.call('listing.add', { datasetId, price: plain.price, ...choices }, commandOptions);
   const first = await add({ admits: 'link' });
   expect(first).toMatchObject({ datasetId, title: 'heat', keywords: [], priced: { preview: null, everyReading: true } });
   expect((await lineageOf(net.owner, datasetId)).hasOriginal).toBe(false);
@@ -136,13 +136,14 @@ test('sells only the table unless the owner adds the original file, and a change
   expect((await lineageOf(net.owner, withFile.datasetId as Hex)).hasOriginal).toBe(true);
   const priced = { link: first.priced.link, version: 3, admits: 'link', everyReading: false, preview: 'chart' };
   expect(await add({ price: '0' })).toMatchObject({ ...chosen, datasetId: withFile.datasetId, obstacle: null, priced });
-  await owner.call('dataset.delete', { datasetId }, asCommand);
+  await owner.call('dataset.delete', { datasetId }, commandOptions);
   expect((await readListing(eve, first.priced.link)).listing.ended).toBe(true);
 }, 600_000);
 
 test('a listing with an original file that the owner has not chosen takes its offer back, and goes on with the table', async () => {
   const datasetId = await importHeat({ 10: 3, 11: 4 });
-  const { link, listingId } = (await owner.call('listing.add', { ...plain, datasetId, admits: 'link', original: true }, asCommand)).priced;
+  const { link, listingId } = (await owner.call('listing.add', { ...plain, datasetId, admits: 'link', original: true }, commandOptions))
+    .priced;
   const fay = await net.person('fay', entityRoles.consumer);
   await ask(fay, buildOrderRequirement(await readListing(fay, link), addressOf(fay)));
   await expect.poll(() => statesOf(fay), patience).toEqual(['open']);
@@ -154,13 +155,16 @@ test('a listing with an original file that the owner has not chosen takes its of
   await expect.poll(() => statesOf(fay), patience).toEqual(['unsold']);
   expect(await ownListing(datasetId)).toMatchObject({ suspended: 'original', obstacle: { code: 'LISTING_SUSPENDED' } });
   await expect.poll(() => notices, patience).toContain('A listing waits for your decision');
-  expect(await owner.call('listing.add', { ...plain, datasetId }, asCommand)).toMatchObject({ suspended: 'original' });
+  expect(await owner.call('listing.add', { ...plain, datasetId }, commandOptions)).toMatchObject({ suspended: 'original' });
 
-  expect(await owner.call('listing.add', { ...plain, datasetId, original: false }, asCommand)).toMatchObject({ datasetId, obstacle: null });
+  expect(await owner.call('listing.add', { ...plain, datasetId, original: false }, commandOptions)).toMatchObject({
+    datasetId,
+    obstacle: null,
+  });
   expect(await place(link, 180)).toMatchObject({ state: 'paid' });
   expect(await statesOf(fay)).toEqual(['unsold']);
   expect((await net.buyer.index.offers({ requestId: waiting.requestId as Hex })).items).toEqual([]);
-  await owner.call('listing.end', { listingId }, asCommand);
+  await owner.call('listing.end', { listingId }, commandOptions);
 }, 600_000);
 
 test('a correction suspends the listings of its readings until the owner decides, and an addition suspends none', async () => {
@@ -168,7 +172,7 @@ test('a correction suspends the listings of its readings until the owner decides
   const cutOut = async (cut: object) => (await owner.call('dataset.cut', { datasetId, cut })).datasetId as Hex;
   const noon = Date.UTC(2026, 2, 11, 12);
   const ids = [datasetId, await cutOut({ toMs: noon }), await cutOut({ fromMs: noon })];
-  for (const id of ids) await owner.call('listing.add', { ...plain, datasetId: id, admits: 'link' }, asCommand);
+  for (const id of ids) await owner.call('listing.add', { ...plain, datasetId: id, admits: 'link' }, commandOptions);
   const suspensions = () => Promise.all(ids.map(async (id) => (await ownListing(id))?.suspended));
 
   await importHeat({ 14: 9, 15: 10 }, { datasetId, mode: 'add' });
@@ -177,30 +181,30 @@ test('a correction suspends the listings of its readings until the owner decides
   await importHeat({ 12: 13, 13: 14 }, { datasetId, mode: 'correct' });
   expect(await suspensions()).toEqual(['corrected', undefined, 'corrected']);
 
-  await owner.call('listing.add', { ...plain, datasetId: ids[2] as Hex, price: '0' }, asCommand);
-  await owner.call('listing.add', { ...plain, datasetId, uncorrected: true }, asCommand);
+  await owner.call('listing.add', { ...plain, datasetId: ids[2] as Hex, price: '0' }, commandOptions);
+  await owner.call('listing.add', { ...plain, datasetId, uncorrected: true }, commandOptions);
   expect(await suspensions()).toEqual([undefined, undefined, 'corrected']);
-  for (const id of ids) await owner.call('listing.end', { listingId: (await ownListing(id))?.priced.listingId as Hex }, asCommand);
+  for (const id of ids) await owner.call('listing.end', { listingId: (await ownListing(id))?.priced.listingId as Hex }, commandOptions);
 }, 600_000);
 
 test('waits for approval and for room below the limit, keeps the terms asked for, and takes an offer back after a refusal', async () => {
   const datasetId = await imported();
   const terms = await owner.call('terms.attach', { datasetId, text: 'The first terms.' });
-  const { listingId } = (await owner.call('listing.add', { ...plain, datasetId, admits: 'approved' }, asCommand)).priced;
+  const { listingId } = (await owner.call('listing.add', { ...plain, datasetId, admits: 'approved' }, commandOptions)).priced;
   await ask(eve, buildOrderRequirement(await readListing(eve, listingId), addressOf(eve)));
   await vi.waitFor(() => expect(notices).toContain('A buyer waits for your approval'), patience);
   await owner.call('terms.attach', { datasetId, text: 'The second terms.' });
-  await owner.call('listing.add', { ...plain, datasetId, admits: 'approved', price: '0' }, asCommand);
+  await owner.call('listing.add', { ...plain, datasetId, admits: 'approved', price: '0' }, commandOptions);
   await owner.call('listing.limitDeposits', { limit: String(COIN / 20n) });
   await owner.call('listing.approve', { listingId, buyer: addressOf(eve), approved: true });
-  const mine = async () => (await owner.call('listing.mine', { datasetId }, asCommand)).items[0];
+  const mine = async () => (await owner.call('listing.mine', { datasetId }, commandOptions)).items[0];
   await vi.waitFor(async () => expect((await mine())?.obstacle?.code).toBe('LISTING_DEPOSIT_LIMIT'), patience);
   expect(await statesOf(eve)).toEqual([]);
 
   await owner.call('listing.limitDeposits', { limit: String(COIN) });
   await vi.waitFor(async () => expect(await statesOf(eve)).toEqual(['open']), patience);
   expect((await offersTo(eve)).map(({ words }) => statedIn(words).terms)).toEqual([terms?.hash]);
-  expect((await owner.call('listing.deposits', {}, asCommand)).locked).toBe(String(COIN / 10n));
+  expect((await owner.call('listing.deposits', {}, commandOptions)).locked).toBe(String(COIN / 10n));
   await owner.call('listing.approve', { listingId, buyer: addressOf(eve), approved: false });
   await vi.waitFor(async () => expect(await statesOf(eve)).toEqual(['unsold']), patience);
 }, 600_000);
@@ -285,9 +289,9 @@ test('restores the listings and their links from the recovery phrase, and adopts
 
   // The first home now lacks a version, like a home from a backup.
   const second = await programOf(restored);
-  const datasetId = (await second.call('listing.mine', {}, asCommand)).items[0]?.datasetId as Hex;
+  const datasetId = (await second.call('listing.mine', {}, commandOptions)).items[0]?.datasetId as Hex;
   const add = (program: MemberProgram, description: string) =>
-    program.call('listing.add', { ...plain, datasetId, admits: 'all', price: '0', description }, asCommand);
+    program.call('listing.add', { ...plain, datasetId, admits: 'all', price: '0', description }, commandOptions);
   expect((await add(second, 'theirs')).priced).toMatchObject({ version: 3 });
   await second.close();
   expect((await add(owner, 'ours')).priced).toMatchObject({ version: 4, description: 'ours' });

@@ -1,4 +1,5 @@
 /** The lists and sums of a member's trades, read from the index of a real market. */
+
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { ChainIndex } from '../../../core/platform/chain/index/chain-index.ts';
 import { indexedMarkets } from '../../../core/platform/chain/index/indexed-trade.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import type { MemberContext } from '../../../core/platform/member/work/member-context.ts';
 import type { RequestOf } from '../../../core/platform/operations/table.ts';
 import * as sellers from '../../../core/program/history/trades/large-sellers.ts';
@@ -58,7 +60,7 @@ async function wait(days: number): Promise<void> {
   await chain.provider.send('evm_mine', []);
 }
 
-const list = (member: MemberContext, asked: RequestOf<'offer.list'>) => index.reading(() => listOffers(member, asked, { isCommand: true }));
+const list = (member: MemberContext, asked: RequestOf<'offer.list'>) => index.reading(() => listOffers(member, asked, commandOptions));
 const placesIn = async (member: MemberContext, asked: RequestOf<'offer.list'>) =>
   (await list(member, asked)).items.map(({ offerId }) => ids.indexOf(offerId));
 

@@ -10,6 +10,7 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { type OrderRecord, orderDocument } from '../../../core/features/listings/orders/record.ts';
 import { columnsHash } from '../../../core/features/listings/rules/delivery.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
 import { openSelling } from '../../../core/program/member/open-selling.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
@@ -17,7 +18,6 @@ import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 
 const host = { notify: () => undefined, log: () => undefined, translate: english };
-const asCommand = { isCommand: true };
 const patience = { timeout: 60_000, interval: 200 };
 const programs: MemberProgram[] = [];
 let net: TradeNetwork;
@@ -157,10 +157,10 @@ test('an order that is repeated after a lost request and a lost payment publishe
   const path = writeReadings(join(net.folder, 'boiler.csv'), 40);
   const { datasetId } = await owner.call('dataset.import', { path, columns: null, pseudonymIndex: 0 });
   const listing = { datasetId, keywords: [], price: '1000', admits: 'all' as const, checkOnDelivery: true };
-  const { priced } = await owner.call('listing.add', listing, asCommand);
+  const { priced } = await owner.call('listing.add', listing, commandOptions);
   const buyer = await open('fred');
   const order = (waitSeconds: number) =>
-    buyer.call('order.place', { listing: priced.link, price: priced.price, pseudonymIndex: 0, waitSeconds }, asCommand);
+    buyer.call('order.place', { listing: priced.link, price: priced.price, pseudonymIndex: 0, waitSeconds }, commandOptions);
   const offers = async () => (await net.buyer.index.offers({ buyers: [address] })).items.map(({ state }) => state);
   const mayHaveHappened = { code: 'CHAIN_UNREACHABLE', text: { consequence: expect.stringContaining('may have taken effect') } };
 
@@ -181,14 +181,14 @@ test('an interrupted order stays cancelled if another order of its listing is pa
   const path = writeReadings(join(net.folder, 'kiln.csv'), 30);
   const { datasetId } = await owner.call('dataset.import', { path, columns: null, pseudonymIndex: 0 });
   const listing = { datasetId, keywords: [], price: '1000', admits: 'all' as const, checkOnDelivery: true };
-  const { priced } = await owner.call('listing.add', listing, asCommand);
+  const { priced } = await owner.call('listing.add', listing, commandOptions);
   /** Runs like a single command, which has no background work. */
   async function inBuyer<Result>(work: (buyer: MemberProgram) => Promise<Result>): Promise<Result> {
     const buyer = await openProgram(await net.reopen('hans'), host);
     return work(buyer).finally(() => buyer.close());
   }
   const order = (buyer: MemberProgram) =>
-    buyer.call('order.place', { listing: priced.link, price: priced.price, pseudonymIndex: 0, waitSeconds: 60 }, asCommand);
+    buyer.call('order.place', { listing: priced.link, price: priced.price, pseudonymIndex: 0, waitSeconds: 60 }, commandOptions);
 
   // Version 0.6.0 placed a second order beside the interrupted one. Hiding that one leads to the same state.
   const interrupted = await inBuyer(async (buyer) => {
@@ -232,7 +232,7 @@ test('a subscription whose request is lost says that it buys nothing, and its re
   await selling.close();
   const { call } = await open('gina');
   const choices = { listing: link, pseudonymIndex: 0, untilMs: Date.now() + 86_400_000, budget: '5000' };
-  const subscribe = () => call('subscription.add', choices, asCommand);
+  const subscribe = () => call('subscription.add', choices, commandOptions);
 
   await expect(duringOutage('transaction', subscribe)).rejects.toMatchObject({
     text: { consequence: expect.stringContaining('not saved, and buys nothing') },

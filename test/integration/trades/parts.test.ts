@@ -12,6 +12,7 @@ import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
 import { draftDespiteExclusive } from '../../../core/demo/sale.ts';
 import { createDelegateHome, grantDelegate } from '../../../core/features/delegates/creation.ts';
 import { ChainProvider } from '../../../core/platform/chain/connection/ethers-provider.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { tradeTools } from '../../../core/platform/member/home/trade-tools.ts';
 import type { Call, MemberEvents, MemberHost } from '../../../core/platform/member/work/member-context.ts';
@@ -49,7 +50,7 @@ let net: TradeNetwork;
 let program: MemberProgram;
 let owner: OpenHome;
 const changedTopics: string[] = [];
-const call: Call = (name, request) => program.call(name, request, { isCommand: true });
+const call: Call = (name, request) => program.call(name, request, commandOptions);
 const codeOf = (work: Promise<unknown>) =>
   work.then(
     () => 'done',

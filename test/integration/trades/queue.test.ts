@@ -5,6 +5,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { english } from '../../../core/base/sentence.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { startTradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
@@ -69,7 +70,7 @@ test('a command cancels an offer with its upload, and a failed command queues no
 
   owner = await openProgram(await net.reopen('owner'), host);
   expect((await owner.call('offer.list', {})).items).toEqual([]);
-  const share = () => owner.call('share.add', { datasetId, with: 'Lab', path: join(net.folder, 'lab') }, { isCommand: true });
+  const share = () => owner.call('share.add', { datasetId, with: 'Lab', path: join(net.folder, 'lab') }, commandOptions);
   await expect(share()).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE' });
   expect((await owner.call('queue.list', {})).map(({ kind }) => kind)).not.toContain('share');
   for (const proxy of net.services.proxies) await net.start(proxy);
@@ -86,7 +87,7 @@ test('cancelling during signing fails if the transaction is sent, and succeeds o
   expect(await Promise.race([offerHeld, offering])).toBeUndefined();
   await expect(cancel(owner, 'offer')).rejects.toMatchObject({ code: 'QUEUE_NOT_CANCELLABLE' });
   await offering;
-  const [offer] = await buyer.call('requirement.offers', { requestId }, { isCommand: true });
+  const [offer] = await buyer.call('requirement.offers', { requestId }, commandOptions);
   const offerId = String(offer?.offerId);
   expect(offer?.chainState).toBe('open');
   expect(owner.member.agenda.view({ kind: 'offer', id: offerId })?.entry.paused).toBe(false);
@@ -104,7 +105,7 @@ test('a command whose listing is signed but unsent says so, and its retry makes 
   const datasetId = await importReadings('Pump');
   await owner.call('dataset.publish', { datasetId });
   const { replaces: _, ...request } = { ...listing, datasetId };
-  const add = () => owner.call('listing.add', request, { isCommand: true });
+  const add = () => owner.call('listing.add', request, commandOptions);
   for (const proxy of net.services.proxies) await net.stop(proxy);
   await expect(add()).rejects.toMatchObject({
     code: 'CATALOGUE_UNREACHABLE',

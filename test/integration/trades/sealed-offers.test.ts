@@ -6,6 +6,7 @@ import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { orderDocument } from '../../../core/features/listings/orders/record.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { reportCopies, takeCopy } from '../../../core/program/copies/delegate-copies.ts';
 import { grantCopy, noteCopies } from '../../../core/program/copies/member-copies.ts';
@@ -188,12 +189,12 @@ test('a waiting order replaces its request of 0.7.0, without an error for the ow
   const [owner, buyer] = [await openProgram(await net.reopen('owner'), host), await openProgram(net.buyer, host)];
   onTestFinished(() => Promise.all([owner.close(), buyer.close()]).then(() => undefined));
   const sale = { datasetId, checkOnDelivery: true, keywords: [], price: '1000', admits: 'all' as const };
-  const { listingId } = (await owner.call('listing.add', sale, { isCommand: true })).priced;
+  const { listingId } = (await owner.call('listing.add', sale, commandOptions)).priced;
   await owner.begin();
 
   vi.mocked(recipient.withRecipient).mockImplementationOnce((words) => words);
   const order = { listing: listingId, price: '1000', pseudonymIndex: 0, waitSeconds: 180 };
-  const { requestId, state } = await buyer.call('order.place', order, { isCommand: true });
+  const { requestId, state } = await buyer.call('order.place', order, commandOptions);
   expect(state).toBe('paid');
   expect((await net.buyer.documents.load(orderDocument(requestId)))?.successors).toHaveLength(1);
   expect((await owner.call('listing.mine', { datasetId })).items).toMatchObject([{ obstacle: null }]);

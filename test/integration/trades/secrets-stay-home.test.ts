@@ -2,6 +2,7 @@
  * An owner sells and shares a workbook in every way, with the defaults of the commands and of the app. Marked secrets in the workbook must
  * be in nothing that Vouchsafe uploads or delivers, even for somebody who can decrypt every dataset.
  */
+
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { zstdDecompressSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
@@ -9,6 +10,7 @@ import { ByteSource } from '../../../core/base/byte-source.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { blockCount, readManifest } from '../../../core/dataset/table/payload.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { LENGTH_BYTES } from '../../../core/platform/tables/table-file.ts';
 import { unlockMemberHome } from '../../../core/program/home/home-opening.ts';
@@ -277,7 +279,7 @@ test('a correction takes back the offers of listings and undelivered shares, als
   expect(errors).not.toContain('with Lab');
   app = await openOwner();
   expect(await openOffers()).toEqual([]);
-  expect((await app.call('share.list', {}, { isCommand: true }))[0]).toMatchObject({
+  expect((await app.call('share.list', {}, commandOptions))[0]).toMatchObject({
     with: 'Auditor',
     obstacle: { code: 'LISTING_SUSPENDED' },
   });

@@ -30,6 +30,7 @@ import { ChainIndex } from '../../../core/platform/chain/index/chain-index.ts';
 import { indexedMarkets } from '../../../core/platform/chain/index/indexed-trade.ts';
 import { sendAndWait } from '../../../core/platform/chain/transactions/ethers-transaction-sender.ts';
 import { ProxyClient } from '../../../core/platform/clients/proxy.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { tradeTools } from '../../../core/platform/member/home/trade-tools.ts';
 import { feeHandlers } from '../../../core/platform/member/membership/fees/handlers.ts';
@@ -488,7 +489,7 @@ describe('a sale', () => {
     const requestId = await asked({ days: 3 });
     const offerId = await offered(requestId);
     const member = { openHome: owner, agenda: { view: () => undefined } } as unknown as MemberContext;
-    const isTakenBack = async () => (await requireOfferView(member, String(offerId), {}, { isCommand: true })).sale?.isTakenBack;
+    const isTakenBack = async () => (await requireOfferView(member, String(offerId), {}, commandOptions)).sale?.isTakenBack;
     expect((await gains(() => takeBack(owner, String(offerId)))).owner).toBe(DEPOSIT);
     expect(await isTakenBack()).toBe(true);
     expect((await protectionOf(owner, offerId)).sale).toEqual(['skipped', 'skipped', 'skipped']);

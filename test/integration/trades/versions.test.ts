@@ -7,6 +7,7 @@ import { AppError } from '../../../core/base/app-error.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { createDelegateHome, grantDelegate } from '../../../core/features/delegates/creation.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import type { Call } from '../../../core/platform/member/work/member-context.ts';
 import { reportCopies, takeCopy } from '../../../core/program/copies/delegate-copies.ts';
 import { grantCopy, noteCopies } from '../../../core/program/copies/member-copies.ts';
@@ -24,7 +25,7 @@ const host = { notify: () => undefined, log: () => undefined, translate: english
 let net: TradeNetwork;
 let program: MemberProgram;
 const asApp: Call = (name, request) => program.call(name, request, {});
-const asCommand: Call = (name, request) => program.call(name, request, { isCommand: true });
+const asCommand: Call = (name, request) => program.call(name, request, commandOptions);
 
 beforeAll(async () => {
   net = await startTradeNetwork();

@@ -11,6 +11,7 @@ import { start as startValidator } from '../../../core/network/validator/validat
 import { ChainProvider } from '../../../core/platform/chain/connection/ethers-provider.ts';
 import { ChainIndex } from '../../../core/platform/chain/index/chain-index.ts';
 import { waitUntilIncluded } from '../../../core/platform/chain/transactions/ethers-transaction-sender.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import type { Call, MemberEvents } from '../../../core/platform/member/work/member-context.ts';
 import { networkIn } from '../../../core/platform/network-file/renewal.ts';
 import { createMemberHome, unlockMemberHome } from '../../../core/program/home/home-opening.ts';
@@ -147,8 +148,7 @@ export async function startRestorableNetwork() {
         },
       };
       let program: ReopeningProgram | undefined;
-      const call: Call = (operation, request) =>
-        (program as ReopeningProgram).use((open) => open.call(operation, request, { isCommand: true }));
+      const call: Call = (operation, request) => (program as ReopeningProgram).use((open) => open.call(operation, request, commandOptions));
       const member = {
         home: place.home,
         applicationId,

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { createNode } from '../../../core/network/node/creation.ts';
 import { authorityKeysIn } from '../../../core/network/node/homes.ts';
 import { HomeStore } from '../../../core/platform/home/home-store.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import type { ServiceLog } from '../../../core/platform/http/server/http-service.ts';
 import { chainToken } from '../../../core/platform/rules/chain/chain-access.ts';
 import { systemWorld } from '../../../core/platform/scheduler/service-scheduler.ts';
@@ -24,7 +25,7 @@ export async function chainTokenOf({ home, lock }: Pick<TestNode, 'home' | 'lock
 /** Founds and starts a network of one company. Its name resolves nowhere unless `host` gives another. */
 export async function foundTestNode(folder: string, name: string, host = 'maker.invalid') {
   const order = { home: join(folder, name.toLowerCase()), lock: { passphrase: nodePassphrase, cost: cheapCost }, name, host };
-  const context = { signal: new AbortController().signal, isCommand: true, onProgress: () => undefined };
+  const context = { signal: new AbortController().signal, ...commandOptions, onProgress: () => undefined };
   await foundNode({ ...order, port: 0, validatorPort: 0 }, () => undefined, context);
   return startTestNode(folder, name, { host });
 }

@@ -7,6 +7,7 @@ import { english } from '../../../core/base/sentence.ts';
 import { createPhrase, type PseudonymKeys } from '../../../core/crypto/key-derivation.ts';
 import { createDelegateHome, type DelegateGrant } from '../../../core/features/delegates/grant.ts';
 import { providerOf } from '../../../core/platform/chain/connection/connect.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import type { OpenHomeConfig } from '../../../core/platform/member/home/open-home.ts';
 import type { Call, MemberContext, MemberEvents, MemberHost } from '../../../core/platform/member/work/member-context.ts';
 import { proxyClients } from '../../../core/platform/network-file/proxy-clients.ts';
@@ -86,7 +87,7 @@ export class Computer {
     return this.#program !== undefined;
   }
 
-  readonly call: Call = (name, request) => this.#running().use(({ call }) => call(name, request, { isCommand: true }));
+  readonly call: Call = (name, request) => this.#running().use(({ call }) => call(name, request, commandOptions));
 
   member(): Promise<MemberContext> {
     return this.#running().use(async ({ member }) => member);

@@ -233,7 +233,7 @@ export class Customer {
     // The letter is only a hint: the signed listing decides whether the share has ended, and the share's invitation notifies the user.
     for (const slot of before.places)
       if (isOffered(before, slot) && !isOffered(this.record, slot))
-        await invitations.handlers['invitation.list']({ shareId: slot.shareId }, { ...caller, isCommand: true });
+        await invitations.handlers['invitation.list']({ shareId: slot.shareId }, { ...caller, readsFresh: true });
   }
 
   /**
@@ -298,7 +298,7 @@ export class Customer {
   async #isHeld(slot: MachineSlot, caller: CallContext): Promise<boolean> {
     const { state, shareId } = slot;
     if (state !== 'joined' || !isOffered(this.record, slot)) return false;
-    const [view] = await this.#context.invitations.handlers['invitation.list']({ shareId }, { ...caller, isCommand: false });
+    const [view] = await this.#context.invitations.handlers['invitation.list']({ shareId }, { ...caller, readsFresh: false });
     return view !== undefined && !isOver(view);
   }
 

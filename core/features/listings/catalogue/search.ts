@@ -27,10 +27,10 @@ const CACHE_MS = 50_000;
 export function catalogueSearch(member: MemberContext): Handlers['listing.search'] {
   const { openHome } = member;
   let cached: { readonly entries: readonly EntryView[]; readonly untilMs: number; readonly own: unknown } | undefined;
-  return async (query, { isCommand }) => {
+  return async (query, { readsFresh }) => {
     const nowMs = openHome.clock.nowMs();
     const own = await storedListings(openHome);
-    if (isCommand || cached === undefined || nowMs >= cached.untilMs || cached.own !== own) {
+    if (readsFresh || cached === undefined || nowMs >= cached.untilMs || cached.own !== own) {
       const entries = await allEntries(openHome);
       cached = { entries, own, untilMs: entries.length > PAGE_ENTRIES ? nowMs + CACHE_MS : 0 };
     }

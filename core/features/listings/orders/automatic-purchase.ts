@@ -7,6 +7,7 @@
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type LocalizedText, say } from '../../../base/sentence.ts';
+import type { CallOptions } from '../../../platform/hosting/link.ts';
 import type { ReadingHome } from '../../../platform/member/home/ports.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import type { Caller } from '../../../platform/member/work/progress.ts';
@@ -48,13 +49,15 @@ export function ignoreRefusal(error: unknown): void {
   if (!isAppError(error, 'RULE_OBJECTS')) throw error;
 }
 
+/** The agenda throws every error of an automatic purchase, and drops its failed job unless money is locked. */
+const automaticOptions: CallOptions = { throwsEveryError: true, decidesAlone: true, skipsBackgroundWork: true };
+
 /**
  * Receives and checks a purchase, and confirms it if it passes.
  * An offer that is still open is bought only if a `rule` is given and allows it.
  */
 export function runPurchase({ agenda }: MemberContext, offerId: string, caller: Caller, rule?: BuyingRule): Promise<void> {
-  // `isCommand` makes the agenda throw every error, and drop a failed job unless money is locked.
-  return agenda.attend({ kind: 'purchase', id: offerId }, { ...caller, isCommand: true, rule }, { confirm: true });
+  return agenda.attend({ kind: 'purchase', id: offerId }, { ...caller, ...automaticOptions, rule }, { confirm: true });
 }
 
 /** Whether the data of a purchase has arrived and passed its check. */

@@ -204,7 +204,7 @@ async function placeOrder(order: Order, waitSeconds: number, caller: Caller): Pr
   if (waitSeconds > 0)
     await poll(attempt, { ...waitingPace, forMs: 1000 * waitSeconds, signal: caller.signal, awaited }).catch(async (error: unknown) => {
       // On the command line, an error cancels the order. In the app, the background task retries instead, and the order shows the error.
-      if (caller.isCommand) await giveUp(error);
+      if (caller.throwsEveryError) await giveUp(error);
     });
   return order.view();
 }

@@ -49,9 +49,9 @@ export function listingHandlers(member: MemberContext, seller: Seller): Handlers
    * Makes a command fail if the storage nodes have not accepted the listing.
    * The app only shows the error, because its background task tries again.
    */
-  const requireSent = (listingId: Hex, isCommand = false) => {
+  const requireSent = (listingId: Hex, throwsEveryError = false) => {
     const failure = seller.unsent(listingId);
-    if (isCommand && failure !== undefined) throw failure;
+    if (throwsEveryError && failure !== undefined) throw failure;
   };
   const deposits = async () => ({ limit: String(await depositLimit(openHome)), locked: String(await seller.locked()) });
 
@@ -83,12 +83,12 @@ export function listingHandlers(member: MemberContext, seller: Seller): Handlers
       requireUpgraded(openHome);
       await renewFirst(member, caller.signal);
       const own = await seller.publish(await draftOfDataset(member, request, caller));
-      requireSent(own.listing.listingId, caller.isCommand);
+      requireSent(own.listing.listingId, caller.throwsEveryError);
       return ownView(own);
     },
-    'listing.end': async ({ listingId }, { isCommand }) => {
+    'listing.end': async ({ listingId }, { throwsEveryError }) => {
       await seller.end(listingId as Hex);
-      requireSent(listingId as Hex, isCommand);
+      requireSent(listingId as Hex, throwsEveryError);
       return {};
     },
     'listing.mine': async ({ search, datasetId, ...page }) => {

@@ -201,7 +201,7 @@ export class Invitation {
     if (!(await this.#isMember())) return PAUSE_MS.joining;
 
     const isStale = Math.abs(openHome.clock.nowMs() - this.#readAtMs) >= this.#pauseMs;
-    if (caller.isCommand || this.record.askedWith === null) await this.refresh();
+    if (caller.readsFresh || this.record.askedWith === null) await this.refresh();
     else if (isStale) await throttles.listings(caller.signal, () => this.refresh());
     if (this.record.isEnded) await this.stop(caller);
     else if (await this.#shouldOrder()) await this.#orderOrSubscribe(caller);

@@ -60,12 +60,12 @@ export class Invitations implements Feature<'invitation.'> {
       return this.#advance(invitation, caller);
     },
     'invitation.handOver': ({ shareId, delegate }) => this.#handOver(this.#require(shareId).record, delegate as Hex),
-    'invitation.list': (request, { isCommand }) => {
+    'invitation.list': (request, { readsFresh }) => {
       // A command always gets fresh data. The app gets it for a single share whose owner has confirmed this partner only by name, because
       // the user may be watching that page while the owner confirms the partner's code.
       const awaitsCodeConfirmation = ({ record }: Invitation) => request.shareId !== undefined && isVouched(record);
       return mapConcurrently(this.#listed(request), 4, (each) =>
-        isCommand || awaitsCodeConfirmation(each) ? refreshedView(each) : each.view(),
+        readsFresh || awaitsCodeConfirmation(each) ? refreshedView(each) : each.view(),
       );
     },
     'invitation.remove': async ({ shareId }, caller) => {

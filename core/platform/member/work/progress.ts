@@ -3,7 +3,9 @@
  * A window shows `step` and `fraction`, and a command prints the other fields.
  * `watchFor` converts the callbacks of a trade's workflow into such reports.
  */
+
 import type { Sentence } from '../../../base/sentence.ts';
+import type { CallOptions } from '../../hosting/link.ts';
 import { NOTICE_HOLDS_MS, watchTransfers } from '../../http/connection/transfer-notices.ts';
 import type { ProgressView } from '../../operations/shapes.ts';
 import type { Watch } from '../../rules/workflows/watch.ts';
@@ -25,11 +27,9 @@ export interface Progress extends ProgressView {
 }
 
 /** The window or command that waits for an operation. */
-export interface Caller {
+export interface Caller extends CallOptions {
   readonly signal: AbortSignal;
   readonly onProgress: (progress: Progress) => void;
-  /** True for the command line. A command fails if the network is down, while a window waits or shows old data. */
-  readonly isCommand?: boolean;
 }
 
 /** Returns the part of `progress` that a window may get. */

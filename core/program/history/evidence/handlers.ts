@@ -103,7 +103,7 @@ async function loadEndedTrade(member: MemberContext, { offerId }: RequestOf<'evi
       say`You can save the evidence of the trade ${message.keyOfferId}. It shows that the owner gave you a key for this machine, but nothing about a single period.`,
     );
   await refuseFirstTrade(openHome, offerId);
-  const view = await requireOfferView(member, offerId, {}, { isCommand: true });
+  const view = await requireOfferView(member, offerId, {}, { throwsEveryError: true });
   const offer = await openHome.trade.offer(BigInt(offerId));
   if (offer === null || !isFinalOutcome(offer.state))
     throw evidenceNotAvailable(

@@ -61,8 +61,8 @@ async function appearancesOnChain(member: MemberContext): Promise<Appearance[]> 
 export function peopleHandlers(member: MemberContext): Handlers<'person.'> {
   const { openHome, changed } = member;
   return {
-    'person.list': async ({ search, first, labels = {}, ...page }, { isCommand = false }) => {
-      const found = (await allPeople(member, isCommand)).filter(({ name, confirmedName, address, roles }) =>
+    'person.list': async ({ search, first, labels = {}, ...page }, { readsFresh = false }) => {
+      const found = (await allPeople(member, readsFresh)).filter(({ name, confirmedName, address, roles }) =>
         matches(search, name, confirmedName, address, ...roles.map((role) => labels[role] ?? role)),
       );
       const rank = ({ address, mine }: PersonView) => (address === first ? 0 : mine ? 2 : 1);

@@ -36,10 +36,10 @@ export function protectionHandlers(member: MemberContext, checkReceived: Handler
    */
   const catchUp = () => whileOnline(() => openHome.index.catchUp(), null);
   return {
-    'protection.get': async (trade, { isCommand }) => {
+    'protection.get': async (trade, { waitsWithoutLimit }) => {
       const message = findMessage(openHome, trade.offerId);
       if (message !== undefined) return describeMessageProtection(openHome, message);
-      if (isCommand) await catchUp();
+      if (waitsWithoutLimit) await catchUp();
       return describeProtection(await reading(() => factsOf(trade)));
     },
     'protection.check': async (trade, context) => {

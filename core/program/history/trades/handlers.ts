@@ -35,9 +35,9 @@ export function tradeHandlers(member: MemberContext) {
     'offer.trust': () => trustIn(openHome),
     'offer.step': (request, caller) => takeStep(member, request, caller),
     // Returns what an offer states about its data, such as its columns and terms of use.
-    // `isCommand` makes this fail while the chain is unreachable. Otherwise the app would show the offer as having no terms of use.
+    // `throwsEveryError` makes this fail while the chain is unreachable. Otherwise the app would show the offer as having no terms of use.
     'market.stated': async ({ offerId }) =>
-      statedView((await findTrade(member, offerId, { everybody: true }, { isCommand: true }))?.seen ?? null),
+      statedView((await findTrade(member, offerId, { everybody: true }, { throwsEveryError: true }))?.seen ?? null),
   } satisfies Partial<Handlers>;
 }
 
@@ -64,7 +64,7 @@ async function offersForRequest(
 ): Promise<ResponseOf<'requirement.offers'>> {
   const { trade } = member.openHome;
   // A command fails for a request that is unknown, or whose text contradicts its recorded conditions.
-  if (caller.isCommand) await requirePublishedRequest(member.openHome, requestId as Hex);
+  if (caller.checksStrictly) await requirePublishedRequest(member.openHome, requestId as Hex);
   const offers: ResponseOf<'requirement.offers'> = [];
   for (const offerId of await trade.offerIds({ requestId: requestId as Hex })) {
     const found = await findTrade(member, String(offerId), { side: 'consumer', everybody }, caller);

@@ -63,8 +63,11 @@ export function sortedTrades(member: MemberContext, trades: readonly OwnTrade[])
 }
 
 /** Reads the trades. If the chain is unreachable, a command fails, while the app falls back to the locally stored records. */
-async function readTrades({ isCommand }: Pick<Caller, 'isCommand'>, read: (readsChain: boolean) => Promise<readonly OwnTrade[]>) {
-  if (isCommand) return read(true);
+async function readTrades(
+  { throwsEveryError }: Pick<Caller, 'throwsEveryError'>,
+  read: (readsChain: boolean) => Promise<readonly OwnTrade[]>,
+) {
+  if (throwsEveryError) return read(true);
   return (await whileOnline(() => read(true), null)) ?? read(false);
 }
 
@@ -90,7 +93,7 @@ export async function newestArchived(
   member: MemberContext,
   filter: DeliveryFilter | null,
   { offset = 0, limit, search }: SearchRequest,
-  caller: Pick<Caller, 'isCommand'>,
+  caller: Pick<Caller, 'throwsEveryError'>,
 ): Promise<ListStart> {
   const { openHome } = member;
   const archive = archiveOf(openHome.home);
@@ -204,7 +207,7 @@ async function idsWithParts({ openHome }: MemberContext, datasetId: Hex): Promis
 }
 
 /** Lists trades in brief: first those that wait for the member, then the running ones by deadline, then the others, newest first. */
-export async function listedTrades(member: MemberContext, query: TradeQuery, caller: Pick<Caller, 'isCommand'>): Promise<ListStart> {
+export async function listedTrades(member: MemberContext, query: TradeQuery, caller: Pick<Caller, 'throwsEveryError'>): Promise<ListStart> {
   const { side, state, offerId, datasetId, requestId, person } = query;
   const trades = await readTrades(caller, (readsChain) => ownTrades(member.openHome, readsChain));
   const { running, ended } = sortedTrades(member, trades);
@@ -239,7 +242,7 @@ export async function listedTrades(member: MemberContext, query: TradeQuery, cal
 export async function listOffers(
   member: MemberContext,
   query: RequestOf<'offer.list'>,
-  caller: Pick<Caller, 'isCommand'>,
+  caller: Pick<Caller, 'throwsEveryError'>,
 ): Promise<ResponseOf<'offer.list'>> {
   if (query.records !== undefined) return listRecords(member, query);
   const { entries, rest } = await listedTrades(member, query, caller);

@@ -202,7 +202,7 @@ export async function findTrade(
   member: MemberContext,
   offerId: string,
   { side: preferred, everybody = false }: Lookup,
-  { isCommand = false }: Pick<Caller, 'isCommand'>,
+  { throwsEveryError = false }: Pick<Caller, 'throwsEveryError'>,
 ): Promise<{ readonly view: OfferView; readonly seen: DescribedOffer | null } | undefined> {
   const { openHome } = member;
   const first = await findFirstTrade(openHome, offerId, { side: preferred, everybody });
@@ -214,7 +214,7 @@ export async function findTrade(
     const seen = known === undefined ? null : await readDescribedOffer(openHome, offer, known);
     return { offer, seen, now: await openHome.trade.timeSeconds() };
   };
-  const { offer = null, seen = null, now = 0n } = (await (isCommand ? read() : whileOnline(read, null))) ?? {};
+  const { offer = null, seen = null, now = 0n } = (await (throwsEveryError ? read() : whileOnline(read, null))) ?? {};
 
   const works = { owner: await openHome.documents.load(saleDocument(offerId)), consumer: await loadPurchase(openHome, offerId) };
   const sides = [...bothSides.filter((side) => works[side]), ...(offer ? sidesIn(openHome, offer) : [])];
@@ -244,7 +244,7 @@ export async function requireOfferView(
   member: MemberContext,
   offerId: string,
   lookup: Lookup,
-  caller: Pick<Caller, 'isCommand'>,
+  caller: Pick<Caller, 'throwsEveryError'>,
 ): Promise<OfferView> {
   const found = await findTrade(member, offerId, lookup, caller);
   if (found !== undefined) return found.view;

@@ -136,7 +136,7 @@ async function paymentsPage(member: MemberContext, query: RequestOf<'offer.payme
 
   const filter = side === 'owner' ? null : { within: period ? secondsOf(period) : undefined };
   const unarchived = stillUnarchived(member, paid);
-  const { entries, rest } = await newestArchived(member, filter, query, { isCommand: true });
+  const { entries, rest } = await newestArchived(member, filter, query, { throwsEveryError: true });
   const all = [...unarchived, ...indexed.newest, ...paymentsIn(entries)]
     .filter(({ view, month }) => view.side === (side ?? view.side) && month.startsWith(period))
     .sort((left, right) => right.atSeconds - left.atSeconds);
@@ -167,7 +167,7 @@ export async function listEarnings(
   const { paid: own, indexed } = await payments(member, side);
   // Only a search needs each payment.
   const all = own.concat(search ? (await indexedPayments(member, indexed, {})).newest : []).filter(({ view }) => view.side === side);
-  const { entries } = await newestArchived(member, search && side === 'consumer' ? {} : null, {}, { isCommand: true });
+  const { entries } = await newestArchived(member, search && side === 'consumer' ? {} : null, {}, { throwsEveryError: true });
   const matching = search ? await searchEntries(member, [...all, ...paymentsIn(entries)], search) : undefined;
   const found = matching && new Set(matching.map(({ month }) => month));
 

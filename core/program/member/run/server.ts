@@ -12,7 +12,7 @@ import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { listenInHome } from '../../../platform/home/home-socket.ts';
 import { HomeStore } from '../../../platform/home/home-store.ts';
 import { openChannel } from '../../../platform/home/sealed-channel.ts';
-import { type CallContext, faultText } from '../../../platform/hosting/link.ts';
+import { type CallContext, commandOptions, faultText } from '../../../platform/hosting/link.ts';
 import { onSlowService } from '../../../platform/http/connection/slow-services.ts';
 import { migrationTask } from '../../../platform/member/work/conversion-task.ts';
 import type { Call, MemberContext } from '../../../platform/member/work/member-context.ts';
@@ -136,7 +136,7 @@ function socketMethods(holder: ReopeningProgram, store: HomeStore, warn: Warn, l
     },
     async call({ name, request }: { name: OperationName; request: never }, context) {
       if (operations[name].kind === 'action') log('command', { operation: name });
-      return holder.use(({ call }) => call(name, request, { ...context, isCommand: true }));
+      return holder.use(({ call }) => call(name, request, { ...context, ...commandOptions }));
     },
     write: ({ name, value }: { name: string; value: unknown }) => store.write(name, value),
     remove: (name: string) => store.remove(name),

@@ -127,7 +127,7 @@ function hasDataset({ documents }: OpenHome, datasetId: Hex): Promise<boolean> {
  * If the job is refused, its error is logged, and the other jobs continue.
  */
 async function runJob({ agenda, host }: MemberContext, job: JobName, caller: Caller): Promise<void> {
-  if (!caller.isCommand) return agenda.add(job);
+  if (!caller.skipsBackgroundWork) return agenda.add(job);
   await agenda.attend(job, caller).catch((error: unknown) => {
     if (!isAppError(error) || isTransient(error)) throw error;
     host.log(error.message);

@@ -26,8 +26,8 @@ const BLOCK_SECONDS = 3;
  * Whether the chain has answered recently.
  * For a command, an answer of any age counts, because the command has just read the chain for its own output.
  */
-export function hasChainAnswered({ index, clock }: ReadingHome, { isCommand }: Caller): boolean {
-  return hasAnswered(index.status(), clock.nowMs(), isCommand ? Number.POSITIVE_INFINITY : VALID_MS.chain);
+export function hasChainAnswered({ index, clock }: ReadingHome, { readsFresh }: Caller): boolean {
+  return hasAnswered(index.status(), clock.nowMs(), readsFresh ? Number.POSITIVE_INFINITY : VALID_MS.chain);
 }
 
 export function freshnessOf({ isCurrent, trouble, reading, checkedAtMs }: IndexStatus, isAnswering: boolean): FreshnessView {
@@ -68,10 +68,10 @@ export function networkStatusHandler({ openHome, warnings }: MemberContext): Han
     return network.chain.genesisHash !== null && isNew && age < BLOCK_SECONDS ? true : networkMakesBlocks(network);
   };
 
-  const readChain = async (isCommand: boolean) => {
+  const readChain = async (waitsWithoutLimit: boolean) => {
     // Unlike a command, the app does not wait while the chain's history is read for the first time.
-    if (isCommand || index.status().checkedAtMs !== null) await whileOnline(() => openHome.trade.blockSeconds(), undefined);
-    const isAnswering = (isCommand ? connection.view() : await connection.recentView()).chain.state === 'working';
+    if (waitsWithoutLimit || index.status().checkedAtMs !== null) await whileOnline(() => openHome.trade.blockSeconds(), undefined);
+    const isAnswering = (waitsWithoutLimit ? connection.view() : await connection.recentView()).chain.state === 'working';
     const { block, blockSeconds, trouble } = index.status();
     const [clockAheadSeconds, blocks] = await Promise.all([
       isAnswering ? whileOnline(clockAhead, null) : null,
@@ -81,9 +81,9 @@ export function networkStatusHandler({ openHome, warnings }: MemberContext): Han
     return { blockNumber: isKnown ? block : null, blockSeconds: isKnown ? blockSeconds : null, clockAheadSeconds, makesBlocks: blocks };
   };
 
-  return async ({ readsClock }, { isCommand = false }) => {
+  return async ({ readsClock }, { waitsWithoutLimit = false }) => {
     if (readsClock) chainClock = undefined;
-    const [chain, responding] = await Promise.all([readChain(isCommand), openHome.reachableServices()]);
+    const [chain, responding] = await Promise.all([readChain(waitsWithoutLimit), openHome.reachableServices()]);
     const view = connection.view();
     return {
       name: network.name,

@@ -11,6 +11,7 @@ import { type AppError, cancelled, isAppError, isCancelled } from '../../../../b
 import type { Hex } from '../../../../base/bytes.ts';
 import type { Clock } from '../../../../base/ports.ts';
 import { createQueue, type TaskQueue } from '../../../../base/task-queue.ts';
+import type { CallOptions } from '../../../hosting/link.ts';
 import type { Documents } from '../../../rules/documents/documents.ts';
 import type { Guard } from '../../../rules/workflows/outbox.ts';
 import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
@@ -145,14 +146,13 @@ export class Agenda {
 
   /**
    * Runs a job at once, and returns when it is done or waits for another party. Throws the run's error, or the reason for cancelling.
-   * A caller from the app gets no network errors, because the job waits for the network, and its decisions are added to the earlier ones.
-   * A command gets all errors, and its decisions replace the earlier ones.
+   * Without `throwsEveryError`, the caller gets no network errors, because the job waits for the network.
    */
   async attend(name: JobName, caller: Attendant, decided: Partial<Job['decided']> = {}): Promise<void> {
-    const { signal, isCommand = false } = caller;
+    const { signal, throwsEveryError, decidesAlone, skipsBackgroundWork } = caller;
     signal.throwIfAborted();
     const item = this.#put(name, (earlier) => {
-      const { accept, confirm } = isCommand ? undecided : earlier;
+      const { accept, confirm } = decidesAlone ? undecided : earlier;
       return { ...decided, accept: accept || decided.accept === true, confirm: confirm || decided.confirm === true };
     });
     item.callers.add(caller);
@@ -170,24 +170,24 @@ export class Agenda {
     try {
       // A command without background work is cancelled by ending its process.
       // Its job is therefore saved only after the run, so a cancelled job does not resume.
-      await this.#store(item, !isCommand || this.#phase === 'begun');
+      await this.#store(item, !skipsBackgroundWork || this.#phase === 'begun');
       // Always start a new run. A run that is already active may have read the chain too early, or may lack this caller's decision.
       await item.task.runNow(async () => {
         isRunning = !signal.aborted && !item.job.paused;
         end = isRunning ? await this.#run(item, caller.rule) : { kind: 'error', error: cancelled() };
         // Drop a failed command's decision to buy now, because another caller's run follows at once and would act on it.
-        if (end.kind === 'error' && isCommand && item.buyer === caller && item.callers.size > 1)
+        if (end.kind === 'error' && decidesAlone && item.buyer === caller && item.callers.size > 1)
           item.job = { ...item.job, decided: { ...item.job.decided, accept: false } };
         return nextRunOf(item, end);
       });
     } catch (error) {
-      if (!isAppError(error) && !isCancelled(error) && !isCommand) this.#ports.onFault(error);
+      if (!isAppError(error) && !isCancelled(error) && !throwsEveryError) this.#ports.onFault(error);
       end = { kind: 'error', error };
     }
 
     signal.removeEventListener('abort', cancel);
     await this.#leave(item, end, caller).catch(this.#ports.onFault);
-    if (end.kind === 'error' && (isCommand || verdictOf(end, 0).state !== 'waiting-for-network')) throw end.error;
+    if (end.kind === 'error' && (throwsEveryError || verdictOf(end, 0).state !== 'waiting-for-network')) throw end.error;
   }
 
   /** Stops working on a job until the user resumes it. */
@@ -262,7 +262,7 @@ export class Agenda {
     // A script that sees its purchase fail may buy elsewhere. So even a network error ends a command's decision to buy.
     const hasFailed = state === 'failed' || state === 'paused' || (state === 'waiting-for-network' && item.job.decided.accept);
     const mustGoOn = state === 'paused' && item.job.kind === 'purchase' && (await this.#isLocked(item));
-    const isGivenUp = (caller.isCommand === true || mustGoOn) && this.#phase !== 'closed' && hasFailed;
+    const isGivenUp = (caller.decidesAlone === true || mustGoOn) && this.#phase !== 'closed' && hasFailed;
     // A trade with locked money must come to its end, even if the command was refused or cancelled.
     const isDropped = state === 'gone' || (isGivenUp && !(await this.#isLocked(item)));
 
@@ -294,13 +294,16 @@ export class Agenda {
       for (const caller of item.callers) caller.onProgress(item.progress);
       this.#notify(item);
     };
-    const isCommand = [...item.callers].some((caller) => caller.isCommand);
+    // A run has each option that one of its callers has. A job may pass them on to another job.
+    const options: CallOptions = Object.fromEntries(
+      [...item.callers].flatMap((caller) => Object.entries(caller)).filter(([, value]) => value === true),
+    );
 
     item.run = controller;
     let end: RunEnd;
     try {
       controller.signal.throwIfAborted();
-      const caller = { signal: controller.signal, isCommand, rule };
+      const caller = { ...options, signal: controller.signal, rule };
       end = await withTransferProgress(onProgress, (onStep) => this.#ports.run(job, { ...caller, onProgress: onStep }));
     } catch (error) {
       end = { kind: 'error', error };

@@ -3,6 +3,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { AppError } from '../../../../../../../core/base/app-error.ts';
 import type { ErrorCode } from '../../../../../../../core/base/error-codes/index.ts';
+import { commandOptions } from '../../../../../../../core/platform/hosting/link.ts';
 import { Agenda, type AgendaPorts } from '../../../../../../../core/platform/member/work/agenda/agenda.ts';
 import { verdictOf } from '../../../../../../../core/platform/member/work/agenda/schedule.ts';
 import type { Job } from '../../../../../../../core/platform/member/work/agenda/stored-jobs.ts';
@@ -224,7 +225,7 @@ describe("the agenda's loop", () => {
   });
 
   describe.each(['alone', 'through a running program'])('for a command that works %s', (how) => {
-    const command = { ...silent, isCommand: true };
+    const command = { ...silent, ...commandOptions };
     const buy = { accept: true, confirm: true };
     const undecided = { accept: false, confirm: false };
     let stored: MemoryDocuments;
