@@ -29,7 +29,7 @@ export interface Machine<Work extends { readonly state: string }> {
 /** Runs steps until the workflow ends or must wait for a party. Saves the record after every step, and returns the last record. */
 export async function advance<Work extends { readonly state: string }>(
   machine: Machine<Work>,
-  work: Work,
+  work: NoInfer<Work>,
   options: { signal?: AbortSignal; onState?: (work: Work) => void } = {},
 ): Promise<Work> {
   let current = work;
