@@ -16,7 +16,7 @@ import { budgetOf, lastPeriodOf } from './choices.ts';
 import { requireFit } from './fleet-rules.ts';
 import type { SubscriptionRecord } from './record.ts';
 import { requireNotBoughtBefore } from './repeat-purchases.ts';
-import type { Snapshot } from './snapshot.ts';
+import type { Snapshot } from './rules/snapshot.ts';
 import type { Subscription } from './subscription.ts';
 import { isSuccessor } from './versions.ts';
 

@@ -10,7 +10,7 @@ import { isSkipped } from '../listings/rules/listing.ts';
 import { isExpected } from '../periods/rules/calendar.ts';
 import { periodAt, periodRange } from '../periods/rules/periods.ts';
 import type { PeriodFinding } from './operations/subscriptions.ts';
-import type { Snapshot } from './snapshot.ts';
+import type { Snapshot } from './rules/snapshot.ts';
 import type { CheckResults } from './stored-checks.ts';
 import type { Subscription } from './subscription.ts';
 

@@ -14,7 +14,7 @@ import { lastMessageMs } from '../listings/purchases/stored-messages.ts';
 import { promiseOf } from '../listings/rules/coverage.ts';
 import { periodRange } from '../periods/rules/periods.ts';
 import { endedSubscription, type SubscriptionFacts, subscriptionHealth } from './health-rules.ts';
-import { type Snapshot, stateOf } from './snapshot.ts';
+import { type Snapshot, stateOf } from './rules/snapshot.ts';
 import type { Subscription } from './subscription.ts';
 
 export function subscriptionSubject(member: MemberContext, subscription: Subscription): Subject {

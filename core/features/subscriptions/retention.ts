@@ -22,7 +22,7 @@ import { periodAt } from '../periods/rules/periods.ts';
 import { withTableLock } from './delivery-table.ts';
 import { targetOf } from './destination.ts';
 import { subscribedIn } from './record.ts';
-import type { Snapshot } from './snapshot.ts';
+import type { Snapshot } from './rules/snapshot.ts';
 import type { Subscription } from './subscription.ts';
 
 /**

@@ -54,7 +54,7 @@ import type { DeliveryScanner, KeyState, MessageReceiver, PartsFor } from './par
 import { type StoredSubscription, type SubscriptionRecord, subscribedIn, subscriptionDocument } from './record.ts';
 import { hasTooManyVersions, keyRules, keyTradesOf, openKeyOffers } from './rules/key-rules.ts';
 import { limitsField } from './rules/limits.ts';
-import { isActiveSubscription, lastEndedPeriod, type Snapshot, stateOf, warningsOf } from './snapshot.ts';
+import { isActiveSubscription, lastEndedPeriod, type Snapshot, stateOf, warningsOf } from './rules/snapshot.ts';
 import { TemplateChecks } from './template-checks.ts';
 import { changesBetween, isOvertaken, isSuccessor, readRequested, Versions, withoutEmptyAdditions } from './versions.ts';
 

@@ -31,7 +31,7 @@ import { findSubscriptions, foundViews, recordOfFound } from './orphaned.ts';
 import type { PartsFor } from './parts.ts';
 import { type SubscriptionRecord, subscriptionDocument } from './record.ts';
 import { buyersOf, requireNotBoughtBefore } from './repeat-purchases.ts';
-import { failedDeliveries, isActiveSubscription } from './snapshot.ts';
+import { failedDeliveries, isActiveSubscription } from './rules/snapshot.ts';
 import { Subscription } from './subscription.ts';
 import { VersionWatch } from './version-watch.ts';
 import { periodsView, refreshedView, subscriptionView } from './views.ts';

@@ -7,7 +7,7 @@ import type { Hex } from '../../base/bytes.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
 import type { Task } from '../../platform/scheduler/task.ts';
 import { readVersionNumbers } from '../listings/catalogue/read-version-numbers.ts';
-import { isActiveSubscription } from './snapshot.ts';
+import { isActiveSubscription } from './rules/snapshot.ts';
 import type { Subscription } from './subscription.ts';
 
 const PAUSE_MS = 60_000;

@@ -23,7 +23,7 @@ import { periodAt } from '../periods/rules/periods.ts';
 import { machineFindings, type SubscriptionWithSnapshot } from './findings.ts';
 import { FINDINGS_MAX, type ViewerPeriod, type ViewerPeriods } from './operations/period-viewer.ts';
 import type { PeriodFinding } from './operations/subscriptions.ts';
-import type { Snapshot } from './snapshot.ts';
+import type { Snapshot } from './rules/snapshot.ts';
 import type { Subscription } from './subscription.ts';
 import { lastShownPeriod, periodPage, periodStates } from './views.ts';
 

@@ -28,7 +28,7 @@ import { findingsOf } from './findings.ts';
 import { readMachineState, subscriptionSubject } from './health.ts';
 import { monthlyCosts } from './monthly-costs.ts';
 import type { DeliveryView, SubscriptionView } from './operations/subscriptions.ts';
-import { failedDeliveries, lastEndedPeriod, type Snapshot, stateOf } from './snapshot.ts';
+import { failedDeliveries, lastEndedPeriod, type Snapshot, stateOf } from './rules/snapshot.ts';
 import type { Subscription } from './subscription.ts';
 import { changesBetween } from './versions.ts';
 import { whyWithheld } from './withheld-periods.ts';

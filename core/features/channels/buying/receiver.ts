@@ -16,7 +16,7 @@ import { firstRevisable } from '../../feeds/rules/revisions.ts';
 import { isStoppedOnChain, limitsOf } from '../../listings/rules/buyer-rules.ts';
 import { periodRange } from '../../periods/rules/periods.ts';
 import type { Collector } from '../../subscriptions/collector.ts';
-import type { Snapshot } from '../../subscriptions/snapshot.ts';
+import type { Snapshot } from '../../subscriptions/rules/snapshot.ts';
 import type { TemplateChecks } from '../../subscriptions/template-checks.ts';
 import type { Channel } from '../rules/channel.ts';
 import { dataHeader } from '../rules/data-message.ts';

@@ -7,7 +7,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { openOffers, refusalOf } from '../../listings/rules/buyer-rules.ts';
 import { hasPaidFor } from '../../listings/rules/owner-rules.ts';
 import type { SubscriptionWithSnapshot } from '../../subscriptions/findings.ts';
-import { stateOf } from '../../subscriptions/snapshot.ts';
+import { stateOf } from '../../subscriptions/rules/snapshot.ts';
 
 /** A machine with the subscription of its present feed. */
 export interface Supplier extends SubscriptionWithSnapshot {

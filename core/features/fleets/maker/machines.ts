@@ -21,7 +21,7 @@ import { targetOf } from '../../subscriptions/destination.ts';
 import { findByName, requireFleet } from '../../subscriptions/fleet-lookup.ts';
 import { listingsOf, type Machine } from '../../subscriptions/fleet-records.ts';
 import { requireFit, suppliedColumns } from '../../subscriptions/fleet-rules.ts';
-import { isActiveSubscription } from '../../subscriptions/snapshot.ts';
+import { isActiveSubscription } from '../../subscriptions/rules/snapshot.ts';
 import type { Subscription } from '../../subscriptions/subscription.ts';
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts';
 import { MACHINES_MAX } from '../operations/fleets.ts';

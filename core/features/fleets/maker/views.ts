@@ -22,7 +22,7 @@ import type { SubscriptionWithSnapshot } from '../../subscriptions/findings.ts';
 import type { FleetRecord, Machine } from '../../subscriptions/fleet-records.ts';
 import { absentIn } from '../../subscriptions/fleet-rules.ts';
 import { restingState, subscriptionSubject } from '../../subscriptions/health.ts';
-import { isActiveSubscription, type Snapshot, stateOf } from '../../subscriptions/snapshot.ts';
+import { isActiveSubscription, type Snapshot, stateOf } from '../../subscriptions/rules/snapshot.ts';
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts';
 import { settledSnapshot } from '../../subscriptions/views.ts';
 import { receivedMachineState } from '../machine-state.ts';

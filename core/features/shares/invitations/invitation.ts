@@ -38,7 +38,7 @@ import { audienceOf, isSealedShare } from '../../listings/rules/seals/audience.t
 import { confirmationIn, hasShareEnded, partnerCode, partnerTag, principalOf } from '../../listings/rules/share-rules.ts';
 import { subscriptionSubject } from '../../subscriptions/health.ts';
 import { OPEN_END_MS } from '../../subscriptions/operations/subscriptions.ts';
-import { stateOf } from '../../subscriptions/snapshot.ts';
+import { stateOf } from '../../subscriptions/rules/snapshot.ts';
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts';
 import {
   allDelivered,

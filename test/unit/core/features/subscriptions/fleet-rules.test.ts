@@ -22,7 +22,7 @@ import {
   misfitIn,
 } from '../../../../../core/features/subscriptions/fleet-rules.ts';
 import { type SubscriptionRecord, subscribedIn } from '../../../../../core/features/subscriptions/record.ts';
-import type { Snapshot } from '../../../../../core/features/subscriptions/snapshot.ts';
+import type { Snapshot } from '../../../../../core/features/subscriptions/rules/snapshot.ts';
 import { CheckResults, storedChecksSchema } from '../../../../../core/features/subscriptions/stored-checks.ts';
 import type { Subscription } from '../../../../../core/features/subscriptions/subscription.ts';
 import { VersionWatch } from '../../../../../core/features/subscriptions/version-watch.ts';

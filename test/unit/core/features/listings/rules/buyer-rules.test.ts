@@ -19,7 +19,7 @@ import { deliveryOf } from '../../../../../../core/features/listings/rules/deliv
 import { FeedBooks, type FeedOffer, type FeedRequest } from '../../../../../../core/features/listings/rules/feed-books.ts';
 import type { Listing } from '../../../../../../core/features/listings/rules/listing.ts';
 import { BUDGET_MAX, limitsField, limitsIn } from '../../../../../../core/features/subscriptions/rules/limits.ts';
-import { isActiveSubscription, stateOf, warningsOf } from '../../../../../../core/features/subscriptions/snapshot.ts';
+import { isActiveSubscription, stateOf, warningsOf } from '../../../../../../core/features/subscriptions/rules/snapshot.ts';
 import { isSuccessor } from '../../../../../../core/features/subscriptions/versions.ts';
 import { seededRandom } from '../../../../../kit/runner/seeded-random.ts';
 

@@ -3,7 +3,7 @@
  * (such as an hour) at a time, within a budget. These functions read only a `Snapshot`, which joins the stored settings with the *books*:
  * the subscription's requests, offers and payments on the chain.
  */
-import { english, type LocalizedText, type Sentence, say, sentenceOf } from '../../base/sentence.ts';
+import { english, type LocalizedText, type Sentence, say, sentenceOf } from '../../../base/sentence.ts';
 import {
   blockingPurchases,
   endSeconds,
@@ -15,10 +15,10 @@ import {
   periodsLeft,
   refusalOf,
   type SubscriptionSnapshot,
-} from '../listings/rules/buyer-rules.ts';
-import type { FeedOffer } from '../listings/rules/feed-books.ts';
-import { periodAt, periodRange } from '../periods/rules/periods.ts';
-import type { SubscriptionView } from './operations/subscriptions.ts';
+} from '../../listings/rules/buyer-rules.ts';
+import type { FeedOffer } from '../../listings/rules/feed-books.ts';
+import { periodAt, periodRange } from '../../periods/rules/periods.ts';
+import type { SubscriptionView } from '../operations/subscriptions.ts';
 
 export interface Snapshot extends SubscriptionSnapshot {
   /** The sold offers whose data has failed its check on this computer. */
