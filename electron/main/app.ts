@@ -72,7 +72,7 @@ export interface RunningApp {
 /** Assembles the app and shows it in `frame`, which is a window that is already open. */
 export function startApp(frame: WindowFrame): RunningApp {
   const parts = createComponents(frame);
-  const { window, translate, installation, lock, log, services, show, collecting } = parts;
+  const { window, translate, installation, lock, log, services, collecting, warn } = parts;
   const quit = () => void listRunningWork(parts).then((running) => quitIfConfirmed(consequencesOfQuitting(running), translate));
   const logFailure = (error: unknown) => log(`locking failed: ${english(viewOfError(error).what)}`);
   const lockNow = () => void lockIfConfirmed(parts).catch(logFailure);
@@ -106,16 +106,11 @@ export function startApp(frame: WindowFrame): RunningApp {
   if (installation.state.settings.startAtLogin)
     updateLoginEntry().catch((error: unknown) => log(`updating the start at login failed: ${english(viewOfError(error).what)}`));
   continueUnattended(parts);
-  const notices = {
-    translate,
-    isWanted: () => installation.state.settings.notifications,
-    open: (_: unknown, about: AboutView) => show(about, null),
-  };
-  watchNetworks({ ...parts, notify: (notice) => showNotice(notices, null, notice) });
+  watchNetworks({ ...parts, notify: (notice) => showNotice(parts.notices, null, notice) });
 
   return {
     calls: createWindowCalls(parts, updateMenu),
-    followLink: (link) => void followLinkOrFile(parts, link).catch((error: unknown) => showWarning(viewOfError(error), translate)),
+    followLink: (link) => void followLinkOrFile(parts, link).catch(warn),
     showWindow: () => window.show(),
   };
 }
@@ -156,17 +151,16 @@ function createComponents(frame: WindowFrame) {
   const networkText = (token: string) => files.text(token, readChosenText);
   const secretWindow = new SecretWindow(() => window.window, language);
   const ask: SecretWindow['ask'] = (purpose, accept) => secretWindow.ask(purpose, accept);
-  const show = (about: AboutView, profile: string | null) => window.showWith('app.show', { about, profile });
   const openNotice = (profile: string | null, about: AboutView) => {
     if (profile !== null && installation.state.activeProfile !== profile) installation.update({ activeProfile: profile });
-    show(about, profile);
+    window.showWith('app.show', { about, profile });
   };
+  const notices = { translate, isWanted: () => installation.state.settings.notifications, open: openNotice };
   const collecting: Collecting = new Collecting({
-    installation,
-    services,
+    ...shared,
     power: powerSaveBlocker,
     onFailing: (profile) =>
-      showNotice({ translate, isWanted: () => installation.state.settings.notifications, open: openNotice }, profile, {
+      showNotice(notices, profile, {
         about: { kind: 'membership', id: profile, side: 'owner' },
         title: say`Sources, feeds or subscriptions have stopped`,
         body: say`Their background service has failed. Open Vouchsafe to start it again.`,
@@ -177,12 +171,10 @@ function createComponents(frame: WindowFrame) {
     invitations.hear(service, value);
   };
   const dispatch = createEventDispatcher({
-    installation,
-    services,
+    ...shared,
     tasks,
     window,
-    translate,
-    openNotice,
+    notices,
     onCollecting: (profile, report) => {
       collecting.note(profile, report);
       changed();
@@ -238,7 +230,8 @@ function createComponents(frame: WindowFrame) {
     window,
     translate,
     tray,
-    show,
+    notices,
+    warn,
     setAside: unreadable,
     logs,
     tasks,
@@ -256,7 +249,7 @@ function createComponents(frame: WindowFrame) {
     collecting,
     backups,
     dialogs,
-    updates: new Updates(changed, (error) => showWarning(viewOfError(error), translate)),
+    updates: new Updates(changed, warn),
     askSecret: ask,
   };
 }

@@ -50,11 +50,7 @@ export function runService(start: (config: unknown, surroundings: Surroundings) 
   let service: StartedService | undefined;
   let starting: Promise<void> | undefined;
   const peers = new Map<string, PromiseWithResolvers<Link>>();
-  const connectionTo = (kind: string) => {
-    const known = peers.get(kind) ?? Promise.withResolvers<Link>();
-    peers.set(kind, known);
-    return known;
-  };
+  const connectionTo = (kind: string) => peers.getOrInsertComputed(kind, () => Promise.withResolvers<Link>());
   const log = (line: string): void => main.notify('log', line.slice(0, 2000));
   parent.on('message', (event) => {
     const [port] = event.ports;

@@ -241,6 +241,11 @@ export async function openCells(folder: KeyedFolder, shape: TableShape & Segment
   return TableFile.open(cellsFile(folder, shape), shape, signal, offsets);
 }
 
+/** Like {@link openCells}, for a caller that has not read the folder's description. */
+export async function openStored(folder: KeyedFolder, signal?: AbortSignal): Promise<TableFile> {
+  return openCells(folder, await readTableDocument(folder), signal);
+}
+
 /** Returns the file with a table's compressed frames. If the folder has been archived, the file is read from the archive. */
 export function cellsFile(folder: KeyedFolder, { segments }: Segmented): KeyedPath {
   return { ...segmentedFile(folder, tableName, segments), fallback: () => archivedFile(folder.path, tableName) };
@@ -292,9 +297,6 @@ export function pausing({ signal, onProgress }: TransferOptions): CommitWatch {
 }
 
 /** Returns the original file if the commitment and the payload hold it, and otherwise null. */
-export function sentOriginal({
-  original,
-  isOriginalPrivate,
-}: Pick<TableDocument, 'original' | 'isOriginalPrivate'>): TableDocument['original'] {
+export function sentOriginal({ original, isOriginalPrivate }: TableDocument): TableDocument['original'] {
   return isOriginalPrivate ? null : original;
 }

@@ -7,16 +7,12 @@ import { fromHex } from '../../base/bytes.ts';
 import { previewOf } from '../../dataset/table/preview.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import type { KeyedFolder } from './keyed-folder.ts';
-import { withTable } from './table-folder.ts';
+import { openCells, readTableDocument } from './table-folder.ts';
 
 /** The buyer uses this function, and so does the operator's judge service, which checks a sale after a complaint. */
-export function previewOfReceived(folder: KeyedFolder, level: PreviewLevel, signal?: AbortSignal): Promise<string> {
-  return withTable(
-    folder,
-    (table, { seed }) => {
-      assert(seed !== null, 'an unpacked table must have a seed');
-      return previewOf(table, fromHex(seed), level, signal);
-    },
-    signal,
-  );
+export async function previewOfReceived(folder: KeyedFolder, level: PreviewLevel, signal?: AbortSignal): Promise<string> {
+  const document = await readTableDocument(folder);
+  await using table = await openCells(folder, document, signal);
+  assert(document.seed !== null, 'an unpacked table must have a seed');
+  return await previewOf(table, fromHex(document.seed), level, signal);
 }

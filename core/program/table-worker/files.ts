@@ -37,16 +37,6 @@ interface FilePorts {
   readonly closeTables: (home: string) => Promise<void>;
 }
 
-/**
- * A method to run. `checked` holds its validated arguments.
- * If the method writes data, `writes` is a function that returns the id of that data.
- */
-interface FileOperation {
-  readonly name: string;
-  readonly checked: readonly unknown[];
-  readonly writes: unknown;
-}
-
 export class FileWorker {
   readonly #ports: FilePorts;
   readonly #mutexes = new Map<string, Promise<unknown>>();
@@ -66,11 +56,7 @@ export class FileWorker {
       await cleanUpFolders(home, datasetIds);
       return {};
     },
-    'tables.work': (value: unknown, context: CallContext) => {
-      const { home, name, given, keys } = tableWorkShape.parse(value);
-      const tables = openTables(home, async () => this.#ports.hash, givenKeys(keys));
-      return this.#work(home, tables, { name, checked: parseTableWorkArgs(name, given), writes: tableWork[name].writes }, context);
-    },
+    'tables.work': (value: unknown, context: CallContext) => this.#work(value, context),
   } satisfies Handlers;
 
   async stop(): Promise<void> {
@@ -79,15 +65,18 @@ export class FileWorker {
   }
 
   /** Runs one operation. If the operation writes data, it starts only after all earlier writes to that data have ended. */
-  async #work(home: string, worker: object, { name, checked, writes }: FileOperation, context: CallContext): Promise<unknown> {
+  #work(value: unknown, context: CallContext): Promise<unknown> {
+    const { home, name, given, keys } = tableWorkShape.parse(value);
+    const tables = openTables(home, async () => this.#ports.hash, givenKeys(keys));
+    const checked = parseTableWorkArgs(name, given);
     const pace = new ProgressPace((done, total) => context.onProgress({ done, total }));
     const signal = AbortSignal.any([context.signal, this.#stopping.signal]);
     const begin = async (): Promise<unknown> => {
       signal.throwIfAborted();
       if (['remove', 'removeReceived', 'finishZone'].includes(name)) await this.#ports.closeTables(home);
-      return Reflect.apply(Reflect.get(worker, name), worker, [...checked, { signal, onProgress: pace.report }]);
+      return Reflect.apply(tables[name], tables, [...checked, { signal, onProgress: pace.report }]);
     };
-    const dataId = (writes as ((...args: unknown[]) => string) | undefined)?.(...checked);
+    const dataId = (tableWork[name].writes as ((...args: unknown[]) => string) | undefined)?.(...checked);
     return dataId === undefined ? begin() : this.#withMutex(`${home} ${dataId}`, begin, signal);
   }
 

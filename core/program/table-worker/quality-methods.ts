@@ -6,7 +6,7 @@ import type { TransferOptions } from '../../platform/rules/messages/service-port
 import { ifWritable } from '../../platform/system/atomic-file.ts';
 import type { HomeTables } from '../../platform/tables/home-tables.ts';
 import { type KeyedFolder, readNote, writeNote } from '../../platform/tables/keyed-folder.ts';
-import { holdsTable, readTableDocument, withTable } from '../../platform/tables/table-folder.ts';
+import { holdsTable, openStored, readTableDocument, withTable } from '../../platform/tables/table-folder.ts';
 import { findCleanParts } from '../../proofs/quality-report/clean-parts.ts';
 import { checkColumns, reportColumns } from '../../proofs/quality-report/columns.ts';
 import { type ColumnReport, type QualityReport, qualityReportShape } from '../../proofs/quality-report/report.ts';
@@ -61,17 +61,12 @@ async function reportIn(folder: KeyedFolder, options: TransferOptions): Promise<
   return report;
 }
 
-function reportOnTable(folder: KeyedFolder, { signal, onProgress }: TransferOptions): Promise<QualityReport> {
-  return withTable(
-    folder,
-    async (table) => {
-      const checked = await checkColumns(table, onProgress);
-      // The time for finding the parts is unknown.
-      onProgress?.(0, 0);
-      return { rows: table.rows, columns: await reportColumns(table, checked), parts: await findCleanParts(table, checked) };
-    },
-    signal,
-  );
+async function reportOnTable(folder: KeyedFolder, { signal, onProgress }: TransferOptions): Promise<QualityReport> {
+  await using table = await openStored(folder, signal);
+  const checked = await checkColumns(table, onProgress);
+  // The time for finding the parts is unknown.
+  onProgress?.(0, 0);
+  return { rows: table.rows, columns: await reportColumns(table, checked), parts: await findCleanParts(table, checked) };
 }
 
 /** An archived purchase has no folder, and a dataset can be deleted while it is checked. */

@@ -2,7 +2,7 @@
 
 import type { Cells } from '../../dataset/table/exported.ts';
 import type { KeyedFolder } from '../../platform/tables/keyed-folder.ts';
-import { openCells, readTableDocument } from '../../platform/tables/table-folder.ts';
+import { openStored } from '../../platform/tables/table-folder.ts';
 import { tableSubject } from '../../platform/tables/viewer/tables.ts';
 import { Viewer } from '../../platform/tables/viewer/viewer.ts';
 
@@ -18,7 +18,7 @@ export interface TableViewer {
 }
 
 export async function openTableViewer(folder: KeyedFolder): Promise<TableViewer> {
-  const table = await openCells(folder, await readTableDocument(folder));
+  const table = await openStored(folder);
   const recent = new Map<string, Cells>();
   const block = async (position: number, number: number) => {
     const name = `${position} ${number}`;

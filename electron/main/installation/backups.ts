@@ -114,13 +114,8 @@ export class Backups {
       const vault = await profiles.startVault(profileId);
       const { roles, isStandalone } = summaryResponse.parse(await services.call(vault, 'summary', {}));
       const name = basename(file, extname(file)).slice(0, 80);
-      profiles.add({
-        id: profileId,
-        name,
-        ...(await profiles.networkFields(profileId)),
-        roles: isStandalone ? ['owner'] : roles,
-        lastBackupAtMs,
-      });
+      const network = await profiles.networkFields(profileId);
+      profiles.add({ id: profileId, name, ...network, roles: isStandalone ? ['owner'] : roles, lastBackupAtMs });
     } catch (error) {
       await services.stop(vaultId(profileId));
       await rm(appFolders.profile(profileId), { recursive: true, force: true });

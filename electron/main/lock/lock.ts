@@ -214,10 +214,7 @@ export class Lock {
 
   /** Asks for the old passphrase, if any, and for a new one. Returns false if the user cancels. */
   changePassphrase(): Promise<boolean> {
-    return this.#mutex(async () => {
-      const system = await this.#ports.system();
-      return this.#protectAnew(system, true);
-    });
+    return this.#mutex(async () => this.#protectAnew(await this.#ports.system(), true));
   }
 
   /** Removes the passphrase, so only the system's keychain protects the key. @throws AppError `KEYCHAIN_UNAVAILABLE` */

@@ -51,10 +51,10 @@ export async function sealKey(
   key: Uint8Array,
   passphrase: string | null,
 ): Promise<KeychainRecord> {
-  if (mode === 'keychain') return { mode, sealed: base64(await system.seal(toHex(key))) };
+  if (mode === 'keychain') return { mode, sealed: (await system.seal(toHex(key))).toBase64() };
   if (passphrase === null) throw new TypeError('this mode needs a passphrase');
   const sealed = await sealing.seal(passphrase, key);
-  return { mode, sealed: base64(mode === 'passphrase' ? sealed : await system.seal(toHex(sealed))) };
+  return { mode, sealed: (mode === 'passphrase' ? sealed : await system.seal(toHex(sealed))).toBase64() };
 }
 
 /**
@@ -143,8 +143,4 @@ function parseKey(text: string): Uint8Array {
 function parseHex(text: string): Uint8Array {
   if (!isHex(text)) throw keychainReset();
   return fromHex(text);
-}
-
-function base64(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString('base64');
 }

@@ -21,6 +21,7 @@ import type { ServicePlan } from '../services/supervisor.ts';
 import { newLocalId } from '../services/tasks.ts';
 import { networkOf, viewOfValidatorFile } from './network-files.ts';
 import type { NetworkPorts, Networks } from './networks.ts';
+import { networkService } from './node-services.ts';
 
 /** The interval for polling a validator's block height. */
 const heightPollMs = 500;
@@ -205,14 +206,8 @@ export class JoinedValidators {
 
   #plan(id: string, joining?: Joining): ServicePlan {
     const { appFolders, serviceKey, onEvent } = this.#ports;
-    return {
-      id: serviceId(id),
-      kind: 'validator',
-      belongsTo: null,
-      configuration: () => ({ homes: [appFolders.validator(id)], key: serviceKey(), ...(joining === undefined ? {} : { joining }) }),
-      peers: [],
-      onEvent: (event, value) => onEvent(serviceId(id), event, value),
-    };
+    const configuration = () => ({ homes: [appFolders.validator(id)], key: serviceKey(), ...(joining && { joining }) });
+    return networkService(null, onEvent, 'validator', serviceId(id), configuration);
   }
 }
 

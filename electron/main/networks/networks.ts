@@ -26,7 +26,7 @@ import type { MainPorts } from '../main-ports.ts';
 import type { ServicePlan } from '../services/supervisor.ts';
 import { newLocalId } from '../services/tasks.ts';
 import { networkIdentity, networkOf, readNetworkText } from './network-files.ts';
-import { holdsLoneNode, holdsNode, nodeServices } from './node-services.ts';
+import { holdsLoneNode, holdsNode, networkService, nodeServices } from './node-services.ts';
 
 export interface NetworkPorts extends MainPorts {
   key(): Uint8Array;
@@ -124,9 +124,7 @@ export class Networks {
       });
       this.#register({ id, ...creationResponse.parse(network), stage: 'ready' });
     };
-    const building = this.#builds.get(id) ?? build();
-    this.#builds.set(id, building);
-    return building;
+    return this.#builds.getOrInsertComputed(id, build);
   }
 
   #register(network: Omit<NetworkRecord, 'wanted' | 'stoppedGroups' | 'lastBackupAtMs'>): void {
@@ -488,17 +486,11 @@ export class Networks {
 
   #operator(id: string, proxies: number): ServicePlan {
     const home = this.#ports.appFolders.network(id);
-    return {
-      id: operatorId(id),
-      kind: 'operator',
-      belongsTo: id,
-      configuration: () => ({ home, key: this.#ports.key() }),
-      peers: Array.from({ length: this.#isNode(id) ? 1 : proxies }, (_, position) => ({
-        id: `proxy-${id}-${position + 1}`,
-        name: `proxy-${position + 1}`,
-      })),
-      onEvent: (event, value) => this.#ports.onEvent(operatorId(id), event, value),
-    };
+    const peers = Array.from({ length: this.#isNode(id) ? 1 : proxies }, (_, position) => ({
+      id: `proxy-${id}-${position + 1}`,
+      name: `proxy-${position + 1}`,
+    }));
+    return { ...networkService(id, this.#ports.onEvent, 'operator', operatorId(id), () => ({ home, key: this.#ports.key() })), peers };
   }
 
   #servers({ id, groups, proxies }: Pick<NetworkRecord, 'id' | 'groups' | 'proxies'>): ServicePlan[] {
@@ -514,14 +506,8 @@ export class Networks {
     };
     if (this.#isNode(id)) return nodeServices(id, appFolders.network(id), { services, key: () => this.#ports.serviceKey(), onEvent });
     const folders = networkFolders(appFolders.network(id), { groups, proxies });
-    const server = (kind: ServicePlan['kind'], name: string, homes: readonly string[]): ServicePlan => ({
-      id: name,
-      kind,
-      belongsTo: id,
-      configuration: () => ({ homes, key: this.#ports.serviceKey() }),
-      peers: [],
-      onEvent: (event, value) => onEvent(name, event, value),
-    });
+    const server = (kind: ServicePlan['kind'], name: string, homes: readonly string[]) =>
+      networkService(id, onEvent, kind, name, () => ({ homes, key: this.#ports.serviceKey() }));
     return [
       // The validators of a group run in one process, so each validator can reuse the verification results of the others.
       ...folders.validators.map((homes, group) => server('validator', groupId(id, group), homes)),

@@ -43,24 +43,27 @@ export function storageNumbersIn(home: string): number[] {
   return readdirSync(home).flatMap((name) => /^proxy-(\d+)$/.exec(name)?.slice(1).map(Number) ?? []);
 }
 
+/** Describes a process without peers. `belongsTo` is null for a validator that has joined a network. */
+export function networkService(
+  belongsTo: string | null,
+  onEvent: NodePorts['onEvent'],
+  kind: ServiceKind,
+  id: string,
+  configuration: () => unknown,
+): ServicePlan {
+  return { id, kind, belongsTo, configuration, peers: [], onEvent: (event, value) => onEvent(id, event, value) };
+}
+
 /** Returns the processes in the order of their start. */
 export function nodeServices(networkId: string, home: string, { services, key, onEvent }: NodePorts): ServicePlan[] {
   const manager = `manager-${networkId}`;
-  const service = (kind: ServiceKind, id: string, configuration: () => unknown): ServicePlan => ({
-    id,
-    kind,
-    belongsTo: networkId,
-    configuration,
-    peers: [],
-    onEvent: (event, value) => onEvent(id, event, value),
-  });
   const roleService = (role: RoleName, kind: ServiceKind, id: string): ServicePlan => ({
-    ...service(kind, id, () => null),
+    ...networkService(networkId, onEvent, kind, id, () => null),
     program: 'node-role',
     handlers: { launch: () => services.call(manager, 'launch', role) },
   });
   return [
-    service('manager', manager, () => ({ home, key: key() })),
+    networkService(networkId, onEvent, 'manager', manager, () => ({ home, key: key() })),
     roleService('front', 'front', `front-${networkId}`),
     roleService('validators', 'validator', `validator-${networkId}-1`),
     roleService('authority', 'pkg', `pkg-${networkId}`),

@@ -96,10 +96,7 @@ async function warningsOf(ports: WatchPorts, network: NetworkRecord): Promise<Se
   const full = await Promise.all(
     storageServices.flatMap(({ service }) => requests.map((request) => isNearlyFull(ports.services, service, request))),
   );
-  const schedule = await scheduleView(home, Date.now()).catch((error: unknown) => ({
-    failure: error,
-    isOverdue: false,
-  }));
+  const schedule = await scheduleView(home, Date.now()).catch((error: unknown) => ({ failure: error, isOverdue: false }));
   return [
     ...(parts.some(({ state, service }) => state === 'failing' || ports.services.isFailing(service))
       ? [say`A part of your network is down`]

@@ -256,13 +256,12 @@ export class Delegates {
   }
 
   #keyOf(profile: string): Uint8Array {
-    const known = this.#keys.get(profile);
-    if (known !== undefined) return known;
-    const sealingKey = this.#ports.key();
-    const key = delegateKey(sealingKey, profile);
-    sealingKey.fill(0);
-    this.#keys.set(profile, key);
-    return key;
+    return this.#keys.getOrInsertComputed(profile, () => {
+      const sealingKey = this.#ports.key();
+      const key = delegateKey(sealingKey, profile);
+      sealingKey.fill(0);
+      return key;
+    });
   }
 
   #forgetKey(profile: string): void {

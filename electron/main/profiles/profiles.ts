@@ -196,10 +196,8 @@ export class Profiles {
   async #whileClosed<Result>(id: string, work: () => Promise<Result>): Promise<Result> {
     const { services } = this.#ports;
     const result = services.stop(vaultId(id)).then(work);
-    this.#closed.set(
-      id,
-      result.catch(() => undefined), // the caller gets the error
-    );
+    const ended = result.catch(() => undefined); // the caller gets the error
+    this.#closed.set(id, ended);
     try {
       return await result;
     } finally {
@@ -317,15 +315,8 @@ export class Profiles {
       if (profile.phrase === 'shown') await this.#showNewPhrase(vault);
       if (profile.phrase === 'entered') await this.#rebuild(id, scaled({ signal, onProgress }, 0.3, 1));
       const { name, roles } = profile.phrase === 'entered' ? await this.#resume(vault, profile) : profile;
-      const own = installation.state.networks.find((known) => known.id === profile.ownNetwork);
-      this.add({
-        id,
-        name,
-        networkName: network.name,
-        networkId: own?.id ?? null,
-        roles: [...roles],
-        phraseUnseen: profile.phrase === 'unseen',
-      });
+      const networkId = installation.state.networks.find((known) => known.id === profile.ownNetwork)?.id ?? null;
+      this.add({ id, name, networkName: network.name, networkId, roles: [...roles], phraseUnseen: profile.phrase === 'unseen' });
       return vault;
     };
     // If `makeHome` fails, the home is deleted. Nothing is lost: a new profile is not on the chain yet, and the user can repeat a restore.

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { type LocalizedText, say } from '../../../core/base/sentence.ts';
 import { RateLimiter } from '../../../core/platform/http/server/rate-limiter.ts';
-import { type AboutView, aboutView, roleName, type Topic } from '../../../core/platform/operations/shapes.ts';
+import { aboutView, roleName, type Topic } from '../../../core/platform/operations/shapes.ts';
 import { systemClock } from '../../../core/platform/system/system-clock.ts';
 import { events } from '../../ipc-contract.ts';
 import type { Installation } from '../installation/installation.ts';
@@ -24,8 +24,7 @@ interface Listeners {
   readonly services: Services;
   readonly tasks: Tasks;
   readonly window: MainWindow;
-  translate(message: LocalizedText): string;
-  openNotice(profile: string | null, about: AboutView): void;
+  readonly notices: NoticePorts;
   onCollecting(profile: string, report: unknown): void;
   onWaiting(profile: string, report: unknown): void;
   onSalesDue(profile: string, ids: unknown): void;
@@ -34,8 +33,8 @@ interface Listeners {
 
 /** Returns the function that dispatches the events. */
 export function createEventDispatcher(listeners: Listeners) {
-  const { installation, services, tasks, window, translate, openNotice } = listeners;
-  const notices = { translate, isWanted: () => installation.state.settings.notifications && !window.isFocused, open: openNotice };
+  const { installation, services, tasks, window } = listeners;
+  const notices = { ...listeners.notices, isWanted: () => listeners.notices.isWanted() && !window.isFocused };
   // Limits notifications about members' requests to one a minute.
   // When a company becomes one of a network's operators, it receives all members' requests for confirmed names at once.
   const requestNotices = new RateLimiter({ burst: 1, perSecond: 1 / 60 }, systemClock);
@@ -46,7 +45,7 @@ export function createEventDispatcher(listeners: Listeners) {
     if (network === undefined || isSettingUpProfile || (limiter?.take(keyServiceId) ?? 0) > 0) return;
     // A notification can appear on a locked screen, so this notification omits the applicant's name.
     // The notification appears even if the window has the focus, because the current screen may not list applications.
-    showNotice({ ...notices, isWanted: () => installation.state.settings.notifications }, null, {
+    showNotice(listeners.notices, null, {
       about: { kind: 'application', id: network.id, side: 'owner' },
       title,
       body: say`An application to ${network.name} waits for your decision.`,
@@ -65,10 +64,7 @@ export function createEventDispatcher(listeners: Listeners) {
     const profile = installation.state.profiles.find(({ id }) => vaultId(id) === service)?.id;
     const delegateProfile = installation.state.profiles.find(({ id }) => delegateId(id) === service)?.id;
     if (event === 'ended') tasks.forgetWork(service);
-    if (delegateProfile !== undefined) {
-      handleDelegateEvent(listeners, notices, delegateProfile, { event, value });
-      return;
-    }
+    if (delegateProfile !== undefined) return handleDelegateEvent(listeners, notices, delegateProfile, { event, value });
     if (event === 'work') tasks.noteWork(service, value, (id) => void services.call(service, 'cancelWork', { id }).catch(() => undefined)); // the vault may have stopped
     if (event === 'renewed' && profile !== undefined) void services.reopen(service).catch(() => undefined); // the service's state shows the error
     if (event === 'watching' && profile !== undefined && installation.profile(profile).watchesFolder !== value)

@@ -89,11 +89,11 @@ interface Service {
   /** Whether `reopen` is ending the current process. */
   isReopening: boolean;
   readonly openCalls: Set<Promise<unknown>>;
-  process: ServiceProcess | undefined;
-  link: Link | undefined;
+  process?: ServiceProcess | undefined;
+  link?: Link | undefined;
   /** Resolves when the service has started and accepts calls. */
   ready: PromiseWithResolvers<Link>;
-  ended: PromiseWithResolvers<void> | undefined;
+  ended?: PromiseWithResolvers<void> | undefined;
 }
 
 export class Services {
@@ -154,10 +154,7 @@ export class Services {
       isAutomatic: false,
       isReopening: false,
       openCalls: new Set(),
-      process: undefined,
-      link: undefined,
       ready: newReady(),
-      ended: undefined,
     };
     this.#services.set(plan.id, service);
     this.#launch(service);

@@ -28,7 +28,6 @@ export interface TaskListener {
   progress(id: string, progress: ProgressView): void;
 }
 
-/** A running task's id, abort signal and progress callback. */
 export interface TaskRun {
   readonly id: string;
   readonly signal: AbortSignal;

@@ -15,12 +15,9 @@ import { parseTableWorkArgs, type TableWorkName, tableFoldersOf, tableWork } fro
 /** Runs a vault's heavy work in other processes. `peer` returns the current connection to the named process. */
 export function remoteWorkers(peer: (kind: 'data' | 'prover') => Promise<Link>): Workers {
   const data = () => peer('data');
+  const prover = () => peer('prover');
   return {
-    prover: (filesOf) =>
-      createProver(
-        filesOf,
-        linkRunner(() => peer('prover')),
-      ),
+    prover: (filesOf) => createProver(filesOf, linkRunner(prover)),
     settleFolders: async (home, datasetIds) => (await data()).call('files.settle', { home, datasetIds: [...datasetIds] }),
     async openTables(home, keys) {
       return Object.assign(new HomeFolders(home, keys), remoteMethods(home, keys, data)) as unknown as TableWorker;

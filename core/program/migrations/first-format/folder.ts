@@ -26,7 +26,6 @@ const descriptionName = 'dataset.json';
 const PAYLOAD_START = utf8('VOUCHSAFEPAYLOAD\x00\x01');
 const MANIFEST_LENGTH_BYTES = 4;
 const MANIFEST_BYTES_MAX = 1024 * 1024;
-const PIECE_BYTES = 256 * 1024;
 const manifestShape = descriptionShape.extend({ seed: hexOfLength(32) });
 
 /** @throws AppError `DATASET_FOLDER_DAMAGED` */
@@ -103,16 +102,8 @@ async function extractOriginal(bytes: AsyncIterable<Uint8Array>, folder: KeyedFo
   if (manifest === undefined) throw notConvertible(say`its description cannot be read`);
 
   const rowBytes = manifest.schema.columns.reduce((sum, { width }) => sum + width / 8, 0);
-  for await (const _cells of readPieces(source, manifest.rows * rowBytes));
+  for await (const _cells of source.pieces(manifest.rows * rowBytes));
   await writing(folder.path, () => mkdir(folder.path, { recursive: true, mode: 0o700 }));
-  await writeOriginal(folder, readPieces(source, manifest.file.size));
+  await writeOriginal(folder, source.pieces(manifest.file.size));
   return manifest;
-}
-
-async function* readPieces(source: ByteSource, length: number): AsyncGenerator<Uint8Array> {
-  for (let left = length; left > 0;) {
-    const piece = await source.atMost(Math.min(left, PIECE_BYTES));
-    left -= piece.length;
-    yield piece;
-  }
 }

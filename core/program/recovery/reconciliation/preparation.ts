@@ -69,33 +69,27 @@ export async function revertToFile(openHome: OpenHome, file: HeldNetwork, signal
   // A network file names a checkpoint, a block from which programs verify the chain.
   // This file is not trusted yet, so we verify from the genesis block instead.
   const network = { ...file.network, checkpoint: { height: 0, hash: held.network.chain.genesisHash as Hex } };
-  const provider = providerOf(network, { clock, access });
-  try {
-    const follower = provider.follower as Follower;
-    const isOnChain = async (block: Network['checkpoint']) => block === undefined || (await follower.hashAt(block.height)) === block.hash;
-    await follower.freshFromNow();
-    const approvedFileHash =
-      network.authorities && (await createAuthoritiesReader(provider, network.authorities.contract, 0).state()).networkFile;
-    const isInForce = approvedFileHash
-      ? approvedFileHash === networkFileHash(file.text)
-      : file.signer === membership.identity.networkSigner;
-    if (!isInForce || !(await isOnChain(file.network.checkpoint))) throw olderFileRefused(say`The network does not use this file.`);
-    await requireOnChain(network, { access });
+  using provider = providerOf(network, { clock, access });
+  const follower = provider.follower as Follower;
+  const isOnChain = async (block: Network['checkpoint']) => block === undefined || (await follower.hashAt(block.height)) === block.hash;
+  await follower.freshFromNow();
+  const approvedFileHash =
+    network.authorities && (await createAuthoritiesReader(provider, network.authorities.contract, 0).state()).networkFile;
+  const isInForce = approvedFileHash ? approvedFileHash === networkFileHash(file.text) : file.signer === membership.identity.networkSigner;
+  if (!isInForce || !(await isOnChain(file.network.checkpoint))) throw olderFileRefused(say`The network does not use this file.`);
+  await requireOnChain(network, { access });
 
-    await fillAllNonces(openHome, provider, signal);
-    if (await dropsPurchases(openHome, provider, network))
-      throw olderFileRefused(say`The file lacks a market on which you have bought data.`);
+  await fillAllNonces(openHome, provider, signal);
+  if (await dropsPurchases(openHome, provider, network))
+    throw olderFileRefused(say`The file lacks a market on which you have bought data.`);
 
-    const homeFollower = index.provider.follower as Follower;
-    await homeFollower.status();
-    const dropCheckpoint = !(await isOnChain(held.network.checkpoint));
-    const hasLostAnchor = dropCheckpoint || !(await isOnChain(homeFollower.anchor));
-    await memory.noteLoss(index.status().blockSeconds ?? 0);
-    if (hasLostAnchor) await homeFollower.reset({ dropCheckpoint });
-    await openHome.replaceNetworkFile(file.text);
-  } finally {
-    provider.destroy();
-  }
+  const homeFollower = index.provider.follower as Follower;
+  await homeFollower.status();
+  const dropCheckpoint = !(await isOnChain(held.network.checkpoint));
+  const hasLostAnchor = dropCheckpoint || !(await isOnChain(homeFollower.anchor));
+  await memory.noteLoss(index.status().blockSeconds ?? 0);
+  if (hasLostAnchor) await homeFollower.reset({ dropCheckpoint });
+  await openHome.replaceNetworkFile(file.text);
 }
 
 /**
