@@ -42,3 +42,10 @@ export function plainFileName(text: string): string {
     .replace(/\s+/g, ' ')
     .replace(/^(?:con|prn|aux|nul|com\d|lpt\d)(?=\.|$)/i, '_$&');
 }
+
+/** The default length limit for text that is sent to a window, such as a cell or an error message. */
+const CELL_LENGTH_MAX = 200;
+
+export function clipped(text: string, lengthMax = CELL_LENGTH_MAX): string {
+  return text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`;
+}

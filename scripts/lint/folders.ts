@@ -25,6 +25,8 @@ const partedFolder = /^core\/(?:platform|trade|network|features|program)\/[^/]+(
 /** Pure code does no input or output. biome.json has the same list. */
 const pureFile = /^core\/(?:base|crypto|consensus|dataset|ledger|proofs|.+\/(?:rules|operations))\//;
 const cryptographyOrLedger = /^core\/(?:crypto|consensus|ledger)\//;
+/** Commands use no other impure code of the trade or a feature. These two read what the user has typed. The list may only shrink. */
+const openToCommands = ['core/features/sources/connectors/kinds.ts', 'core/trade/datasets/inspection.ts'];
 
 export interface Import {
   readonly from: string;
@@ -54,6 +56,8 @@ function brokenRule({ from, to }: Import): string | null {
   const [own = '', other = ''] = [from, to].map((file) => file.split('/')[1]);
   const layerOf = (folder: string) => layers.findIndex((row) => row.includes(folder));
   if (own !== other && layerOf(other) >= layerOf(own)) return `${own} may import only from lower layers`;
+  if (own === 'cli' && ['trade', 'features'].includes(other) && !pureFile.test(to) && !openToCommands.includes(to))
+    return 'a command must use an operation, or enter through core/program';
   return pureFile.test(from) && !pureFile.test(to) ? 'pure code may import only pure code' : null;
 }
 

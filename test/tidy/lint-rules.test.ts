@@ -164,7 +164,7 @@ import { z } from 'zod';`;
   test('lead only to lower layers', () => {
     for (const from of folders)
       for (const to of folders.filter((other) => other !== from)) {
-        const problems = problemsOf([`core/${from.folder}/deeper/a.ts`, `core/${to.folder}/deeper/b.ts`]);
+        const problems = problemsOf([`core/${from.folder}/deeper/a.ts`, `core/${to.folder}/rules/b.ts`]);
         expect(problems, `${from.folder} to ${to.folder}`).toHaveLength(to.layer < from.layer ? 0 : 1);
       }
   });
@@ -179,6 +179,9 @@ import { z } from 'zod';`;
     ['core/trade/rules/a.ts', 'core/platform/rules/chain/b.ts', 0],
     ['core/trade/rules/a.ts', 'core/platform/chain/b.ts', 1],
     ['core/features/feeds/operations/a.ts', 'core/features/feeds/selling/b.ts', 1],
+    ['core/cli/feeds/a.ts', 'core/features/feeds/operations/b.ts', 0],
+    ['core/cli/feeds/a.ts', 'core/features/feeds/selling/b.ts', 1],
+    ['core/cli/trades/a.ts', 'core/trade/owner/b.ts', 1],
     ['renderer/model/a.ts', 'core/features/feeds/rules/b.ts', 0],
     ['renderer/model/a.ts', 'core/features/feeds/selling/b.ts', 1],
     ['renderer/model/a.ts', 'core/crypto/b.ts', 1],

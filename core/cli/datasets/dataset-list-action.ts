@@ -1,7 +1,7 @@
 /** Implements `vouchsafe dataset list`. The command has its own file, so that it starts without loading the chain and proof modules. */
 
-import { backlogWarning } from '../../trade/datasets/restore-backlog.ts';
 import type { ReaderGroup, StoredDataset } from '../../trade/operations/datasets.ts';
+import { backlogWarning } from '../../trade/operations/datasets.ts';
 import { withStored } from '../homes/stored-handlers.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
 import { command } from '../output/command-hints.ts';

@@ -12,8 +12,8 @@ import type { Call } from '../../platform/member/work/member-context.ts';
 import type { ResponseOf } from '../../platform/operations/table.ts';
 import { type InputFile, type Inputs, listInputs } from '../../platform/tables/import/input-file.ts';
 import { inspectTable } from '../../platform/tables/import/inspect.ts';
-import { isPresetName } from '../../trade/datasets/import-presets.ts';
 import type { ImportRequest, SimilarDataset } from '../../trade/operations/datasets.ts';
+import { presetName } from '../../trade/operations/datasets.ts';
 import { withStored } from '../homes/stored-handlers.ts';
 import { type HomeOptions, type PassphraseOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, id32, wholeNumber } from '../input/arguments.ts';
@@ -146,7 +146,8 @@ export async function buildImportRequest(
   stored?: Preset,
 ): Promise<ImportRequest> {
   const { savePreset } = options;
-  if (savePreset !== undefined && !isPresetName(savePreset)) throw argumentInvalid('the name of a preset must have 1 to 200 characters');
+  if (savePreset !== undefined && !presetName.safeParse(savePreset).success)
+    throw argumentInvalid('the name of a preset must have 1 to 200 characters');
   const presets = stored === undefined || options.preset !== undefined ? await call('preset.list', {}) : [];
   const { chosen = stored, suggested } = await findPreset(presets, files, options.preset, parseImportOptions(options));
   if (suggested !== undefined) printMessage(presetHint(suggested));

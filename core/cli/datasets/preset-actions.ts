@@ -7,7 +7,7 @@ import type { ImportOptions } from '../../dataset/import/options.ts';
 import { type Preset, presetFor } from '../../dataset/import/preset.ts';
 import type { Inputs } from '../../platform/tables/import/input-file.ts';
 import { readHeader } from '../../platform/tables/import/inspect.ts';
-import { requirePreset } from '../../trade/datasets/import-presets.ts';
+import { requirePreset } from '../../trade/operations/datasets.ts';
 import { withStored } from '../homes/stored-handlers.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
 import { command, shellWord } from '../output/command-hints.ts';

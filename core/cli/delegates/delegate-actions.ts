@@ -8,11 +8,10 @@ import { isAppError } from '../../base/app-error.ts';
 import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { type DocumentLock, requireAcceptablePassphrase } from '../../crypto/sealed-document.ts';
-import { createGateway } from '../../features/delegates/gateway.ts';
-import { grantOf } from '../../features/delegates/grant.ts';
 import { type DelegateView, delegateName } from '../../features/delegates/operations/delegates.ts';
 import { readNewPassphrase } from '../../platform/home/passphrase-input.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
+import { createGateway } from '../../program/member/gateway.ts';
 import { type HomeOptions, lockOf, secretFrom, withDocuments, withMember } from '../homes/unlock.ts';
 import { addressArgument, argumentInvalid, parseCoins } from '../input/arguments.ts';
 import { ownPseudonym } from '../member/person-actions.ts';
@@ -40,7 +39,7 @@ export async function create(folder: string, options: CreateOptions): Promise<vo
   const call: Call = (operation, request) => withMember(options, (open) => open(operation, request));
   const pseudonymIndex = options.pseudonym === undefined ? undefined : ownPseudonym(await call('identity.stored', {}), options.pseudonym);
   const started = await createGateway(
-    { call, grantOf: (number) => withDocuments(options, (documents) => grantOf({ home: options.home, documents }, number)) },
+    { call, home: options.home, withDocuments: (work) => withDocuments(options, work) },
     { name, workingBalance, pseudonymIndex, payout },
     { home, lock },
   );

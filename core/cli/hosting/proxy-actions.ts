@@ -11,7 +11,7 @@ import { say } from '../../base/sentence.ts';
 import { retiredProxies } from '../../platform/rules/network/network-proxies.ts';
 import { textFile } from '../../platform/system/text-file.ts';
 import { changeProxies } from '../../program/operator/changes/proxies.ts';
-import { createProxy, type ProxyFile, proxyFileSchema } from '../../trade/storage-node/creation.ts';
+import { createProxy, type ProxyFile, proxyFileSchema } from '../../program/storage-node/node-home.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../homes/unlock.ts';
 import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
 import { waitForServices } from '../network/network-file-actions.ts';

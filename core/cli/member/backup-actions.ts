@@ -1,19 +1,19 @@
-/**
- * Implements `vouchsafe backup save|check|restore`, which work with an encrypted backup file of a member's home or of a network's services.
- * It also implements `vouchsafe identity restore`, which needs no backup: it fetches a member's datasets and trades from the network, using
- * the recovery phrase.
- */
-import { existsSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { isNode } from '../../network/company/node-folder.ts';
 import { canReplaceValidators } from '../../network/node/restore.ts';
-import { documentFile } from '../../platform/home/home-store.ts';
 import { readNewPassphrase, readPassphrase } from '../../platform/home/passphrase-input.ts';
-import { type BackupSummary, openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../../program/backup/backup.ts';
+import {
+  type BackupSummary,
+  lacksOlderDatasets,
+  openForBackup,
+  rehearseBackup,
+  restoreBackup,
+  saveBackup,
+} from '../../program/backup/backup.ts';
 import { readingBytesIn } from '../../program/backup/journals.ts';
 import { kindLabel } from '../../program/operations/history.ts';
 import type { RestoreProgress } from '../../program/recovery/restore/restore.ts';
-import { backlogDocument, backlogWarning } from '../../trade/datasets/restore-backlog.ts';
+import { backlogWarning } from '../../trade/operations/datasets.ts';
 import { type HomeOptions, lockOf, newLockOf, secretFrom, servedOrAlone } from '../homes/unlock.ts';
 import { command as commandLine, shellWord } from '../output/command-hints.ts';
 import { addResult, print, printFields, printMessage, warn, warnIgnored } from '../output/output.ts';
@@ -68,7 +68,7 @@ export async function save(file: string, options: SaveOptions): Promise<void> {
   if (readingBytes > 0)
     printMessage(`The backup will hold ${megabytes(readingBytes)} of readings from your sources. To leave them out, add --no-readings.`);
   const passphrase = await readNewPassphrase(backupSecret(options, 'New passphrase for the backup: '));
-  if (existsSync(join(options.home, documentFile(backlogDocument.name)))) warn(backlogWarning);
+  if (lacksOlderDatasets(options.home)) warn(backlogWarning);
   const { bytes, summary } = await saveBackup(store, file, passphrase, { ciphertexts, readings });
   addResult('backup save', { ...summary, file, bytes });
   printFields({ backup: file, bytes, ...contentsOf(summary) });

@@ -5,6 +5,7 @@
  */
 
 import { english } from '../../base/sentence.ts';
+import { clipped } from '../../base/visible-text.ts';
 import { askedUnit } from '../../proofs/conditions/asked-unit.ts';
 import type { Checks } from '../../proofs/conditions/coverage.ts';
 import { expectedRows, PROVING_BUDGET_SECONDS, planProofs } from '../../proofs/conditions/proof-plan.ts';
@@ -20,7 +21,6 @@ import {
   testsAsked,
   unknownKeys,
 } from '../../proofs/conditions/requirement.ts';
-import { clipped } from '../../trade/datasets/column-view.ts';
 import { DAYS_MAX, type TermsView } from '../../trade/operations/requests.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
 import { argumentInvalid, describeTime, formatCoins, jsonFile, parseCoins, timeArgument, wholeNumber } from '../input/arguments.ts';

@@ -53,6 +53,7 @@ import { systemClock } from '../../platform/system/system-clock.ts';
 import { systemRandom } from '../../platform/system/system-random.ts';
 import { textFile } from '../../platform/system/text-file.ts';
 import { linkOrCopy } from '../../platform/tables/segments.ts';
+import { backlogDocument } from '../../trade/datasets/restore-backlog.ts';
 import { ensureCurrentFormat } from '../home/current-format.ts';
 import {
   type CopyRunning,
@@ -505,4 +506,9 @@ function validatorBackupError(): AppError {
     consequence: 'No backup was made. The other validators have all of its blocks.',
     remedy: 'If a validator is lost, create a new one with `vouchsafe validator init`. Then run `vouchsafe network validators replace`.',
   });
+}
+
+/** Whether a member's home still lacks older datasets after a restore, so that its backup would lack them too. */
+export function lacksOlderDatasets(home: string): boolean {
+  return existsSync(join(home, documentFile(backlogDocument.name)));
 }

@@ -5,6 +5,7 @@
 
 import { basename, extname } from 'node:path';
 import type { Hex } from '../../base/bytes.ts';
+import { clipped } from '../../base/visible-text.ts';
 import { commonDays } from '../../dataset/table/extent.ts';
 import { orderDocument, requestsOf } from '../../features/listings/orders/record.ts';
 import { searchedNames } from '../../features/listings/partners/searched-names.ts';
@@ -25,7 +26,7 @@ import { isUnconverted } from '../../platform/tables/table-folder.ts';
 import { renamedColumns } from '../../proofs/conditions/as-requested.ts';
 import { loadOrigin } from '../../trade/buyer/origin.ts';
 import { checkReceived, exportReceived, saveBought } from '../../trade/buyer/purchases.ts';
-import { clipped, tableColumnView } from '../../trade/datasets/column-view.ts';
+import { tableColumnView } from '../../trade/datasets/column-view.ts';
 import { termsView } from '../../trade/datasets/terms-of-use.ts';
 import { pseudonymsOfCompany } from '../../trade/market/past-trades.ts';
 import type { OfferView } from '../../trade/operations/offers.ts';

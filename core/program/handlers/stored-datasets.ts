@@ -4,16 +4,19 @@
  * A command can therefore call these handlers without opening the whole program, which takes ten times as long.
  */
 
-import { ignoreAppError } from '../../base/app-error.ts';
+import { type AppError, ignoreAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
-import type { RequestOf } from '../../platform/operations/table.ts';
-import { type Documents, loadAll } from '../../platform/rules/documents/documents.ts';
+import { otherDatasetDocuments } from '../../platform/member/home/period-names.ts';
+import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
+import { type Documents, loadAll, recordReader } from '../../platform/rules/documents/documents.ts';
 import type { HomeFolders } from '../../platform/tables/home-folders.ts';
 import { hasUnknownZone } from '../../platform/tables/table-folder.ts';
+import { allDeletions, listDeletions } from '../../trade/datasets/deletion-records.ts';
 import { importPresets, loadPresetFile, removePreset, savePresetFile } from '../../trade/datasets/import-presets.ts';
+import { hasBacklog } from '../../trade/datasets/restore-backlog.ts';
 import { readableDatasetFinder } from '../../trade/datasets/unsealed-uploads.ts';
 import { furthestState, type StoredDataset } from '../../trade/operations/datasets.ts';
-import type { DatasetWork } from '../../trade/rules/datasets/dataset-record.ts';
+import { type DatasetWork, datasetDocument } from '../../trade/rules/datasets/dataset-record.ts';
 import { type Lineage, lineageDocument, offerPartFinder, underSources } from '../../trade/rules/datasets/lineage.ts';
 import { tagsDocument } from '../../trade/rules/datasets/tags.ts';
 import { historyFinder, versionDocument } from '../../trade/rules/datasets/versions.ts';
@@ -23,11 +26,7 @@ export function storedHandlers(folders: HomeFolders, documents: Documents, datas
     async 'dataset.stored'(): Promise<StoredDataset[]> {
       const all: StoredDataset[] = [];
       const works = new Map((await datasets()).filter(({ ofFeed }) => ofFeed !== true).map((work) => [work.datasetId, work]));
-      const parts = new Map<Hex, NonNullable<Lineage['part']>>();
-      for (const datasetId of works.keys()) {
-        const part = (await documents.load(lineageDocument(datasetId)))?.part;
-        if (part) parts.set(datasetId, part);
-      }
+      const parts = await partsAmong(documents, works.values());
       const historyOf = historyFinder(await loadAll(documents, versionDocument), []);
       const offerPartsOf = offerPartFinder(parts);
       const isReadable = await readableDatasetFinder(documents, [...works.values()]);
@@ -70,4 +69,26 @@ export function storedHandlers(folders: HomeFolders, documents: Documents, datas
       return {};
     },
   };
+}
+
+/** Returns the handlers for a command that has opened only the documents of a home. */
+export function withoutProgram(folders: HomeFolders, documents: Documents, onUnreadable: (error: AppError) => void) {
+  const reader = recordReader(documents, onUnreadable);
+  return {
+    ...storedHandlers(folders, documents, async () => reader.records(datasetDocument, await otherDatasetDocuments(documents))),
+    async 'deletion.list'(asked: RequestOf<'deletion.list'>): Promise<ResponseOf<'deletion.list'>> {
+      const parts = await partsAmong(documents, await allDeletions(reader, asked.unfinished));
+      return listDeletions(reader, asked, undefined, parts);
+    },
+    hasBacklog: () => hasBacklog(documents),
+  };
+}
+
+async function partsAmong(documents: Documents, datasets: Iterable<{ readonly datasetId: Hex }>) {
+  const parts = new Map<Hex, NonNullable<Lineage['part']>>();
+  for (const { datasetId } of datasets) {
+    const part = (await documents.load(lineageDocument(datasetId)))?.part;
+    if (part) parts.set(datasetId, part);
+  }
+  return parts;
 }

@@ -1,12 +1,12 @@
 /** Reads a list of companies to invite: a CSV file as a spreadsheet saves it, or a text with one name on each line. */
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
+import { clipped } from '../../base/visible-text.ts';
 import { RecordSplitter } from '../../dataset/import/formats/records.ts';
 import { readCoins } from '../../dataset/typed/numbers.ts';
 import { INVITEE_LENGTH_MAX, statedName } from '../../platform/rules/membership/admission.ts';
 import { decodeText } from '../../platform/system/encoding.ts';
 import { fileBytes } from '../../platform/system/text-file.ts';
-import { clipped } from '../../trade/datasets/column-view.ts';
 
 export const INVITEES_MAX = 1000;
 const nameTitle = /^(?:names?|compan(?:y|ies)|customers?|(?:company|customer) name|firm(?:a|en|enname)|kunden?|kundenname|unternehmen)$/i;

@@ -13,9 +13,8 @@ import { type Documents, singleDocument } from '../../platform/rules/documents/d
 import { textFile } from '../../platform/system/text-file.ts';
 import { notWritten } from '../../platform/tables/copy-to-new-file.ts';
 import type { ImportReport } from '../../platform/tables/home-tables.ts';
+import { presetName, requirePreset } from '../operations/datasets.ts';
 import { oldPresetShape, upgradePreset } from './old-presets.ts';
-
-const presetName = z.string().min(1).max(200);
 
 export const presetSchema = z.strictObject({
   name: presetName,
@@ -29,22 +28,9 @@ export const presetsDocument = singleDocument('import-presets', z.strictObject({
 const fileHead = { format: 'vouchsafe-preset', version: 1 } as const;
 const presetFile = presetSchema.extend({ format: z.literal(fileHead.format), version: z.literal(1), name: line(200).trim().min(1) });
 
-export function isPresetName(text: string): boolean {
-  return presetName.safeParse(text).success;
-}
-
 /** Lists all presets, oldest first. */
 export async function importPresets(documents: Documents): Promise<readonly Preset[]> {
   return (await documents.load(presetsDocument))?.presets ?? [];
-}
-
-/** @throws AppError `PRESET_UNKNOWN` */
-export function requirePreset(presets: readonly Preset[], name: string): Preset {
-  const found = presets.find((preset) => preset.name === name);
-  if (found !== undefined) return found;
-  const what = say`There is no preset "${name}" in this home.`;
-  const remedy = 'Look at the list of presets, and check the name.';
-  throw new AppError('PRESET_UNKNOWN', { what, consequence: 'Nothing was done.', remedy }, { data: { name } });
 }
 
 /** Saves a preset, replacing any preset with the same name. */

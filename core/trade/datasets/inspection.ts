@@ -5,6 +5,7 @@
 
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
+import { clipped } from '../../base/visible-text.ts';
 import type { Decimal } from '../../dataset/decimal.ts';
 import type { NumberSummary } from '../../dataset/import/columns/numbers.ts';
 import { plainDecimal } from '../../dataset/import/columns/numbers.ts';
@@ -20,7 +21,6 @@ import { withScratchFile } from '../../platform/tables/import/scratch-file.ts';
 import { titleLengthMax, unitLengthMax } from '../operations/datasets.ts';
 import { describeDoubts } from '../operations/doubts.ts';
 import type { ContentView } from '../operations/inspection.ts';
-import { clipped } from './column-view.ts';
 
 /** The number of significant digits that are shown for a mean. More digits would suggest a precision that the mean does not have. */
 const MEAN_DIGITS = 6;

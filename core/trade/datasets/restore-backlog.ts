@@ -10,9 +10,6 @@ import { type Documents, hasDocument, singleDocument } from '../../platform/rule
 const backlogSchema = z.strictObject({ version: z.literal(1), lastBlock: z.int().min(0), percent: z.int().min(0).max(100) });
 export const backlogDocument = singleDocument('restore-backlog', backlogSchema);
 
-export const backlogWarning =
-  'The restore has not finished, so lists and backups lack older datasets. To fetch them, use `vouchsafe run` or `vouchsafe identity restore`.';
-
 export function hasBacklog(documents: Pick<Documents, 'list'>): Promise<boolean> {
   return hasDocument(documents, backlogDocument);
 }

@@ -7,8 +7,11 @@
  */
 
 import { z } from 'zod';
+import { AppError } from '../../base/app-error.ts';
+import { say } from '../../base/sentence.ts';
 import { visibleText } from '../../base/visible-text.ts';
 import { importOptionsSchema } from '../../dataset/import/options.ts';
+import type { Preset } from '../../dataset/import/preset.ts';
 import { changesShape } from '../../dataset/table/changes.ts';
 import { noWindow, vault } from '../../platform/operations/operation.ts';
 import { pageView, searchRequest } from '../../platform/operations/page.ts';
@@ -56,6 +59,17 @@ export type ColumnView = z.infer<typeof columnView>;
  */
 const shortened = (lengthMax: number) =>
   z.string().overwrite((text) => visibleText(text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`));
+export const presetName = z.string().min(1).max(200);
+
+/** @throws AppError `PRESET_UNKNOWN` */
+export function requirePreset(presets: readonly Preset[], name: string): Preset {
+  const found = presets.find((preset) => preset.name === name);
+  if (found !== undefined) return found;
+  const what = say`There is no preset "${name}" in this home.`;
+  const remedy = 'Look at the list of presets, and check the name.';
+  throw new AppError('PRESET_UNKNOWN', { what, consequence: 'Nothing was done.', remedy }, { data: { name } });
+}
+
 /** Saved import settings. They apply to files whose column names match `header` (core/dataset/import/preset.ts). */
 export const presetView = z.strictObject({
   name: line(200),
@@ -205,7 +219,7 @@ export type StoredDataset = z.infer<typeof listedDataset>;
 
 /** The path of a file, or a temporary copy of piped data with the key that decrypts it. */
 const input = z.union([path, z.strictObject({ path, key: z.templateLiteral(['0x', z.string()]).nullable(), name: z.string() })]);
-const savePreset = z.strictObject({ name: z.string().min(1).max(200) });
+const savePreset = z.strictObject({ name: presetName });
 const typedName = line(200).trim().min(1);
 /**
  * Makes the import a new version of a dataset. `datasetId` can name any version, and the new one always follows the newest.
@@ -417,3 +431,7 @@ export const datasetOperations = {
 export function encryptionView({ sealed }: DatasetWork): Pick<DatasetView, 'sealed'> {
   return { sealed: sealed !== undefined };
 }
+
+/** For a home that is still fetching its older datasets after a restore. */
+export const backlogWarning =
+  'The restore has not finished, so lists and backups lack older datasets. To fetch them, use `vouchsafe run` or `vouchsafe identity restore`.';

@@ -6,6 +6,7 @@
 
 import type { Hex } from '../../base/bytes.ts';
 import { type LocalizedText, say } from '../../base/sentence.ts';
+import { clipped } from '../../base/visible-text.ts';
 import { type CutPlan, titleList } from '../../dataset/table/cut-plan.ts';
 import { zoneOf } from '../../dataset/table/exported.ts';
 import { intervalStart } from '../../dataset/table/intervals.ts';
@@ -19,7 +20,7 @@ import type { TransferOptions } from '../../platform/rules/messages/service-port
 import type { CutContents } from '../../platform/tables/table-cut.ts';
 import { tradeOfferId } from '../../proofs/conditions/identifiers.ts';
 import { provedTests } from '../../proofs/conditions/requirement.ts';
-import { clipped, tableColumnView } from '../datasets/column-view.ts';
+import { tableColumnView } from '../datasets/column-view.ts';
 import { describeBeyond, lineageOf } from '../datasets/lineage.ts';
 import type { PlannedPart } from '../datasets/parts.ts';
 import { termsOfDataset } from '../datasets/terms-of-use.ts';

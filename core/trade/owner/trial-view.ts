@@ -3,9 +3,10 @@
  * Each slot is one column that the request asks for, and its claims are the conditions on that column.
  */
 
+import { clipped } from '../../base/visible-text.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import { isMet, type TriedSlot } from '../../proofs/conditions/trial.ts';
-import { clipped, tableColumnView } from '../datasets/column-view.ts';
+import { tableColumnView } from '../datasets/column-view.ts';
 import type { DryRunView } from '../operations/requests.ts';
 
 export function trialView(slots: readonly TriedSlot[], columns: readonly Column[]): DryRunView {

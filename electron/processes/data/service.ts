@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { hexOfLength } from '../../../core/base/hex-shapes.ts';
+import { clipped } from '../../../core/base/visible-text.ts';
 import type { CallContext, Handlers } from '../../../core/platform/hosting/link.ts';
 import type { ProgressView } from '../../../core/platform/operations/shapes.ts';
 import { morePaths, path } from '../../../core/platform/operations/shapes.ts';
@@ -19,7 +20,6 @@ import { ProgressPace } from '../../../core/program/table-worker/pace.ts';
 import { PendingReadingProofs } from '../../../core/program/table-worker/readings-left.ts';
 import { exportFile } from '../../../core/program/table-worker/table-work.ts';
 import { adviseOnColumns } from '../../../core/proofs/conditions/example-advice.ts';
-import { clipped } from '../../../core/trade/datasets/column-view.ts';
 import { inspectionOf } from '../../../core/trade/datasets/inspection.ts';
 import { sampleReader, sampleTrialView } from '../../../core/trade/owner/samples.ts';
 import { contract } from '../../ipc-contract.ts';

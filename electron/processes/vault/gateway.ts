@@ -3,16 +3,18 @@
  * This runs in the vault, the process with the profile's keys, so the gateway's keys reach no other process.
  */
 import { z } from 'zod';
-import { createGateway } from '../../../core/features/delegates/gateway.ts';
-import { grantOf } from '../../../core/features/delegates/grant.ts';
 import { delegateName } from '../../../core/features/delegates/operations/delegates.ts';
 import { path, wei } from '../../../core/platform/operations/shapes.ts';
+import { createGateway } from '../../../core/program/member/gateway.ts';
 import type { MemberProgram } from '../../../core/program/member/program.ts';
 
 const request = z.strictObject({ name: delegateName, workingBalance: wei, home: path, passphrase: z.string() });
 
 export function addGateway({ call, member }: MemberProgram, value: unknown) {
   const { home, passphrase, ...wanted } = request.parse(value);
-  const access = { call, grantOf: (number: number) => grantOf(member.openHome, number) };
-  return createGateway(access, wanted, { home, lock: { passphrase } }).finally(() => member.changed('delegates'));
+  const { openHome } = member;
+  return createGateway({ call, home: openHome.home, withDocuments: (work) => work(openHome.documents) }, wanted, {
+    home,
+    lock: { passphrase },
+  }).finally(() => member.changed('delegates'));
 }

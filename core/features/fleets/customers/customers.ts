@@ -23,7 +23,7 @@ import type { Task } from '../../../platform/scheduler/task.ts';
 import { writeFileAtomically, writing } from '../../../platform/system/atomic-file.ts';
 import { saveTerms, termsText } from '../../../trade/datasets/terms-of-use.ts';
 import { requireAdmissionFits } from '../../shares/common/invitation-checks.ts';
-import { shareError } from '../../shares/common/lookup.ts';
+import { shareError } from '../../shares/rules/lookup.ts';
 import { requireOutsideTables } from '../../subscriptions/export-deliveries.ts';
 import { requireFleet } from '../../subscriptions/fleet-lookup.ts';
 import type { Machine } from '../../subscriptions/fleet-records.ts';

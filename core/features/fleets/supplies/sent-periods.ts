@@ -23,7 +23,7 @@ import type { SentTable } from '../../feeds/tables/sent-tables.ts';
 import { orderIn } from '../../listings/rules/order.ts';
 import { recordedDeliveries } from '../../listings/selling/delivered.ts';
 import { periodRange } from '../../periods/rules/periods.ts';
-import { shareError } from '../../shares/common/lookup.ts';
+import { shareError } from '../../shares/rules/lookup.ts';
 import type { SentPeriodView } from '../operations/invited-fleets.ts';
 import { nameKey } from '../rules/invitation.ts';
 import { requireMachine } from './machines.ts';

@@ -20,7 +20,7 @@ import type { RequestOf } from '../../../platform/operations/table.ts';
 import type { Task } from '../../../platform/scheduler/task.ts';
 import { allowSales } from '../../channels/selling/keys.ts';
 import { requireSameNetwork } from '../../shares/common/invitation-checks.ts';
-import { shareError } from '../../shares/common/lookup.ts';
+import { shareError } from '../../shares/rules/lookup.ts';
 import { FLEET_PSEUDONYM, lettersMarker, wakeOnLetters } from '../fleet-letters.ts';
 import { supplyProblems } from '../operations/invited-fleets.ts';
 import { fleetInvitationText, nameKey, readFleetInvitation, requireMakerCode, signFleetMandate } from '../rules/invitation.ts';

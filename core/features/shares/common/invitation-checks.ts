@@ -7,7 +7,7 @@ import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { panelOf } from '../../../platform/rules/authorities/panel.ts';
 import type { InvitationExtras } from '../../../platform/rules/membership/admission.ts';
 import { readNetworkFile } from '../../../platform/rules/network/network-file.ts';
-import { shareError } from './lookup.ts';
+import { shareError } from '../rules/lookup.ts';
 
 export function requireAdmissionFits({ network }: LocalHome, { admission }: InvitationExtras): void {
   if (admission === undefined || panelOf(network, null).members.some(({ account }) => account === admission.authority)) return;

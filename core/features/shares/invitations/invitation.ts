@@ -50,8 +50,8 @@ import {
   takenByOther,
   unknown,
 } from '../common/delivery.ts';
-import { shareError } from '../common/lookup.ts';
 import type { InvitationView, ShareDeliveryView } from '../operations/shares.ts';
+import { shareError } from '../rules/lookup.ts';
 
 export interface Buying {
   readonly orders: Orders;

@@ -27,8 +27,8 @@ import {
 import { type InvitedShare, invitationText, readInvitation } from '../../listings/rules/invitation.ts';
 import { principalOf, signMandate } from '../../listings/rules/share-rules.ts';
 import { requireSameNetwork } from '../common/invitation-checks.ts';
-import { findShare, shareError } from '../common/lookup.ts';
 import type { InvitationView } from '../operations/shares.ts';
+import { findShare, shareError } from '../rules/lookup.ts';
 import { type Buying, Invitation, isOver } from './invitation.ts';
 
 type Acceptance = RequestOf<'invitation.accept'>;

@@ -14,7 +14,7 @@ import { isSameCode } from '../../../platform/rules/network/signer-code.ts';
 import { partnerCode } from '../../listings/rules/share-rules.ts';
 import type { BookState } from '../../listings/selling/book.ts';
 import { keyOfShare, type OwnShare } from '../../listings/selling/partners.ts';
-import { shareError } from '../common/lookup.ts';
+import { shareError } from '../rules/lookup.ts';
 import { listAskers } from './views.ts';
 
 /**

@@ -25,8 +25,8 @@ import { draftOfDataset, runningListing } from '../../listings/selling/dataset-d
 import type { Selling } from '../../listings/selling/listings.ts';
 import { type ListingDraft, listingsOf, loadListing, storeShare } from '../../listings/selling/own-listings.ts';
 import { firstShareOf, sharesOf } from '../../listings/selling/partners.ts';
-import { shareError } from '../common/lookup.ts';
 import type { ShareChoice } from '../operations/shares.ts';
+import { shareError } from '../rules/lookup.ts';
 import { otherReadersFinder } from './other-readers.ts';
 import { isFreeShare, plannedReaders, publicTrade, requireNoSourceOptions, type SharePlan, seenWithInvitation } from './own-share.ts';
 import { makeSealedPart } from './sealed-part.ts';

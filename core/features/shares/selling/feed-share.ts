@@ -30,8 +30,8 @@ import { requireListing, storeShare } from '../../listings/selling/own-listings.
 import { sharesOf } from '../../listings/selling/partners.ts';
 import { type Cadence, periodAt, periodRange } from '../../periods/rules/periods.ts';
 import type { Sources } from '../../sources/sources.ts';
-import { shareError } from '../common/lookup.ts';
 import type { ShareChoice } from '../operations/shares.ts';
+import { shareError } from '../rules/lookup.ts';
 import { otherReadersFinder } from './other-readers.ts';
 import { isFreeShare, plannedReaders, publicTrade, requireNoSourceOptions, type SharePlan, seenWithInvitation } from './own-share.ts';
 

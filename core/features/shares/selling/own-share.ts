@@ -9,8 +9,8 @@ import type { Caller } from '../../../platform/member/work/progress.ts';
 import { sealedReaders, unsealedReaders } from '../../listings/partners/readers.ts';
 import type { Listing } from '../../listings/rules/listing.ts';
 import { audienceOf } from '../../listings/rules/seals/audience.ts';
-import { shareError } from '../common/lookup.ts';
 import type { ShareChoice, SharePlanView } from '../operations/shares.ts';
+import { shareError } from '../rules/lookup.ts';
 
 export interface SharePlan {
   readonly view: SharePlanView;

@@ -23,9 +23,9 @@ import { currentListing, isSent, sendListing, storeConfirmation } from '../../li
 import { ensureEpoch, type OwnShare, sharesOf, undecidedBackupMs } from '../../listings/selling/partners.ts';
 import type { Sources } from '../../sources/sources.ts';
 import { requireAdmissionFits } from '../common/invitation-checks.ts';
-import { findShare, shareError } from '../common/lookup.ts';
 import type { ShareChoice, SharePlanView, ShareView } from '../operations/shares.ts';
 import { requireAgreedPlan } from '../queue/agreement.ts';
+import { findShare, shareError } from '../rules/lookup.ts';
 import { identifyPartner } from './confirm-partner.ts';
 import { planDatasetShare } from './dataset-share.ts';
 import { type FeedShareChoice, planFeedShare } from './feed-share.ts';

@@ -8,6 +8,7 @@ import { type Hex, utf8 } from '../../../base/bytes.ts';
 import { isFree } from '../../../base/coins.ts';
 import { once } from '../../../base/once.ts';
 import { mapConcurrently } from '../../../base/task-queue.ts';
+import { clipped } from '../../../base/visible-text.ts';
 import { listingDocument, newestListing } from '../../../features/listings/listing-records.ts';
 import { orderDocument } from '../../../features/listings/orders/record.ts';
 import { searchedNames } from '../../../features/listings/partners/searched-names.ts';
@@ -23,7 +24,6 @@ import type { EventFilter, IndexedEvent } from '../../../platform/rules/chain/ch
 import { deliveryIn } from '../../../platform/rules/market/delivery-claim.ts';
 import { depositOf } from '../../../platform/rules/market/market.ts';
 import { writeFileAtomically } from '../../../platform/system/atomic-file.ts';
-import { clipped } from '../../../trade/datasets/column-view.ts';
 import { datasetNameOf, tradedIdsOf } from '../../../trade/datasets/offer-parts.ts';
 import { loadPublishedRequest } from '../../../trade/market/requests/views.ts';
 import type { OfferView } from '../../../trade/operations/offers.ts';

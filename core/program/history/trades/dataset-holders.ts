@@ -5,6 +5,7 @@
 
 import type { Hex } from '../../../base/bytes.ts';
 import { isFree } from '../../../base/coins.ts';
+import { clipped } from '../../../base/visible-text.ts';
 import { previewLevels } from '../../../dataset/table/preview-shape.ts';
 import { newestListing, type StoredListing, storedListings } from '../../../features/listings/listing-records.ts';
 import { chainPrice, orderIn } from '../../../features/listings/rules/order.ts';
@@ -16,7 +17,6 @@ import { orStoredIndex } from '../../../platform/member/home/stored-index.ts';
 import { type MemberContext, whileOnline } from '../../../platform/member/work/member-context.ts';
 import type { IndexedOffer } from '../../../platform/rules/chain/chain-index.ts';
 import { bindingClaimIn } from '../../../platform/rules/market/preview-claim.ts';
-import { clipped } from '../../../trade/datasets/column-view.ts';
 import { copiedDatasets } from '../../../trade/datasets/copy-records.ts';
 import { datasets } from '../../../trade/datasets/datasets.ts';
 import { lineages } from '../../../trade/datasets/lineage.ts';

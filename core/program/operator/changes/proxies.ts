@@ -21,7 +21,7 @@ import { requireUpgraded } from '../../../platform/network-file/upgraded.ts';
 import { MARKETS_MAX, type Network, type SignedNetwork, type TradeMarket } from '../../../platform/rules/network/network-file.ts';
 import { proxiesOfAll } from '../../../platform/rules/network/network-proxies.ts';
 import { poll } from '../../../platform/system/polling.ts';
-import type { ProxyFile } from '../../../trade/storage-node/creation.ts';
+import type { ProxyFile } from '../../storage-node/node-home.ts';
 import { type Content, changeNetworkFile, withMarket } from './publishing.ts';
 
 export interface ProxyChange {

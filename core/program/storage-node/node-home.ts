@@ -1,6 +1,6 @@
 /**
- * Creates the home of a new storage node (proxy).
- * Also writes `proxy.json`, the file with its URL and public keys that the operator needs to add the proxy to a network.
+ * Creates the home of a storage node (proxy), and opens that of a stopped node to move its files.
+ * A new home has `proxy.json`, the file with its URL and public keys that the operator needs to add the proxy to a network.
  */
 
 import { join } from 'node:path';
@@ -10,6 +10,7 @@ import { hexOfLength } from '../../base/hex-shapes.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { keySources } from '../../platform/ceremony/hosts.ts';
 import { homeDocuments } from '../../platform/home/home-documents.ts';
+import { HomeStore } from '../../platform/home/home-store.ts';
 import { type ListenPlan, listenSettingsOf } from '../../platform/hosting/listen-settings.ts';
 import { closing, openNewHome } from '../../platform/hosting/open-home.ts';
 import { writeServiceDescription } from '../../platform/hosting/service-description.ts';
@@ -21,7 +22,8 @@ import { ArtifactStore } from '../../platform/proving/artifact-store.ts';
 import { marketProxy, readNetworkFile } from '../../platform/rules/network/network-file.ts';
 import { QUALITY_CIRCUIT } from '../../platform/rules/network/quality-keys.ts';
 import { writeFileAtomically, writeJsonAtomically } from '../../platform/system/atomic-file.ts';
-import { listedProxyKeys } from './state.ts';
+import { listedProxyKeys } from '../../trade/storage-node/state.ts';
+import { bucketOf, moveStorage } from '../../trade/storage-node/storage.ts';
 
 /** The content of `proxy.json`. Nothing in it is secret. */
 export const proxyFileSchema = z.object({
@@ -78,3 +80,15 @@ export async function createProxy(plan: ProxyPlan): Promise<ProxyFile> {
     return file;
   });
 }
+
+/** Opens the home of a stopped storage node, to show or change where it keeps its files. */
+export async function openNodeStorage(home: string, lock: DocumentLock) {
+  const store = await HomeStore.open(home, lock);
+  const documents = homeDocuments(store);
+  return {
+    bucket: () => bucketOf(documents),
+    move: moveStorage.bind(null, { home, documents }),
+    [Symbol.asyncDispose]: () => store.close(),
+  };
+}
+export type NodeStorage = Awaited<ReturnType<typeof openNodeStorage>>;

@@ -7,18 +7,20 @@
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import { createDelegateHome, type DelegateGrant, grantOf } from '../../features/delegates/grant.ts';
+import type { DelegateView } from '../../features/delegates/operations/delegates.ts';
 import { HomeStore } from '../../platform/home/home-store.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
-import { createDelegateHome, type DelegateGrant } from './grant.ts';
-import type { DelegateView } from './operations/delegates.ts';
+import type { Documents } from '../../platform/rules/documents/documents.ts';
 
 /**
- * Access to the member's program. No operation returns a delegate's secret keys, so `grantOf` reads them directly from the member's home.
+ * Access to the member's program. No operation returns a delegate's secret keys, so they are read from the member's documents.
  */
 interface MemberAccess {
   readonly call: Call;
-  grantOf(number: number): Promise<DelegateGrant>;
+  readonly home: string;
+  withDocuments(work: (documents: Documents) => Promise<DelegateGrant>): Promise<DelegateGrant>;
 }
 
 /** Reserves a delegate, creates its home, and then enrols and funds it. In this order, a wrong folder costs nothing. Safe to repeat. */
@@ -37,6 +39,6 @@ export async function createGateway(
       consequence: 'Nothing was done.',
       remedy: 'Choose another name, or end that delegate first.',
     });
-  await createDelegateHome(homeConfig, await member.grantOf(number));
+  await createDelegateHome(homeConfig, await member.withDocuments((documents) => grantOf({ home: member.home, documents }, number)));
   return state === 'starting' ? member.call('delegate.change', { number, workingBalance }) : reserved;
 }
