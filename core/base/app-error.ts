@@ -52,6 +52,14 @@ export function ignoreAppError(error: unknown): undefined {
   if (!isAppError(error)) throw error;
 }
 
+/** Returns a handler for `catch` that turns an expected error into `value`, and rethrows any other error. */
+export function fallBackTo<Value>(value: Value, expected: ErrorCode | ((error: unknown) => boolean)): (error: unknown) => Value {
+  return (error) => {
+    if (typeof expected === 'string' ? isAppError(error, expected) : expected(error)) return value;
+    throw error;
+  };
+}
+
 /**
  * Corrects the error of an action that failed after its first lasting effect, such as a sent transaction. The code that threw the error
  * did not know about that effect. `consequence` replaces the error's own, and `nextStep` follows its remedy. Other errors stay unchanged.

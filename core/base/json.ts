@@ -15,6 +15,15 @@ export function tryParseJson(text = '', reviver?: (name: string, value: unknown)
   }
 }
 
+/** Like {@link tryParseJson}, for bytes. Also returns undefined if they are not UTF-8. */
+export function tryParseJsonBytes(bytes: Uint8Array): unknown {
+  try {
+    return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
+  } catch {
+    return undefined;
+  }
+}
+
 /**
  * Returns false if the text begins like JSON, and has too many values or levels. It does not parse the text.
  * A schema collects an issue for each wrong value, and recursive code overflows the stack, so a limit on the bytes is not enough.

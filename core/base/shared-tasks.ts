@@ -23,8 +23,7 @@ export function createSharedTasks<Result>(): SharedTasks<Result> {
   const scopes = new WeakMap<object, Map<string, Task<Result>>>();
   return async (scope, key, signal, work) => {
     signal?.throwIfAborted();
-    const tasks = scopes.get(scope) ?? new Map<string, Task<Result>>();
-    scopes.set(scope, tasks);
+    const tasks = scopes.getOrInsertComputed(scope, () => new Map<string, Task<Result>>());
     const running = tasks.get(key);
     return join(running === undefined || running.controller.signal.aborted ? start(tasks, key, work) : running, signal);
   };
@@ -54,9 +53,5 @@ async function join<Result>(task: Task<Result>, signal: AbortSignal | undefined)
   };
   task.callers++;
   signal?.addEventListener('abort', leave, { once: true });
-  try {
-    return await Promise.race([task.result, left.promise]);
-  } finally {
-    signal?.removeEventListener('abort', leave);
-  }
+  return Promise.race([task.result, left.promise]).finally(() => signal?.removeEventListener('abort', leave));
 }

@@ -55,8 +55,7 @@ export function createQueue(atOnce = 1): TaskQueue {
 export function createKeyedQueue<Key>(): <Result>(key: Key, step: () => Promise<Result>, signal?: AbortSignal) => Promise<Result> {
   const queues = new Map<Key, { readonly mutex: TaskQueue; steps: number }>();
   return (key, step, signal) => {
-    const queue = queues.get(key) ?? { mutex: createQueue(), steps: 0 };
-    queues.set(key, queue);
+    const queue = queues.getOrInsertComputed(key, () => ({ mutex: createQueue(), steps: 0 }));
     queue.steps++;
     return queue.mutex(step, signal).finally(() => {
       if (--queue.steps === 0) queues.delete(key);

@@ -63,11 +63,7 @@ export class DiskBlobStore implements BlobStore {
 
   async adopt(sha256: Hex, path: string): Promise<void> {
     const file = await open(path, 'r+');
-    try {
-      await file.sync();
-    } finally {
-      await file.close();
-    }
+    await file.sync().finally(() => file.close());
     await renameDurably(path, this.#path(sha256));
     await flushFolder(dirname(path));
   }

@@ -3,7 +3,7 @@
  * This module finds that host, and lists the services from which a ceremony's files can be downloaded.
  */
 
-import { isAppError } from '../../base/app-error.ts';
+import { ignoreAppError } from '../../base/app-error.ts';
 import { authorityConnection } from '../clients/authority.ts';
 import { CeremonyClient } from '../clients/ceremony.ts';
 import type { RequestSigner } from '../http/request-signature.ts';
@@ -33,13 +33,10 @@ export async function findCeremony(
   signer?: RequestSigner,
 ): Promise<{ open: OpenCeremony; isWorking: boolean; client: CeremonyClient } | null> {
   const found = hostsOf(network, signer).map(async ({ host, client }) => {
-    try {
-      const { ceremony, busyUntilMs, isWorking } = await client.info();
-      return isCurrent(ceremony, network) ? { open: { ...ceremony, host, busyUntilMs }, isWorking, client } : null;
-    } catch (error) {
-      if (isAppError(error)) return null;
-      throw error;
-    }
+    const info = await client.info().catch(ignoreAppError);
+    if (info === undefined) return null;
+    const { ceremony, busyUntilMs, isWorking } = info;
+    return isCurrent(ceremony, network) ? { open: { ...ceremony, host, busyUntilMs }, isWorking, client } : null;
   });
   return (await Promise.all(found)).find((entry) => entry !== null) ?? null;
 }

@@ -31,7 +31,7 @@ export class NewsClient {
     return this.#connection.readJson(await this.#connection.request(request), newsSchema);
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     this.#agent.destroy();
   }
 }

@@ -7,7 +7,7 @@
  */
 
 import type { z } from 'zod';
-import { AppError, isAppError } from '../../base/app-error.ts';
+import { AppError, fallBackTo } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import type { Clock, Random } from '../../base/ports.ts';
 import { english, type Sentence, say } from '../../base/sentence.ts';
@@ -199,7 +199,7 @@ export class ProxyClient implements SignedRequests {
    * Returns the encoded header and its source context. A proxy may lie, so the caller must compare their hash with the hash on the chain.
    */
   async getHeader(headerHash: Hex, signal?: AbortSignal): Promise<{ header: Uint8Array; context: Uint8Array }> {
-    const stored = await this.requestJson({ method: 'GET', path: `/v1/headers/${headerHash}`, signal }, storedHeaderSchema);
+    const stored = await this.#get(`/v1/headers/${headerHash}`, storedHeaderSchema, signal);
     return { header: fromHex(stored.header), context: fromHex(stored.context) };
   }
 
@@ -217,7 +217,7 @@ export class ProxyClient implements SignedRequests {
   }
 
   async saleGrant(offerId: bigint, signal?: AbortSignal): Promise<{ grant: Uint8Array; context: Uint8Array }> {
-    const stored = await this.requestJson({ method: 'GET', path: `/v2/grants/${offerId}`, signal }, storedGrantSchema);
+    const stored = await this.#get(`/v2/grants/${offerId}`, storedGrantSchema, signal);
     return { grant: fromHex(stored.grant), context: fromHex(stored.context) };
   }
 
@@ -244,8 +244,7 @@ export class ProxyClient implements SignedRequests {
 
   /** Returns the mark of the signer's order to delete a dataset, or null if the proxy has no such order. The caller must check it. */
   async deletionMark(datasetId: Hex, signal?: AbortSignal): Promise<Hex | null> {
-    const request = { method: 'GET', path: `/v2/deletions/${datasetId}`, signal } as const;
-    return (await this.requestJson(request, deletionMarkSchema)).mark;
+    return (await this.#get(`/v2/deletions/${datasetId}`, deletionMarkSchema, signal)).mark;
   }
 
   async putPreview(offerId: bigint, hash: Hex, box: Uint8Array): Promise<void> {
@@ -254,12 +253,11 @@ export class ProxyClient implements SignedRequests {
   }
 
   async preview(offerId: bigint, signal?: AbortSignal): Promise<Uint8Array> {
-    const request = { method: 'GET', path: `/v2/previews/${offerId}`, signal };
-    return fromHex((await this.requestJson(request, previewBoxSchema)).box);
+    return fromHex((await this.#get(`/v2/previews/${offerId}`, previewBoxSchema, signal)).box);
   }
 
   async limits(signal?: AbortSignal): Promise<NodeLimits> {
-    return this.requestJson({ method: 'GET', path: '/v2/limits', signal }, nodeLimitsSchema);
+    return this.#get('/v2/limits', nodeLimitsSchema, signal);
   }
 
   /**
@@ -267,10 +265,9 @@ export class ProxyClient implements SignedRequests {
    * Returns null if the proxy makes no copies, because its network has only the market of version 1.
    */
   async copyStatus(signal?: AbortSignal): Promise<CopyStatus | null> {
-    return this.#connection.requestJson({ method: 'GET', path: '/v2/copies', signal }, copyStatusSchema).catch((error: unknown) => {
-      if (isAppError(error, 'NOT_FOUND')) return null;
-      throw error;
-    });
+    return this.#connection
+      .requestJson({ method: 'GET', path: '/v2/copies', signal }, copyStatusSchema)
+      .catch(fallBackTo(null, 'NOT_FOUND'));
   }
 
   /**
@@ -297,12 +294,11 @@ export class ProxyClient implements SignedRequests {
    */
   async inventory(after: InventoryCursor | undefined, signal?: AbortSignal): Promise<InventoryPage> {
     const path = `/v2/inventory/${after?.run ?? 'first'}/${after?.position ?? 0}`;
-    return this.requestJson({ method: 'GET', path, signal }, inventoryPageSchema);
+    return this.#get(path, inventoryPageSchema, signal);
   }
 
   async entry(datasetId: Hex, signal?: AbortSignal): Promise<Entry | null> {
-    const request = { method: 'GET', path: `/v2/catalogue-entries/${datasetId}`, signal };
-    return (await this.requestJson(request, storedEntrySchema)).entry;
+    return (await this.#get(`/v2/catalogue-entries/${datasetId}`, storedEntrySchema, signal)).entry;
   }
 
   async putEntry(entry: Entry): Promise<void> {
@@ -310,7 +306,7 @@ export class ProxyClient implements SignedRequests {
   }
 
   async cataloguePage(from: Hex): Promise<CataloguePage> {
-    return this.requestJson({ method: 'GET', path: `/v2/catalogue/${from}` }, pageSchema);
+    return this.#get(`/v2/catalogue/${from}`, pageSchema);
   }
 
   async putName(entry: NameEntry): Promise<void> {
@@ -318,12 +314,11 @@ export class ProxyClient implements SignedRequests {
   }
 
   async namePage(from: Hex, signal?: AbortSignal): Promise<NamePage> {
-    return this.requestJson({ method: 'GET', path: `/v2/names/${from}`, signal }, namePageSchema);
+    return this.#get(`/v2/names/${from}`, namePageSchema, signal);
   }
 
   async newsTicket(signal: AbortSignal): Promise<string> {
-    const request = { method: 'GET', path: newsPaths.ticket, signal };
-    return (await this.requestJson(request, ticketSchema)).ticket;
+    return (await this.#get(newsPaths.ticket, ticketSchema, signal)).ticket;
   }
 
   async putTerms(text: string): Promise<void> {
@@ -331,7 +326,7 @@ export class ProxyClient implements SignedRequests {
   }
 
   async terms(hash: Hex, signal?: AbortSignal): Promise<string> {
-    return (await this.requestJson({ method: 'GET', path: `/v2/terms/${hash}`, signal }, termsSchema)).text;
+    return (await this.#get(`/v2/terms/${hash}`, termsSchema, signal)).text;
   }
 
   async request(request: BinaryRequest): Promise<ServiceResponse> {
@@ -344,6 +339,10 @@ export class ProxyClient implements SignedRequests {
 
   async sendJson(request: JsonRequest & { readonly value: unknown }): Promise<void> {
     await this.#connection.sendJson({ ...request, signer: this.#signer() });
+  }
+
+  #get<Value>(path: string, schema: z.ZodType<Value>, signal?: AbortSignal): Promise<Value> {
+    return this.requestJson({ method: 'GET', path, signal }, schema);
   }
 
   #signer(): RequestSigner {

@@ -46,9 +46,7 @@ const archives = new Map<string, Archive>();
 /** Returns the archive of a home. Without its file, an archive is empty. */
 export function archiveOf(home: string): Archive {
   const folder = resolve(home);
-  const archive = archives.get(folder) ?? new Archive(folder);
-  archives.set(folder, archive);
-  return archive;
+  return archives.getOrInsertComputed(folder, () => new Archive(folder));
 }
 
 /**
@@ -222,8 +220,7 @@ export class Archive {
   }
 
   #run(sql: string, ...values: SQLInputValue[]): unknown[] {
-    const statement = this.#statements.get(sql) ?? this.#open().prepare(sql);
-    this.#statements.set(sql, statement);
+    const statement = this.#statements.getOrInsertComputed(sql, () => this.#open().prepare(sql));
     return statement.all(...values);
   }
 

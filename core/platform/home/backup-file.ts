@@ -14,6 +14,7 @@ import { AppError, isAppError } from '../../base/app-error.ts';
 import { concatBytes, equalBytes, fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { Decoder, Encoder } from '../../base/codec.ts';
 import { fileAdvice, reasonOf } from '../../base/file-failure.ts';
+import { tryParseJsonBytes } from '../../base/json.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { aeadTagBytes } from '../../crypto/aead.ts';
 import {
@@ -26,7 +27,7 @@ import {
   plaintextBytesMax,
 } from '../../crypto/file-stream.ts';
 import { openDocument, type PassphraseCost, requireAcceptablePassphrase, sealDocument } from '../../crypto/sealed-document.ts';
-import { AtomicFile, clearAbandoned } from '../system/atomic-file.ts';
+import { withAtomicOutput } from '../system/atomic-file.ts';
 import { readFully } from '../system/encrypted-file.ts';
 import { nodeAead } from '../system/node-aead.ts';
 import { systemRandom } from '../system/system-random.ts';
@@ -110,9 +111,7 @@ export async function writeBackup(
   const lock = { passphrase, ...(cost ? { cost } : {}) };
   const sealedKey = await sealDocument(systemSealing, sealedKeyName, lock, { version: 1, key: toHex(key) });
   const prefix = concatBytes(new Encoder().fixed(magic, magic.length).uint(formatVersion, 2).bytes(sealedKey).finish());
-  await clearAbandoned(path);
-  const file = await AtomicFile.create(path);
-  try {
+  return withAtomicOutput(path, async (file) => {
     const header = encodeFileHeader({ chunkBytes });
     await file.write(prefix);
     await file.write(header);
@@ -122,12 +121,8 @@ export async function writeBackup(
       bytes += sealed.length;
     }
     options.signal?.throwIfAborted();
-    await file.commit();
     return { bytes };
-  } finally {
-    key.fill(0);
-    await file.discard();
-  }
+  }).finally(() => key.fill(0));
 }
 
 /**
@@ -137,7 +132,7 @@ export async function writeBackup(
  * `BACKUP_CONTENT_INVALID`, `FILE_NOT_READABLE`
  */
 export async function readBackup(path: string, passphrase: string, sink: BackupSink, options: BackupOptions = {}): Promise<BackupManifest> {
-  await using input = await openBackup(path);
+  await using input = await open(path, 'r').catch((cause: unknown) => Promise.reject(notReadable(path, cause)));
   const { size } = await input.stat();
   const { prefix, key } = await readPrefix(input, passphrase);
   const start = prefix.length + fileHeaderBytes;
@@ -358,14 +353,9 @@ function isTarRefusal({ message }: Error): boolean {
 
 async function readManifest({ name, size }: Header, bytes: AsyncIterable<Uint8Array>): Promise<BackupManifest> {
   if (name !== manifestName || size > manifestBytesMax) throw contentInvalid(say`it does not begin with a manifest`);
-  const pieces: Uint8Array[] = [];
-  for await (const piece of bytes) pieces.push(piece);
-  let value: unknown;
-  try {
-    value = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(Buffer.concat(pieces.splice(0))));
-  } catch {
-    throw contentInvalid(say`its manifest is not JSON`);
-  }
+  const pieces = await Array.fromAsync(bytes);
+  const value = tryParseJsonBytes(Buffer.concat(pieces.splice(0)));
+  if (value === undefined) throw contentInvalid(say`its manifest is not JSON`);
   const version = z.looseObject({ version: z.int() }).safeParse(value);
   if (version.success && version.data.version > manifestVersionMax) throw newerVersion(version.data.version, manifestVersionMax);
   const parsed = manifestShape.safeParse(value);
@@ -409,14 +399,6 @@ function readFileHeader(bytes: Uint8Array): ReturnType<typeof decodeFileHeader> 
     throw damaged('changed', 0, error);
   }
   throw damaged('changed', 0);
-}
-
-async function openBackup(path: string): Promise<FileHandle> {
-  try {
-    return await open(path, 'r');
-  } catch (cause) {
-    throw notReadable(path, cause);
-  }
 }
 
 /** Reads `length` bytes from `position`, or fewer if the file ends first. `buffer` is an optional buffer to read into. */

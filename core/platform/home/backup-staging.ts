@@ -70,8 +70,7 @@ export class Staging {
   }
 
   async #placeIn(parent: string): Promise<string> {
-    const folder = this.#folders.get(parent) ?? writing(parent, () => lockedFolderIn(parent));
-    this.#folders.set(parent, folder);
+    const folder = this.#folders.getOrInsertComputed(parent, () => writing(parent, () => lockedFolderIn(parent)));
     return join((await folder).path, String(this.#count++));
   }
 }

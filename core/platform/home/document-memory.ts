@@ -37,8 +37,7 @@ export class DocumentMemory {
   read<Value>(name: string, schema: object, open: () => Promise<unknown>, parse: (content: unknown) => Value): Promise<Value> {
     // Do not cache missing documents. A feed looks up new names for each period, so such entries would accumulate.
     if (this.#names !== undefined && this.#names[lowerBound(this.#names, name)] !== name) return Promise.resolve(undefined).then(parse);
-    const known = this.#known.get(name) ?? { content: open(), parsed: new WeakMap() };
-    this.#known.set(name, known);
+    const known = this.#known.getOrInsertComputed(name, () => ({ content: open(), parsed: new WeakMap() }));
     if (decisionsFor(name)?.isNumerous) this.#noteUse(name);
     let parsed = known.parsed.get(schema) as Promise<Value> | undefined;
     if (parsed === undefined) {

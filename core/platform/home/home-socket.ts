@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { chmod, mkdtemp, realpath, rm, symlink } from 'node:fs/promises';
+import { chmod, mkdtempDisposable, realpath, rm, symlink } from 'node:fs/promises';
 import { createConnection, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -78,13 +78,10 @@ async function withSocketAddress<Result>(home: string, use: (address: string) =>
   if (isWindows) return use(await pipeOf(home));
   const fits = (path: string) => Buffer.byteLength(path) <= pathBytesMax;
   if (fits(resolve(home, socketName))) return use(resolve(home, socketName));
-  const folder = await mkdtemp(join(fits(join(tmpdir(), 'vouchsafe-XXXXXX', 'home', socketName)) ? tmpdir() : '/tmp', 'vouchsafe-'));
-  try {
-    await symlink(resolve(home), join(folder, 'home'));
-    return await use(join(folder, 'home', socketName));
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  const parent = fits(join(tmpdir(), 'vouchsafe-XXXXXX', 'home', socketName)) ? tmpdir() : '/tmp';
+  await using folder = await mkdtempDisposable(join(parent, 'vouchsafe-'));
+  await symlink(resolve(home), join(folder.path, 'home'));
+  return await use(join(folder.path, 'home', socketName));
 }
 
 async function pipeOf(home: string): Promise<string> {

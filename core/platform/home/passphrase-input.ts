@@ -99,11 +99,7 @@ async function readFirstLine(file: string, lengthMax: number): Promise<string | 
   } catch (cause) {
     throw unreadable(file, cause);
   }
-  try {
-    return await readLine(fd, file, lengthMax);
-  } finally {
-    closeSync(fd);
-  }
+  return readLine(fd, file, lengthMax).finally(() => closeSync(fd));
 }
 
 /** `source` names the file or descriptor in errors. */

@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { isAppError } from '../../base/app-error.ts';
+import { fallBackTo, isAppError } from '../../base/app-error.ts';
 import { equalBytes, fromHex, toHex, utf8 } from '../../base/bytes.ts';
 import { openDocument, sealDocument } from '../../crypto/sealed-document.ts';
 import { writeFileAtomically } from '../system/atomic-file.ts';
@@ -59,10 +59,7 @@ async function readCopy(home: string, secret: SpareSecret): Promise<Uint8Array |
 }
 
 /** Turns a wrong secret or a damaged file into null, so the caller can try the next home. */
-function unopened(error: unknown): null {
-  if (isAppError(error)) return null;
-  throw error;
-}
+const unopened = fallBackTo(null, isAppError);
 
 function kindOf(secret: SpareSecret): SpareKind {
   return 'phrase' in secret ? 'phrase' : 'backup';

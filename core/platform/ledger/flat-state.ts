@@ -403,9 +403,5 @@ function copyOf(account: Account): Account {
 }
 
 function slotsOf(all: Map<string, Slots>, address: string): Slots {
-  const known = all.get(address);
-  if (known !== undefined) return known;
-  const slots: Slots = new Map();
-  all.set(address, slots);
-  return slots;
+  return all.getOrInsertComputed(address, () => new Map());
 }

@@ -76,14 +76,13 @@ export function nextAgreement(
 export async function requireFinality(network: Network, chain: Network['chain']): Promise<void> {
   if (chain.confirmations === network.chain.confirmations) return;
   if (chain.genesisHash !== null) refuseChange(say`This network runs its own chain, where each block is final at once.`);
-  const provider = providerOf({ ...network, chain });
+  using provider = providerOf({ ...network, chain });
   const isDeployed = withChainErrors(async () => {
     if (chain.confirmations === 'finalized' && (await provider.finalizedNumber()) === 0) return false;
     if ((await finalBlock(provider, chain.confirmations)) < network.firstBlock) return false;
     return (await provider.getCode(network.contracts.entityRegistry, await finalStateTag(provider, chain.confirmations))) !== '0x';
   });
-  if (!(await isDeployed().finally(() => provider.destroy())))
-    refuseChange(say`With this setting, the chain has no final block that holds the network's contracts.`);
+  if (!(await isDeployed())) refuseChange(say`With this setting, the chain has no final block that holds the network's contracts.`);
 }
 
 /**

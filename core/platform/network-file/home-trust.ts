@@ -22,9 +22,7 @@ const stores = new WeakMap<HomeStore, TrustStore>();
  */
 export function trustIn(folder: string): TrustStore | undefined {
   const home = HomeStore.held(folder) ?? HomeStore.held(join(folder, 'operator'));
-  if (home === undefined) return undefined;
-  if (!stores.has(home)) stores.set(home, sealedTrust(home));
-  return stores.get(home);
+  return home && stores.getOrInsertComputed(home, sealedTrust);
 }
 
 /**

@@ -10,7 +10,7 @@ import { addAbortListener } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { AppError, isAppError } from '../../base/app-error.ts';
+import { AppError, fallBackTo } from '../../base/app-error.ts';
 import { type Hex, utf8 } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { type ConnectOptions, providerOf } from '../chain/connection/connect.ts';
@@ -305,13 +305,9 @@ export async function readApprovedHash(network: Network, { signal, ...options }:
   using provider = providerOf(network, options);
   const aborted = Promise.withResolvers<undefined>();
   using _listener = signal && addAbortListener(signal, () => aborted.resolve(undefined));
-  try {
-    const reader = createAuthoritiesReader(provider, network.authorities.contract, network.chain.confirmations);
-    return (await Promise.race([reader.state({ skipsTime: true }), aborted.promise]))?.networkFile;
-  } catch (error) {
-    if (isAppError(error, 'CHAIN_UNREACHABLE')) return undefined;
-    throw error;
-  }
+  const reader = createAuthoritiesReader(provider, network.authorities.contract, network.chain.confirmations);
+  const state = reader.state({ skipsTime: true }).catch(fallBackTo(undefined, 'CHAIN_UNREACHABLE'));
+  return (await Promise.race([state, aborted.promise]))?.networkFile;
 }
 
 /** Asks all services at once and returns the first wanted file. Returns undefined if no service has one. */

@@ -27,20 +27,17 @@ export async function serviceHomesIn(folder: string): Promise<string[]> {
  * @throws AppError `HOME_*`, `CHAIN_WITHOUT_VALIDATORS`
  */
 export async function serviceAnchors(folder: string, lock: DocumentLock, reset?: { readonly dropCheckpoint: boolean }) {
+  await using opened = new AsyncDisposableStack();
   const stores: HomeStore[] = [];
-  try {
-    for (const home of await serviceHomesIn(folder)) stores.push(await HomeStore.open(home, lock));
-    const views = new Map<string, VerificationView>();
-    for (const { folder: home } of stores) {
-      const { network } = await networkIn(existsSync(join(home, 'network.json')) ? home : folder);
-      if (reset !== undefined) requireValidators(network);
-      await withProvider(home, network, async (provider) => {
-        if (reset !== undefined) await provider.follower?.reset(reset);
-        views.set(home, await verificationOf(provider));
-      });
-    }
-    return views;
-  } finally {
-    for (const store of stores) await store.close();
+  for (const home of await serviceHomesIn(folder)) stores.push(opened.use(await HomeStore.open(home, lock)));
+  const views = new Map<string, VerificationView>();
+  for (const { folder: home } of stores) {
+    const { network } = await networkIn(existsSync(join(home, 'network.json')) ? home : folder);
+    if (reset !== undefined) requireValidators(network);
+    await withProvider(home, network, async (provider) => {
+      if (reset !== undefined) await provider.follower?.reset(reset);
+      views.set(home, await verificationOf(provider));
+    });
   }
+  return views;
 }

@@ -2,6 +2,8 @@
  * If the first chain node (a server through which programs read the chain) does not respond, the program fails over to another one.
  * This module stores that choice in the home, so that the next command does not wait for the unresponsive node again.
  */
+
+import { fallBackTo } from '../../base/app-error.ts';
 import { failoverFrom, failoverSchema, rememberFailover } from '../chain/connection/failovers.ts';
 import { type Documents, singleDocument } from '../rules/documents/documents.ts';
 import type { Network } from '../rules/network/network-file.ts';
@@ -23,8 +25,5 @@ export async function storeFailover(documents: Documents, { chain }: Network): P
 
 /** The document only saves time, so a damaged one counts as missing. */
 function storedIn(documents: Documents) {
-  return documents.load(document).catch((error: unknown) => {
-    if (isDamage(error)) return undefined;
-    throw error;
-  });
+  return documents.load(document).catch(fallBackTo(undefined, isDamage));
 }

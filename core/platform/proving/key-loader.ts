@@ -35,16 +35,12 @@ type MemoryRange = (address: number, bytes: number) => Buffer;
  * @throws Error if the file is intact, but the fast prover cannot use the key
  */
 export function loadKey(file: ArtifactFile, key: KeyFunctions, range: MemoryRange, address: number): number {
-  const reader = new HashingReader(file);
-  try {
-    const end = readSections(reader, key, range, address);
-    reader.skip(reader.left);
-    reader.checkHash();
-    if (end === undefined) throw new Error('the fast prover cannot use this proving key');
-    return end;
-  } finally {
-    reader.close();
-  }
+  using reader = new HashingReader(file);
+  const end = readSections(reader, key, range, address);
+  reader.skip(reader.left);
+  reader.checkHash();
+  if (end === undefined) throw new Error('the fast prover cannot use this proving key');
+  return end;
 }
 
 function readSections(reader: HashingReader, key: KeyFunctions, range: MemoryRange, buffer: number): number | undefined {
@@ -114,7 +110,7 @@ class HashingReader {
     if (isLonger || `0x${this.#hash.digest('hex')}` !== this.#file.sha256) throw new DamagedFileError(this.#file.path);
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     if (this.#descriptor !== undefined) closeSync(this.#descriptor);
   }
 

@@ -85,6 +85,19 @@ export class AtomicFile {
   }
 }
 
+/** Commits the output if `work` succeeds, and discards it otherwise. */
+export async function withAtomicOutput<T>(outputPath: string, work: (file: AtomicFile) => Promise<T>): Promise<T> {
+  await clearAbandoned(outputPath);
+  const file = await AtomicFile.create(outputPath);
+  try {
+    const result = await work(file);
+    await file.commit();
+    return result;
+  } finally {
+    await file.discard();
+  }
+}
+
 /** Calls `write`, which must create a file at the temporary path that it receives. Then renames that file to `path`. */
 export async function replacing<T>(path: string, write: (partialPath: string) => Promise<T>): Promise<T> {
   const target = await fileBehind(path);

@@ -19,7 +19,7 @@ import {
   fileHeaderBytes,
   fileRefused,
 } from '../../crypto/file-stream.ts';
-import { AtomicFile, clearAbandoned } from './atomic-file.ts';
+import { AtomicFile, withAtomicOutput } from './atomic-file.ts';
 import { nodeAead } from './node-aead.ts';
 
 /** Size of one read or write. */
@@ -171,19 +171,6 @@ export async function readDecrypted<T>(options: DecryptOptions, read: (blocks: B
   }
 }
 
-/** Commits the output if `work` succeeds, and discards it otherwise. */
-async function withAtomicOutput<T>(outputPath: string, work: (file: AtomicFile) => Promise<T>): Promise<T> {
-  await clearAbandoned(outputPath);
-  const file = await AtomicFile.create(outputPath);
-  try {
-    const result = await work(file);
-    await file.commit();
-    return result;
-  } finally {
-    await file.discard();
-  }
-}
-
 /** Yields the blocks of a file, reading one block ahead. @throws AppError `FILE_NOT_READABLE` */
 export async function* fileSource(path: string): AsyncGenerator<Uint8Array> {
   await using input = await openForReading(path);
@@ -217,11 +204,7 @@ function throwIfCancelled(signal: AbortSignal | undefined): void {
 
 /** Opens a file. @throws AppError `FILE_NOT_READABLE` */
 export async function openForReading(path: string): Promise<FileHandle> {
-  try {
-    return await open(path, 'r');
-  } catch (cause) {
-    throw notReadable(path, cause);
-  }
+  return open(path, 'r').catch((cause: unknown) => Promise.reject(notReadable(path, cause)));
 }
 
 function notReadable(path: string, cause: unknown): AppError {

@@ -25,15 +25,10 @@ export function setResponseTimeout(onTimeout: () => void, ms: number, progress =
  * It does not pause, because one silent host looks like a cut until another one is asked.
  */
 export function setFallbackTimeout(onTimeout: () => void, ms: number): NodeJS.Timeout {
-  return startTimer(
-    onTimeout,
-    ms,
-    () => 0,
-    () => false,
-  );
+  return startTimer(onTimeout, ms);
 }
 
-function startTimer(onTimeout: () => void, ms: number, progress: () => number, isPaused: () => boolean): NodeJS.Timeout {
+function startTimer(onTimeout: () => void, ms: number, progress = () => 0, isPaused = () => false): NodeJS.Timeout {
   const stepMs = Math.max(1, Math.ceil(ms / STEPS));
   let bytes = progress();
   let silentMs = 0;

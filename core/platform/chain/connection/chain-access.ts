@@ -41,9 +41,7 @@ export class ChainAccess {
     const urls = nodeUrls(URL.parse(url)?.origin ?? '');
     if (acceptsAnyCertificate || url !== urls.chain) return undefined;
     const key = JSON.stringify([url, authority]);
-    const node = this.#nodes.get(key) ?? new NodeAccess({ url: urls.authority, authority }, this.#signers);
-    this.#nodes.set(key, node);
-    return node;
+    return this.#nodes.getOrInsertComputed(key, () => new NodeAccess({ url: urls.authority, authority }, this.#signers));
   }
 }
 

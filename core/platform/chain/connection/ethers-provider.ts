@@ -126,9 +126,7 @@ export class ChainProvider extends JsonRpcProvider {
     this.#nodes = urls.map((url) => {
       const authority = issuerAt(this.#options, url);
       const key = JSON.stringify([url, authority]);
-      const node = this.#opened.get(key) ?? new ChainNode({ url, authority, acceptsAnyCertificate }, access);
-      this.#opened.set(key, node);
-      return node;
+      return this.#opened.getOrInsertComputed(key, () => new ChainNode({ url, authority, acceptsAnyCertificate }, access));
     });
   }
 

@@ -30,9 +30,7 @@ const abis = new Map<string, Interface>();
 
 /** Returns a contract's ABI, which is loaded once. */
 export function abiOf(name: ContractName | GenesisContractName): Interface {
-  const abi = abis.get(name) ?? loadContractArtifact(name).abi;
-  abis.set(name, abi);
-  return abi;
+  return abis.getOrInsertComputed(name, () => loadContractArtifact(name).abi);
 }
 
 /** @throws AppError `RESOURCES_MISSING` if the contract has not been built, `RESOURCES_CHANGED` if its file was modified */

@@ -121,9 +121,8 @@ const eventsByTopic = new Map<Name, Map<string, EventFragment>>();
 
 /** Returns a contract's events by their first topic. ethers would hash every event's signature again for each log. */
 function eventsOf(contract: Name): ReadonlyMap<string, EventFragment> {
-  const events = eventsByTopic.get(contract) ?? new Map<string, EventFragment>();
+  const events = eventsByTopic.getOrInsertComputed(contract, () => new Map());
   if (events.size === 0) abiOf(contract).forEachEvent((event) => events.set(event.topicHash, event));
-  eventsByTopic.set(contract, events);
   return events;
 }
 

@@ -59,9 +59,7 @@ async function* inRanges<Found>(first: number, last: number, search: (from: numb
 /** Reads all matching logs up to block `last`. If the provider verifies logs, it must read every block in the range. */
 export async function logsUpTo(provider: ChainProvider, filter: LogSearch, last: number): Promise<Log[]> {
   const search = (fromBlock: number, toBlock: number) => provider.getLogs({ ...filter, fromBlock, toBlock });
-  const found: Log[][] = [];
-  for await (const logs of inRanges(filter.fromBlock ?? provider.firstBlock, last, search)) found.push(logs);
-  return found.flat();
+  return (await Array.fromAsync(inRanges(filter.fromBlock ?? provider.firstBlock, last, search))).flat();
 }
 
 /**

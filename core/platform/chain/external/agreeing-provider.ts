@@ -151,8 +151,7 @@ export class AgreeingProvider extends ChainProvider {
 
   /** Queues a query for one node. The query is dropped if the other nodes have agreed on it by the time that its turn comes. */
   #ask<Value>(node: NodeLink, { method, params, schema }: RpcQuery<Value>, ended: AbortSignal): Promise<Value> {
-    const queue = this.#queues.get(node.url) ?? createQueue(IN_FLIGHT_MAX);
-    this.#queues.set(node.url, queue);
+    const queue = this.#queues.getOrInsertComputed(node.url, () => createQueue(IN_FLIGHT_MAX));
     return queue(async () => {
       if (ended.aborted) throw closed();
       const parsed = schema.safeParse(await node.call(method, params));

@@ -367,9 +367,7 @@ export class IndexTables {
 
   /** Returns a number that grows with each new event that concerns `subject`. */
   revisionOf(subject: Hex | bigint): number {
-    const revision = this.#revisions.get(subjectOf(subject)) ?? 0;
-    this.#revisions.set(subjectOf(subject), revision);
-    return revision;
+    return this.#revisions.getOrInsert(subjectOf(subject), 0);
   }
 
   putItem<Kind extends keyof Items>(kind: Kind, id: string, item: Items[Kind], scope = ''): void {

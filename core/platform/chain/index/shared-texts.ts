@@ -94,9 +94,7 @@ export class SharedTexts {
   }
 
   fields(key: number): readonly string[] {
-    const names = this.#fields.get(key) ?? this.get(key).split(',').filter(Boolean);
-    this.#fields.set(key, names);
-    return names;
+    return this.#fields.getOrInsertComputed(key, () => this.get(key).split(',').filter(Boolean));
   }
 
   clearCache(): void {

@@ -3,7 +3,7 @@
  * no node can omit an event. The `Follower`, our light client, verifies the blocks.
  */
 
-import type { Hex } from '../../../base/bytes.ts';
+import { type Hex, toHex } from '../../../base/bytes.ts';
 import type { Anchor, HashedHeader, LinkedBlock } from '../../../ledger/chain-verifier.ts';
 import { numberedLogs } from '../../../ledger/final-blocks.ts';
 import { logsOf } from '../../../ledger/linked-block.ts';
@@ -57,7 +57,7 @@ export function markOfAnchor({ height, hash, timestampSeconds }: Anchor): BlockM
 }
 
 function finalLog({ address, topics, data }: Log, block: BlockMark, logIndex: number, transactionHash: Hex): FinalLog {
-  return { address, topics, data: `0x${Buffer.from(data).toString('hex')}`, block, logIndex, transactionHash };
+  return { address, topics, data: toHex(data), block, logIndex, transactionHash };
 }
 
 function markOf(hash: Hex, { header }: Pick<HashedHeader, 'header'>): BlockMark {

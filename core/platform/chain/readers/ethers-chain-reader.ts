@@ -8,7 +8,7 @@ import { AppError } from '../../../base/app-error.ts';
 import { addressOf, type ContractAddresses, noContract } from '../../rules/chain/chain.ts';
 import type { ChainReader } from '../../rules/chain/chain-reader.ts';
 import type { Confirmations } from '../../rules/network/network-file.ts';
-import { setResponseTimeout } from '../../system/timeout.ts';
+import { withTimeout } from '../../system/timeout.ts';
 import { retryRemedy, withMovedNetworkAdvice } from '../connection/chain-failure.ts';
 import type { ChainProvider } from '../connection/ethers-provider.ts';
 import { contractReader } from '../contracts/contract-calls.ts';
@@ -43,13 +43,7 @@ export function createEthersChainReader(provider: ChainProvider, addresses: Cont
 function withResponseTimeout<Values extends unknown[], Result>(
   ask: (...values: Values) => Promise<Result>,
 ): (...values: Values) => Promise<Result> {
-  return withChainErrors((...values) => {
-    let timer: NodeJS.Timeout | undefined;
-    const silence = new Promise<never>((_, reject) => {
-      timer = setResponseTimeout(() => reject(chainSilent()), responseTimeoutMs);
-    });
-    return Promise.race([ask(...values), silence]).finally(() => clearTimeout(timer));
-  });
+  return withChainErrors((...values) => withTimeout(ask(...values), responseTimeoutMs, chainSilent));
 }
 
 function chainSilent(): AppError {

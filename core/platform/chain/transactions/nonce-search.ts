@@ -1,6 +1,7 @@
 /** Finds the transaction that has used an account's nonce. JSON-RPC has no standard method for that, so this module searches blocks. */
 
 import { isError, type Provider, Transaction, type TransactionResponse } from 'ethers';
+import { fallBackTo } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { isRefusal } from '../connection/chain-failure.ts';
 
@@ -45,12 +46,7 @@ export async function transactionWithNonce(provider: Blocks, search: Search): Pr
 
 /** Returns the account's next nonce after `block`, or null if the node does not keep that state. */
 async function nonceAfter(provider: Blocks, account: Hex, block: number): Promise<number | null> {
-  try {
-    return await provider.getTransactionCount(account, block);
-  } catch (error) {
-    if (isRefusal(error)) return null;
-    throw error;
-  }
+  return provider.getTransactionCount(account, block).catch(fallBackTo(null, isRefusal));
 }
 
 /** Returns the account's transactions in the earliest block that has any. Returns null if the node lacks a block. */

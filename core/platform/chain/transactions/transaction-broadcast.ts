@@ -3,7 +3,7 @@
  * used by another pending transaction (`rival`). transaction-delivery.ts then waits until the transaction is final.
  */
 import { isError } from 'ethers';
-import { AppError, isAppError } from '../../../base/app-error.ts';
+import { AppError, fallBackTo, isAppError } from '../../../base/app-error.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { SignedTransaction } from '../../rules/chain/chain.ts';
 import type { ChainProvider } from '../connection/ethers-provider.ts';
@@ -47,12 +47,7 @@ export async function broadcast(provider: ChainProvider, transaction: SignedTran
 
 /** Sends a stored transaction. Returns false if the nodes refuse it, and its nonce is therefore still free. */
 export async function occupiesNonce(provider: ChainProvider, transaction: SignedTransaction): Promise<boolean> {
-  try {
-    return (await broadcast(provider, transaction)).kind !== 'underpriced';
-  } catch (error) {
-    if (isRefusedTransaction(error)) return false;
-    throw error;
-  }
+  return broadcast(provider, transaction).then(({ kind }) => kind !== 'underpriced', fallBackTo(false, isRefusedTransaction));
 }
 
 /** Returns whether {@link broadcast} failed because a node refused the transaction, and not because no node was reachable. */

@@ -6,7 +6,7 @@
  */
 
 import { computeAddress, Transaction, type TransactionLike, type TransactionReceipt, type TransactionResponse, toQuantity } from 'ethers';
-import { AppError } from '../../../base/app-error.ts';
+import { AppError, fallBackTo } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { accountInUse, type Replacing, type SignedTransaction } from '../../rules/chain/chain.ts';
@@ -145,10 +145,7 @@ function isSameCall(recorded: TransactionResponse, own: Transaction): boolean {
 
 /** Looks for a receipt among all receipts of a block. This can still work on a node that has dropped its index of old transactions. */
 async function receiptInBlock(provider: ChainProvider, hash: string, block: number): Promise<TransactionReceipt | null> {
-  const receipts: unknown = await provider.send('eth_getBlockReceipts', [toQuantity(block)]).catch((error: unknown) => {
-    if (isRefusal(error)) return null;
-    throw error;
-  });
+  const receipts: unknown = await provider.send('eth_getBlockReceipts', [toQuantity(block)]).catch(fallBackTo(null, isRefusal));
   const found = Array.isArray(receipts) ? receipts.find((receipt) => receipt?.transactionHash === hash) : undefined;
   return found === undefined ? null : provider._wrapTransactionReceipt(found, await provider.getNetwork());
 }

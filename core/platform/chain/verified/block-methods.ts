@@ -24,9 +24,7 @@ export function blockMethods({ follower, chainId }: MethodContext): MethodTable 
   const withSenders = async (linked: LinkedBlock): Promise<FinalBlock> => {
     decoder ??= loadDecoder(chainId);
     const [decode, { keccak256 }] = await Promise.all([decoder, follower.verifier()]);
-    const final = finalBlocks.get(linked) ?? finalBlockOf(linked, decode, keccak256);
-    finalBlocks.set(linked, final);
-    return final;
+    return finalBlocks.getOrInsertComputed(linked, () => finalBlockOf(linked, decode, keccak256));
   };
   const receiptAt = async (linked: LinkedBlock, index: number) => {
     const final = await withSenders(linked);

@@ -8,7 +8,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import type { Random } from '../../../base/ports.ts';
 import { AccountKey } from '../../rules/chain/signatures.ts';
 import { poll } from '../../system/polling.ts';
-import { setResponseTimeout } from '../../system/timeout.ts';
+import { withTimeout } from '../../system/timeout.ts';
 import { isRefusal } from '../connection/chain-failure.ts';
 import { verifyBranch } from './branches.ts';
 import { halted } from './failures.ts';
@@ -27,22 +27,15 @@ export async function makeNewBlock(heads: Heads, nodes: Nodes, chainId: number, 
   const raw = await wallet.signTransaction({ type: 0, chainId, to: wallet.address, gasLimit: 21_000, gasPrice: 0 });
   const hash = keccak256(raw) as Hex;
   const deadline = new AbortController();
-  const late = Promise.withResolvers<never>();
-  const timer = setResponseTimeout(() => late.reject(halted(undefined)), WAIT_MS_MAX);
   const search = nodes.search(async (node, signal) => {
     const height = await deliver(node, raw, hash, signal);
     const branch = await verifyBranch(verifier, chain, base, node, await claimedBlock(node, height));
     if (positionIn(branch.block, hash, verifier) < 0) throw falseReceipt(height);
     return heads.acceptNew(branch, base);
   }, deadline.signal);
-  try {
-    const outcome = await Promise.race([search, late.promise]);
-    if ('failures' in outcome) throw halted(outcome.failures[0]);
-    return outcome.result;
-  } finally {
-    clearTimeout(timer);
-    deadline.abort();
-  }
+  const outcome = await withTimeout(search, WAIT_MS_MAX, () => halted(undefined)).finally(() => deadline.abort());
+  if ('failures' in outcome) throw halted(outcome.failures[0]);
+  return outcome.result;
 }
 
 /** Sends the transfer, and waits for its receipt. Returns the block height that the node reports, which is not verified yet. */

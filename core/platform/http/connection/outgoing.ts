@@ -64,17 +64,16 @@ export function newAgent({ url, authority, acceptsAnyCertificate }: Destination)
   const options = acceptsAnyCertificate ? { rejectUnauthorized: false } : pooling;
   if (authority?.host !== address.hostname) return new WebProxyAgent(options);
   const { certificate } = authority;
-  const secureContext = contexts.get(certificate) ?? createSecureContext({ ca: [certificate, ...getCACertificates('default')] });
-  contexts.set(certificate, secureContext);
+  const secureContext = contexts.getOrInsertComputed(certificate, () =>
+    createSecureContext({ ca: [certificate, ...getCACertificates('default')] }),
+  );
   return new WebProxyAgent({ ...options, secureContext });
 }
 
 /** Returns the pool that all clients of a destination share. Never destroy it. */
 export function sharedAgent(destination: Destination): HttpAgent {
   const pool = JSON.stringify([new URL(destination.url).origin, destination.authority, destination.acceptsAnyCertificate ?? false]);
-  const agent = sharedAgents.get(pool) ?? newAgent(destination);
-  sharedAgents.set(pool, agent);
-  return agent;
+  return sharedAgents.getOrInsertComputed(pool, () => newAgent(destination));
 }
 
 /** Sends a request through a shared connection pool. Resolves when the response headers arrive. Does not follow redirects. */

@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { concatBytes, utf8 } from '../../../base/bytes.ts';
 import { errorCodeShape } from '../../../base/error-code-shape.ts';
-import { tryParseJson } from '../../../base/json.ts';
+import { tryParseJson, tryParseJsonBytes } from '../../../base/json.ts';
 import { localizedTextShape } from '../../../base/localized-text-shape.ts';
 import type { Clock, Random } from '../../../base/ports.ts';
 import { protocol } from '../../../base/release.ts';
@@ -274,12 +274,8 @@ export class ServiceConnection {
 
   /** Parses and validates a JSON response. */
   readJson<Value>(response: ServiceResponse, schema: z.ZodType<Value>): Value {
-    let parsed: unknown;
-    try {
-      parsed = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(response.body));
-    } catch {
-      throw this.malformed(say`it is not JSON`);
-    }
+    const parsed = tryParseJsonBytes(response.body);
+    if (parsed === undefined) throw this.malformed(say`it is not JSON`);
     const result = schema.safeParse(parsed);
     if (!result.success) throw this.malformed(verbatim(result.error.issues[0]?.message ?? 'it has an unexpected format'));
     return result.data;

@@ -8,6 +8,7 @@ import type { z } from 'zod';
 import { AppError, type ErrorText } from '../../../base/app-error.ts';
 import type { ErrorCode } from '../../../base/error-codes/index.ts';
 import { hostAndPort, loopbackHosts, urlHost } from '../../../base/hosts.ts';
+import { tryParseJsonBytes } from '../../../base/json.ts';
 import type { Clock } from '../../../base/ports.ts';
 import { protocol } from '../../../base/release.ts';
 import { english, type LocalizedText, plainly, type Sentence, say } from '../../../base/sentence.ts';
@@ -152,6 +153,7 @@ export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
   const { limits, listen, name } = options;
   if (!loopbackHosts.includes(listen.host) && listen.tls === undefined) throw tlsRequired(name, listen.host);
   const isBehindProxy = listen.tls === undefined && (listen.publicHosts ?? []).length > 0;
+  const http = { maxHeaderSize: limits.headerBytesMax, headersTimeout: limits.headersTimeoutMs, connectionsCheckingInterval: 1000 };
   const app = fastify({
     logger: false,
     trustProxy: trustInFront(listen.front),
@@ -163,18 +165,8 @@ export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
     return503OnClosing: true,
     exposeHeadRoutes: false,
     routerOptions: { maxParamLength: 300 },
-    http: { maxHeaderSize: limits.headerBytesMax, headersTimeout: limits.headersTimeoutMs, connectionsCheckingInterval: 1000 },
-    ...(listen.tls === undefined
-      ? {}
-      : {
-          https: {
-            ...readCertificate(listen.tls),
-            handshakeTimeout: limits.headersTimeoutMs,
-            maxHeaderSize: limits.headerBytesMax,
-            headersTimeout: limits.headersTimeoutMs,
-            connectionsCheckingInterval: 1000,
-          },
-        }),
+    http,
+    ...(listen.tls !== undefined && { https: { ...readCertificate(listen.tls), handshakeTimeout: limits.headersTimeoutMs, ...http } }),
   }) as unknown as FastifyInstance;
   const connections = { total: limits.connectionsMax, perAddress: limits.addressConnectionsMax };
   boundConnections(app.server, connections, (address) => isFrontAddress(listen.front, address));
@@ -192,8 +184,7 @@ export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
   app.addHook('onRequest', async (request, reply) => {
     reply.header('cache-control', 'no-store').header('x-content-type-options', 'nosniff').header(protocolHeaders.response, protocol);
     refuseForeign(request, baseUrlOf(request) !== undefined);
-    const waitSeconds = addressLimiter.take(networkOf(request.ip));
-    if (waitSeconds > 0) throw rateLimited(name, waitSeconds);
+    takeFromRate(addressLimiter, networkOf(request.ip), name);
     refuseOtherProtocol(request, name);
   });
   limitRequests(app, name, { total: limits.requestsInFlightMax, perAddress: limits.addressInFlightMax });
@@ -366,12 +357,8 @@ export async function startHttpService(
 
 /** Parses and validates a JSON body. @throws AppError `REQUEST_MALFORMED`, whose message states which field is invalid */
 export function readJsonBody<Value>(body: Uint8Array, schema: z.ZodType<Value>): Value {
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(body));
-  } catch {
-    throw malformedBody('it is not JSON');
-  }
+  const parsed = tryParseJsonBytes(body);
+  if (parsed === undefined) throw malformedBody('it is not JSON');
   const result = schema.safeParse(parsed);
   if (result.success) return result.data;
   const issue = result.error.issues[0];

@@ -46,8 +46,7 @@ export function boundConnections(server: Server, limits: SlotLimits, isGateway?:
 function boundPipelining(server: Server): void {
   const unanswered = new WeakMap<Socket, { count: number }>();
   server.prependListener('request', ({ socket }, response) => {
-    const requests = unanswered.get(socket) ?? { count: 0 };
-    unanswered.set(socket, requests);
+    const requests = unanswered.getOrInsert(socket, { count: 0 });
     requests.count++;
     response.once('close', () => requests.count--);
     if (requests.count > PIPELINED_REQUESTS_MAX) socket.destroy();

@@ -6,6 +6,7 @@
  */
 
 import { z } from 'zod';
+import { fallBackTo } from '../../../base/app-error.ts';
 import type { KindName } from '../../rules/documents/document-kinds.ts';
 import type { Documents } from '../../rules/documents/documents.ts';
 import { type IsAwaited, isDamage } from '../../rules/workflows/finished-steps.ts';
@@ -16,16 +17,10 @@ const recordSchema = z.object({ state: z.string() });
 
 /** Returns a function that says whether the document behind a step still waits for that step's result. */
 export function awaitedSteps(documents: Documents): IsAwaited {
-  const isIn = async (state: string, name: string): Promise<boolean> => {
-    try {
-      return (await documents.load({ name, schema: recordSchema }))?.state === state;
-    } catch (error) {
-      // Keep the step if its document is damaged, because the document may come back from a backup.
-      // The damage is reported where the document is listed.
-      if (isDamage(error)) return true;
-      throw error;
-    }
-  };
+  // Keep the step if its document is damaged, because the document may come back from a backup.
+  // The damage is reported where the document is listed.
+  const isIn = (state: string, name: string) =>
+    documents.load({ name, schema: recordSchema }).then((record) => record?.state === state, fallBackTo(true, isDamage));
 
   return async (name) => {
     const [, series, count] = /^(payments-.+)-(\d+)$/.exec(name) ?? [];

@@ -5,7 +5,7 @@
  * Invariant: evidence is never stored, so each start begins with `unknown`.
  */
 
-import { isAppError } from '../../../base/app-error.ts';
+import { ignoreAppError, isAppError } from '../../../base/app-error.ts';
 import type { Clock } from '../../../base/ports.ts';
 import type { ChainIndex } from '../../chain/index/chain-index.ts';
 import type { ProxyClient } from '../../clients/proxy.ts';
@@ -91,9 +91,7 @@ export class Connection {
 
   /** Reads the chain. Only unexpected errors are thrown, because the view shows the others. */
   async probeChain(): Promise<void> {
-    await this.#ports.index.catchUp().catch((error: unknown) => {
-      if (!isAppError(error)) throw error;
-    });
+    await this.#ports.index.catchUp().catch(ignoreAppError);
   }
 
   /**

@@ -7,7 +7,7 @@
  */
 
 import { join } from 'node:path';
-import { AppError, isAppError } from '../../../base/app-error.ts';
+import { AppError, fallBackTo, isAppError } from '../../../base/app-error.ts';
 import { fromHex, toHex, utf8 } from '../../../base/bytes.ts';
 import { once } from '../../../base/once.ts';
 import { createPhrase, parsePhrase, seedOfPhrase, storedSeed } from '../../../crypto/key-derivation.ts';
@@ -50,10 +50,7 @@ interface JoiningConfig extends OpenHomeConfig {
  */
 export async function unlockUnfinishedHome(additions: WorldAdditions, config: JoiningConfig): Promise<OpenHome | undefined> {
   if (!(await HomeStore.exists(config.home))) return undefined;
-  const openHome = await unlockMemberHome(additions, config).catch((error: unknown) => {
-    if (!isAppError(error, 'HOME_NOT_A_PARTICIPANT')) throw error;
-    return undefined;
-  });
+  const openHome = await unlockMemberHome(additions, config).catch(fallBackTo(undefined, 'HOME_NOT_A_PARTICIPANT'));
   if (openHome === undefined || isUnfinishedAttempt(openHome, config)) return openHome;
   await openHome.close();
   return undefined;

@@ -7,7 +7,7 @@
  */
 
 import { z } from 'zod';
-import { type AppError, isAppError } from '../../../base/app-error.ts';
+import { type AppError, fallBackTo, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { ErrorCode } from '../../../base/error-codes/index.ts';
@@ -331,10 +331,8 @@ export class Membership {
     // An enrolment ends by the chain's time, which may be ahead of every clock.
     const nowSeconds = Math.max(clock.nowMs() / 1000, this.#ports.index.status().blockSeconds ?? 0);
     const count = this.#identity.pseudonyms.length;
-    const next = await documents.load(nextRenewalDocument).catch((error: unknown) => {
-      // A damaged cache does no harm: the chain has the same dates, and the document is written again below.
-      if (!isDamage(error)) throw error;
-    });
+    // A damaged cache does no harm: the chain has the same dates, and the document is written again below.
+    const next = await documents.load(nextRenewalDocument).catch(fallBackTo(undefined, isDamage));
     if (count === 0 || (next?.count === count && nowSeconds < next.seconds)) return [];
 
     const timeOf = ({ index, expires }: EnrolmentTerm) => renewalSeconds(keysOf(index).account.privateKey, expires);

@@ -407,9 +407,7 @@ export class OpenHome {
 
   /** Returns the keys of one of the user's pseudonyms (accounts on the blockchain). */
   readonly keysOf = (index: number): PseudonymKeys => {
-    const known = this.#keys.get(index) ?? pseudonymKeys(this.#seed, index);
-    this.#keys.set(index, known);
-    return known;
+    return this.#keys.getOrInsertComputed(index, () => pseudonymKeys(this.#seed, index));
   };
 
   /** The pseudonyms that are enrolled on the chain, sorted by key index. */

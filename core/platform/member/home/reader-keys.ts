@@ -4,7 +4,7 @@
  * (docs/spec/chain-access.md).
  */
 
-import { isAppError } from '../../../base/app-error.ts';
+import { ignoreAppError } from '../../../base/app-error.ts';
 import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
 import { pseudonymSigner, type RequestSigner } from '../../http/request-signature.ts';
 import type { MemberAuthorities } from './member-authorities.ts';
@@ -29,10 +29,7 @@ export async function* readerKeys({ membership, pkg, keysOf }: Reader, applicant
 
   // The pseudonym was refused, as happens if the network was restored from a backup.
   // The application may be lost too, and asking for its status sends it again.
-  if (applicationId !== null)
-    await pkg.admission(applicationId).catch((error: unknown) => {
-      // Ignore this error, because the node's answer to the next key is more useful to the user.
-      if (!isAppError(error)) throw error;
-    });
+  // Ignore an error, because the node's answer to the next key is more useful to the user.
+  if (applicationId !== null) await pkg.admission(applicationId).catch(ignoreAppError);
   yield applicant;
 }

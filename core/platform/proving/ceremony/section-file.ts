@@ -7,7 +7,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { assert } from '../../../base/assert.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
 import { CEREMONY_FILE_BYTES_MAX } from '../../rules/network/ceremony.ts';
-import { AtomicFile, clearAbandoned } from '../../system/atomic-file.ts';
+import { withAtomicOutput } from '../../system/atomic-file.ts';
 import { fileUnreadable } from './errors.ts';
 
 const SECTIONS_MAX = 32;
@@ -83,12 +83,7 @@ export function fileFactsOf(type: FileType, sections: Sections): FileFacts {
 
 /** Writes the file atomically. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
 export async function writeSections(path: string, type: FileType, sections: Sections): Promise<void> {
-  await clearAbandoned(path);
-  const file = await AtomicFile.create(path);
-  try {
+  await withAtomicOutput(path, async (file) => {
     for (const piece of piecesOf(type, sections)) await file.write(piece);
-    await file.commit();
-  } finally {
-    await file.discard();
-  }
+  });
 }

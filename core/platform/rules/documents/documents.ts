@@ -116,8 +116,7 @@ export function recordReader(documents: Documents, onUnreadable: (error: AppErro
 
   async function records<Schema extends z.ZodType>({ prefix, schema }: DocumentFamily<Schema>, chosen?: readonly string[]) {
     const names = chosen ?? (await documents.list(prefix));
-    const bySchema = recordCache.get(names) ?? new WeakMap();
-    recordCache.set(names, bySchema);
+    const bySchema = recordCache.getOrInsertComputed(names, () => new WeakMap());
     if (bySchema.has(schema)) return bySchema.get(schema) as z.output<Schema>[];
 
     const found: z.output<Schema>[] = [];

@@ -5,7 +5,7 @@
  */
 
 import { z } from 'zod';
-import { isAppError } from '../../../base/app-error.ts';
+import { fallBackTo } from '../../../base/app-error.ts';
 import { toBigEndian } from '../../../base/bytes.ts';
 import { hexOfLength, hexUpTo } from '../../../base/hex-shapes.ts';
 import { tryParseJson } from '../../../base/json.ts';
@@ -42,11 +42,8 @@ export function previewLabel(offerId: bigint): BoxLabel {
 
 /** Decrypts a preview. Returns null if that fails, or if the preview is not the one that the offer claims. */
 export async function openPreview(key: MessageKey, offerId: bigint, claim: PreviewClaim, box: Uint8Array): Promise<Preview | null> {
-  const bytes = await openBox(key, previewLabel(offerId), box).catch((error: unknown) => {
-    // A preview of this version never comes in a newer box format, so treat such a box as invalid.
-    if (isAppError(error, 'BOX_NEWER_VERSION')) return null;
-    throw error;
-  });
+  // A preview of this version never comes in a newer box format, so treat such a box as invalid.
+  const bytes = await openBox(key, previewLabel(offerId), box).catch(fallBackTo(null, 'BOX_NEWER_VERSION'));
   const text = bytes && new TextDecoder().decode(bytes);
   const preview = text !== null && previewHash(text) === claim.hash ? readPreview(text) : null;
   return preview?.level === claim.level ? preview : null;

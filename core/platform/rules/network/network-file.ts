@@ -13,6 +13,7 @@ import { AppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import { fromHex, type Hex, isHex, toHex, utf8 } from '../../../base/bytes.ts';
 import type { ErrorCode } from '../../../base/error-codes/index.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { firstIssue, isBoundedJson } from '../../../base/json.ts';
 import { authoritiesMax, networkNameMax, proxiesMax } from '../../../base/limits.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
@@ -31,8 +32,6 @@ export const QUALITY_KEYS_MAX = 64;
 export const CHAIN_NODES_MAX = 64;
 const NODE_VALIDATORS_MAX = 256;
 
-const hexOf = (byteLength: number) =>
-  z.custom<Hex>((text) => isHex(text) && text.length === 2 + 2 * byteLength, `must be ${byteLength} bytes in lower-case hexadecimal`);
 const anyHex = z.custom<Hex>(isHex, 'must be lower-case hexadecimal');
 
 /** The URL of a service. It must use HTTPS, unless it has a loopback address. */
@@ -47,7 +46,7 @@ export function isAllowedUrl(text: string): boolean {
 }
 
 const artifact = z.strictObject({
-  sha256: hexOf(32),
+  sha256: hexOfLength(32),
   bytes: z
     .int()
     .positive()
@@ -73,19 +72,19 @@ const common = {
   chain: z.strictObject({
     chainId: z.int().positive(),
     /** Hash of the genesis block, or null on an external EVM chain. */
-    genesisHash: hexOf(32).nullable(),
+    genesisHash: hexOfLength(32).nullable(),
     rpcUrls: z.array(serviceUrl).min(1).max(CHAIN_NODES_MAX),
     confirmations: confirmationsSchema,
   }),
   pkg: z.strictObject({
     url: serviceUrl,
-    enrolmentAddress: hexOf(20),
+    enrolmentAddress: hexOfLength(20),
     parameters: anyHex,
-    parametersHash: hexOf(32),
+    parametersHash: hexOfLength(32),
   }),
 };
 export const networkChain = common.chain;
-const proxy = { index: z.int().min(1).max(proxiesMax), url: serviceUrl, signingKey: hexOf(32), messageKey: hexOf(32) };
+const proxy = { index: z.int().min(1).max(proxiesMax), url: serviceUrl, signingKey: hexOfLength(32), messageKey: hexOfLength(32) };
 const proxiesOf = <Proxy extends { readonly index: number; readonly signingKey: Hex }>(entry: z.ZodType<Proxy>) =>
   z
     .array(entry)
@@ -104,10 +103,10 @@ const firstVersion = z.strictObject({
   ...common,
   version: z.literal(1),
   contracts: z.strictObject({
-    entityRegistry: hexOf(20),
-    dataRecords: hexOf(20),
-    groth16Verifier: hexOf(20),
-    sharingMarket: hexOf(20),
+    entityRegistry: hexOfLength(20),
+    dataRecords: hexOfLength(20),
+    groth16Verifier: hexOfLength(20),
+    sharingMarket: hexOfLength(20),
   }),
   proxies: proxiesOf(z.strictObject(proxy)),
   threshold,
@@ -130,7 +129,7 @@ export type NetworkAuthority = z.infer<typeof authority>;
  * A proxy of a market. `account` is the account with which the proxy signs receipts.
  * If `authority` is set, clients trust that certificate authority for this proxy, instead of the network's certificate authority.
  */
-export const marketProxy = z.object({ ...proxy, account: hexOf(20), authority: authority.optional() });
+export const marketProxy = z.object({ ...proxy, account: hexOfLength(20), authority: authority.optional() });
 /** A proxy in a network file of version 1 or 2. */
 export type NetworkProxy = Omit<z.infer<typeof marketProxy>, 'account'>;
 
@@ -146,30 +145,30 @@ export const authorityCard = z.object({
     .regex(/^[^\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]*$/u, 'must be one line of visible characters'),
   url: serviceUrl,
   /** The account with which the authority signs the calls of the contract `Authorities`. */
-  account: hexOf(20),
-  requestKey: hexOf(32),
-  messageKey: hexOf(32),
+  account: hexOfLength(20),
+  requestKey: hexOfLength(32),
+  messageKey: hexOfLength(32),
   /** The certificate authority that clients trust for this service, instead of the network's certificate authority. */
   authority: authority.optional(),
 });
 /** The name, address and public keys of one authority. */
 export type AuthorityCard = z.infer<typeof authorityCard>;
 
-const authorities = z.object({ contract: hexOf(20), members: z.array(authorityCard).min(1).max(authoritiesMax) });
+const authorities = z.object({ contract: hexOfLength(20), members: z.array(authorityCard).min(1).max(authoritiesMax) });
 
 /** A node is the server on which one company runs its services. This entry has its address, and the keys of those services. */
 export const networkNode = z.object({
   name: authorityCard.shape.name,
   /** The account of the company's authority. It identifies the node. */
-  account: hexOf(20),
+  account: hexOfLength(20),
   /** The origin at which members reach all services of the node. */
   url: serviceUrl.refine((url) => URL.parse(url)?.origin === url, 'must be an origin without a path'),
   /** The company's root certificate. Clients trust it for the chain endpoint under `url`. */
   authority: authority.optional(),
   /** The signing keys of the storage nodes. A key's position in this list determines the URL path of its storage node. */
-  storage: z.array(hexOf(32)).max(proxiesMax),
+  storage: z.array(hexOfLength(32)).max(proxiesMax),
   /** The consensus keys of the node's validators, including spare ones that do not vote at present. */
-  validators: z.array(hexOf(32)).max(NODE_VALIDATORS_MAX),
+  validators: z.array(hexOfLength(32)).max(NODE_VALIDATORS_MAX),
 });
 export type NetworkNode = z.infer<typeof networkNode>;
 
@@ -187,20 +186,20 @@ const nodes = z
  * This entry holds the contracts from before the split.
  */
 const earlier = z.object({
-  entityRegistry: hexOf(20),
-  dataRecords: hexOf(20),
-  enrolmentAddress: hexOf(20),
+  entityRegistry: hexOfLength(20),
+  dataRecords: hexOfLength(20),
+  enrolmentAddress: hexOfLength(20),
   /** The number of markets that use these earlier contracts. These markets come first in the network file's list of markets. */
   markets: z.int().min(0).max(MARKETS_MAX),
   /** The signature with which the PKG's operator confirmed the addresses of the old and the new contracts. */
-  signature: hexOf(64).optional(),
+  signature: hexOfLength(64).optional(),
 });
 
 /** A market of version 2, with the circuits and proxies that belong to it. */
 const market = z.object({
   version: z.literal(2),
-  address: hexOf(20),
-  verifier: hexOf(20),
+  address: hexOfLength(20),
+  verifier: hexOfLength(20),
   circuits,
   threshold,
   proxies: proxiesOf(marketProxy),
@@ -210,15 +209,15 @@ const market = z.object({
 
 /** A key of the circuit `quality`. `address` is the contract `QualityRecords` that accepts its proofs. */
 export const qualityKeysSchema = z.object({
-  address: hexOf(20),
-  verifier: hexOf(20),
+  address: hexOfLength(20),
+  verifier: hexOfLength(20),
   circuit,
   /** The ceremony in which members together made the proving key. Absent for a development key. */
   ceremony: ceremonySchema.optional(),
 });
 export type QualityKeys = z.infer<typeof qualityKeysSchema>;
 
-export const checkpointSchema = z.object({ height: z.int().min(0), hash: hexOf(32) });
+export const checkpointSchema = z.object({ height: z.int().min(0), hash: hexOfLength(32) });
 /**
  * The block from which clients verify the chain. They accept no history without it.
  * It is the block before an epoch (a run of blocks with the same validators), or the genesis block for the first epoch.
@@ -244,11 +243,11 @@ const secondVersion = z.object({
   agreement: z.int().min(1).max(CHAIN_NODES_MAX).optional(),
   closed: z.literal(true).optional(),
   contracts: z.object({
-    entityRegistry: hexOf(20),
-    dataRecords: hexOf(20),
+    entityRegistry: hexOfLength(20),
+    dataRecords: hexOfLength(20),
     /** Contracts of version 1. An upgraded network keeps them for the coins and the history there. */
-    groth16Verifier: hexOf(20).optional(),
-    sharingMarket: hexOf(20).optional(),
+    groth16Verifier: hexOfLength(20).optional(),
+    sharingMarket: hexOfLength(20).optional(),
     markets: z.array(market).min(1).max(MARKETS_MAX),
   }),
 });
@@ -332,8 +331,8 @@ export type NetworkCircuit = z.infer<typeof circuit>;
 
 const fileSchema = z.strictObject({
   network: z.unknown(),
-  signer: hexOf(32),
-  signature: hexOf(64),
+  signer: hexOfLength(32),
+  signature: hexOfLength(64),
 });
 
 /** A network, and the public key of the signer of its network file. */

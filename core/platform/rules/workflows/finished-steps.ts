@@ -4,7 +4,7 @@
  * either, because workflows read the chain before they send, and contracts refuse a repeat.
  */
 import { z } from 'zod';
-import { AppError } from '../../../base/app-error.ts';
+import { AppError, fallBackTo } from '../../../base/app-error.ts';
 import { type Hex, isHex } from '../../../base/bytes.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import { type Documents, singleDocument } from '../documents/documents.ts';
@@ -36,13 +36,8 @@ export class FinishedSteps {
 
   /** Returns the remembered steps, oldest first. */
   async all(): Promise<readonly FinishedStep[]> {
-    try {
-      return (await this.#documents.load(document)) ?? [];
-    } catch (error) {
-      // Treat a damaged document as empty. Forgetting steps is safe, whereas throwing here would block every transaction.
-      if (isDamage(error)) return [];
-      throw error;
-    }
+    // Treat a damaged document as empty. Forgetting steps is safe, whereas throwing here would block every transaction.
+    return (await this.#documents.load(document).catch(fallBackTo(undefined, isDamage))) ?? [];
   }
 
   /** Forgets every step for which `isKept` returns false. */

@@ -53,22 +53,18 @@ async function listen({ openHome, closing }: MemberContext, node: Node): Promise
   const first = listed.find((proxy) => proxy !== undefined);
   if (first === undefined) return;
   const storageNodes = listed.map((proxy) => proxy && world.storageNodes(network, [proxy], keysOf(NEWS_PSEUDONYM))[0]);
-  const client = new NewsClient({ url: node.url, authority: first.authority ?? network.authority });
+  using client = new NewsClient({ url: node.url, authority: first.authority ?? network.authority });
   const tickets: (string | undefined)[] = [];
   let news: News | undefined;
-  try {
-    for (;;) {
-      for (const [position, storageNode] of storageNodes.entries())
-        if (news === undefined || news.storage[position] === 'no-ticket') tickets[position] = await storageNode?.newsTicket(closing);
-      const sentMs = clock.nowMs();
-      news = await client.next(tickets, news, closing);
-      closing.throwIfAborted();
-      // A late answer may have waited in a buffer while this computer slept.
-      if (Math.abs(clock.nowMs() - sentMs) < VALID_MS.chain) openHome.news.note(node.url, news, tickets);
-      else openHome.news.forget(node.url);
-      await delay(REQUEST_PAUSE_MS, undefined, { signal: closing });
-    }
-  } finally {
-    client.close();
+  for (;;) {
+    for (const [position, storageNode] of storageNodes.entries())
+      if (news === undefined || news.storage[position] === 'no-ticket') tickets[position] = await storageNode?.newsTicket(closing);
+    const sentMs = clock.nowMs();
+    news = await client.next(tickets, news, closing);
+    closing.throwIfAborted();
+    // A late answer may have waited in a buffer while this computer slept.
+    if (Math.abs(clock.nowMs() - sentMs) < VALID_MS.chain) openHome.news.note(node.url, news, tickets);
+    else openHome.news.forget(node.url);
+    await delay(REQUEST_PAUSE_MS, undefined, { signal: closing });
   }
 }
