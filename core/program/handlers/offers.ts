@@ -40,7 +40,8 @@ export function offerHandlers(member: MemberContext) {
         ? unlessAborted(openRequests(member, query, matchesAllVersions), signal)
         : { items: [], total: 0, open: 0 };
     },
-    'requirement.matches': (query, { matchesAllVersions, signal }) => unlessAborted(requestMatches(member, query, skipsDetails), signal),
+    'requirement.matches': (query, { matchesAllVersions, signal }) =>
+      unlessAborted(requestMatches(member, query, matchesAllVersions), signal),
     'requirement.wanted': async ({ datasetIds }, { checksStrictly, signal }) => {
       if (checksStrictly) {
         for (const datasetId of datasetIds) await requireDataset(openHome, datasetId as Hex);
