@@ -8,7 +8,7 @@ import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import type { MemberUsageView } from '../../network/operations/operator-views.ts';
-import { orderFreeing } from '../../trade/storage-node/footprint.ts';
+import { orderFreeing } from '../../trade/storage-node/state.ts';
 import { readFootprints } from '../storage-node/footprints.ts';
 import type { Member } from './operator.ts';
 

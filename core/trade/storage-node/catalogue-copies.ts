@@ -7,7 +7,7 @@
 
 import { termsHash } from '../../platform/rules/market/terms-of-use.ts';
 import { type CatalogueStore, isOwnersEntry, storeCopiedTerms, storedEntry, storedTerms, storeEntry } from './catalogue.ts';
-import type { CopyKind } from './copier.ts';
+import type { CopyKind } from './extension.ts';
 
 export function termsCopies(options: CatalogueStore, signal: AbortSignal): CopyKind {
   return {

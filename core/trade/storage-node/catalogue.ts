@@ -11,7 +11,7 @@ import type { Hex } from '../../base/bytes.ts';
 import { bodyBytes, readJsonBody } from '../../platform/http/server/http-service.ts';
 import { type CataloguePage, type Entry, entrySchema, isEntrySigned, PAGE_ENTRIES } from '../../platform/rules/market/catalogue.ts';
 import { termsHash, termsSchema } from '../../platform/rules/market/terms-of-use.ts';
-import { isFreed, notFreed } from './footprint.ts';
+import { notFreed } from './footprint.ts';
 import type { NodeBasics } from './node-basics.ts';
 
 /** The tables added in version 3 of the proxy's database. */
@@ -124,7 +124,7 @@ async function readAuthorizedEntry(options: CatalogueStore, request: FastifyRequ
 
 export function storeEntry(options: CatalogueStore, { datasetId, owner, serial, words, signature }: Entry): void {
   const { database } = options;
-  if (isFreed(database, owner)) return;
+  if (options.usage.isFreed(owner)) return;
   if (words !== '') options.orders.requireKept(datasetId);
   const known = storedEntry(database, datasetId);
   if (known === undefined) requireRoom(options, 'catalogue', owner);

@@ -9,32 +9,11 @@ import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { ErrorCode } from '../../base/error-codes/index.ts';
 import type { ChainIndex } from '../../platform/chain/index/chain-index.ts';
-import type { ProxyClient } from '../../platform/clients/proxy.ts';
 import type { ServiceLog } from '../../platform/http/server/http-service.ts';
 import { type InventoryItem, PAGE_ITEMS } from '../../platform/rules/messages/copies.ts';
 import { retryAfterMs } from '../../platform/system/polling.ts';
 import type { CopyQueue, QueuedItem } from './copy-queue.ts';
-
-export interface Peer {
-  readonly signingKey: Hex;
-  readonly url: string;
-  readonly isRetired: boolean;
-  readonly client: ProxyClient;
-}
-
-/** How one kind of item is copied. */
-export interface CopyKind {
-  /**
-   * Decides, without asking a peer, whether the item must be copied.
-   * It is `settled` if this proxy has it or must not have it, and `early` if it cannot be checked yet.
-   */
-  need(item: InventoryItem): Promise<'settled' | 'early' | 'missing'>;
-  /**
-   * Fetches, checks and stores a missing item.
-   * The result is `absent` if the peer does not have the item, and `outdated` if the item has changed since it was listed.
-   */
-  copy(item: InventoryItem, peer: Peer): Promise<'settled' | 'absent' | 'outdated' | 'invalid'>;
-}
+import type { CopyKind, Peer } from './extension.ts';
 
 interface CopierOptions {
   readonly kinds: ReadonlyMap<string, CopyKind>;

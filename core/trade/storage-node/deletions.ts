@@ -18,9 +18,7 @@ import type { ChainDataRecord } from '../../platform/rules/chain/chain-reader.ts
 import { deletionOrderSchema } from '../../platform/rules/market/deletion.ts';
 import { isServed, KEPT_SECONDS, type TradeReader } from '../../platform/rules/market/market.ts';
 import type { DatasetOrder } from './deletion-orders.ts';
-import { isFreed } from './footprint.ts';
 import type { Authenticate, NodeBasics } from './node-basics.ts';
-import { deletePreviewsOf } from './previews.ts';
 import type { ProxyUploads } from './uploads.ts';
 
 interface DeletionsOptions extends NodeBasics {
@@ -89,8 +87,8 @@ export class ProxyDeletions {
 
   /** Whether the proxy may store a copy of the dataset: it was neither deleted nor freed, or a sale still needs it. */
   async mayKeep(record: ChainDataRecord): Promise<boolean> {
-    const { orders, database } = this.#options;
-    if (!orders.has(record.datasetId) && !isFreed(database, record.owner)) return !orders.hasFile(record.owner, record.ciphertextHash);
+    const { orders, usage } = this.#options;
+    if (!orders.has(record.datasetId) && !usage.isFreed(record.owner)) return !orders.hasFile(record.owner, record.ciphertextHash);
     return (await this.#sales(record, 'timeSeconds')).times.length > 0;
   }
 
@@ -151,10 +149,10 @@ export class ProxyDeletions {
   }
 
   #deleteRows(dataset: Dataset, offerIds: readonly string[]): void {
-    const { database } = this.#options;
+    const { database, previews } = this.#options;
     database.prepare('DELETE FROM sale_grant WHERE offer_id IN (SELECT value FROM json_each(?))').run(JSON.stringify(offerIds));
     if (this.#hasHeader(dataset)) database.prepare('DELETE FROM header WHERE header_hash = ?').run(dataset.headerHash);
-    deletePreviewsOf(database, dataset.datasetId, dataset.owner);
+    previews.removeOf(dataset.datasetId, dataset.owner);
   }
 
   /**
@@ -170,7 +168,7 @@ export class ProxyDeletions {
   }
 
   async #sales({ datasetId, owner, ciphertextHash }: Dataset, clock: 'timeSeconds' | 'blockSeconds'): Promise<Sales> {
-    const { database, trade, watch } = this.#options;
+    const { database, trade, usage, watch } = this.#options;
     if (trade === undefined) return { offerIds: [], times: [] };
     // Consider all of this owner's offers for the file, because the owner's other datasets may use it too.
     // Ignore other owners' offers: anybody can record the same hash, and must not be able to delay the deletion.
@@ -184,7 +182,7 @@ export class ProxyDeletions {
     for (const offerId of new Set([...offerIds.map(BigInt), ...(await trade.offerIds({ datasetId }))])) {
       const offer = await trade.offer(offerId);
       // An open offer of a revoked owner needs no data, because the market refuses to sell it.
-      if (offer?.state === 'open' && !isFreed(database, owner)) times.push(offer.dueAt);
+      if (offer?.state === 'open' && !usage.isFreed(owner)) times.push(offer.dueAt);
       else if (offer !== null && isServed(offer, now)) times.push(offer.dueAt + KEPT_SECONDS);
     }
     return { offerIds, times };

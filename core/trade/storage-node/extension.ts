@@ -1,17 +1,18 @@
 /**
  * Defines how a feature extends a storage node (proxy) with its own tables, routes and copies.
+ * A feature imports no other file of this folder, because it gets all that it needs from `NodeContext`.
  * The node starts with an explicit list of extensions, which is in core/program/storage-node/start.ts.
  */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Hex } from '../../base/bytes.ts';
 import type { ErrorCode } from '../../base/error-codes/index.ts';
 import type { Random } from '../../base/ports.ts';
+import type { ProxyClient } from '../../platform/clients/proxy.ts';
 import type { NodeLimits } from '../../platform/rules/market/messages.ts';
+import type { InventoryItem } from '../../platform/rules/messages/copies.ts';
 import type { CatalogueLimits } from './catalogue.ts';
-import type { CopyKind } from './copier.ts';
 import type { NewsSource } from './news-tickets.ts';
 import type { Authenticate, NodeBasics } from './node-basics.ts';
-import type { PreviewLimits } from './previews.ts';
 import type { SaleMarket } from './sales.ts';
 import type { SeparateStore } from './usage.ts';
 
@@ -56,8 +57,31 @@ export interface OpenExtension {
 export interface NodeContext extends NodeBasics {
   /** Undefined until the network is upgraded. */
   readonly sales: SaleMarket | undefined;
-  readonly limits: CatalogueLimits & PreviewLimits;
+  readonly limits: CatalogueLimits;
+  /** An SQL condition on a column `owner`, for the rows whose owner's storage was not freed. */
+  readonly notFreed: string;
   /** Authenticates the member who sends a message, before the request's body is read. */
   readonly authenticateAuthor: Authenticate;
   readonly authenticatePeer: (request: FastifyRequest) => Promise<unknown>;
+}
+
+export interface Peer {
+  readonly signingKey: Hex;
+  readonly url: string;
+  readonly isRetired: boolean;
+  readonly client: ProxyClient;
+}
+
+/** How one kind of item is copied. */
+export interface CopyKind {
+  /**
+   * Decides, without asking a peer, whether the item must be copied.
+   * It is `settled` if this proxy has it or must not have it, and `early` if it cannot be checked yet.
+   */
+  need(item: InventoryItem): Promise<'settled' | 'early' | 'missing'>;
+  /**
+   * Fetches, checks and stores a missing item.
+   * The result is `absent` if the peer does not have the item, and `outdated` if the item has changed since it was listed.
+   */
+  copy(item: InventoryItem, peer: Peer): Promise<'settled' | 'absent' | 'outdated' | 'invalid'>;
 }

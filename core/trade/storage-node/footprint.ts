@@ -1,14 +1,4 @@
-/**
- * Defines what each pseudonym (a member's account) keeps at a storage node, and which revoked pseudonyms the operator wants freed.
- * The operator's program reads and writes these tables in the node's folder, so it sends no request from which the node could learn who
- * holds which pseudonyms.
- */
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { DatabaseSync } from 'node:sqlite';
-import { AppError } from '../../base/app-error.ts';
-import type { Hex } from '../../base/bytes.ts';
-import { say, verbatim } from '../../base/sentence.ts';
+/** Defines what each pseudonym (a member's account) keeps at a storage node, and which revoked pseudonyms the operator wants freed. */
 
 /** The default charge for each file, header and key share. */
 export const OVERHEAD_BYTES = 8 * 2 ** 10;
@@ -38,49 +28,3 @@ CREATE VIEW footprint (owner, items, file_bytes, other_bytes) AS
 
 /** An SQL condition for the rows whose owner's storage was not freed. */
 export const notFreed = 'owner NOT IN (SELECT owner FROM freed_owner)';
-
-export function isFreed(database: DatabaseSync, owner: Hex): boolean {
-  return database.prepare('SELECT 1 FROM freed_owner WHERE owner = ?').get(owner) !== undefined;
-}
-
-export type Footprint = { readonly owner: Hex; readonly bytes: number; readonly isFreed: 0 | 1 };
-
-/**
- * Returns the usage of every pseudonym at the storage node in `home`, which may be running.
- * `separate` is what the node's extensions keep outside its database.
- * @throws AppError `HOME_UNREADABLE`
- */
-export function sumFootprints(home: string, separate: readonly Omit<Footprint, 'isFreed'>[]): Footprint[] {
-  const query = `SELECT owner, TOTAL(file_bytes + other_bytes + items * ?) AS bytes, NOT (${notFreed}) AS isFreed
-    FROM (SELECT * FROM footprint UNION ALL SELECT value ->> 'owner', 0, 0, value ->> 'bytes' FROM json_each(?))
-    WHERE owner LIKE '0x%' GROUP BY owner HAVING bytes > 0`;
-  const read = (database: DatabaseSync) => database.prepare(query).all(OVERHEAD_BYTES, JSON.stringify(separate)) as Footprint[];
-  return inDatabase(home, 'proxy.sqlite', read) ?? [];
-}
-
-/** Tells the storage node in `home` to free these pseudonyms' storage. They are sorted, because their order could reveal their members. */
-export function orderFreeing(home: string, owners: readonly Hex[]): void {
-  const insert = 'INSERT OR REPLACE INTO freed_owner SELECT value, 1 FROM json_each(?)';
-  inDatabase(home, 'proxy.sqlite', (database) => database.prepare(insert).run(JSON.stringify(owners.toSorted())));
-}
-
-/** Opens one of a storage node's databases for `work`. Returns undefined if the node has never run. @throws AppError `HOME_UNREADABLE` */
-export function inDatabase<Result>(home: string, fileName: string, work: (database: DatabaseSync) => Result): Result | undefined {
-  const path = join(home, fileName);
-  if (!existsSync(path)) return undefined;
-  let database: DatabaseSync | undefined;
-  try {
-    database = new DatabaseSync(path);
-    database.exec('PRAGMA busy_timeout = 5000; PRAGMA synchronous = FULL');
-    return work(database);
-  } catch (cause) {
-    const text = {
-      what: say`The database of the storage node in ${home} cannot be used: ${verbatim(String(cause))}.`,
-      consequence: say`Nothing was changed at this storage node.`,
-      remedy: say`Restart the storage node with this version of Vouchsafe, and try again.`,
-    };
-    throw new AppError('HOME_UNREADABLE', text, { data: { path }, cause });
-  } finally {
-    database?.close();
-  }
-}

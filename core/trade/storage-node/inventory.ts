@@ -4,13 +4,14 @@
  * Invariant: the key material of offers (key shares and grants) and the previews of offers are never listed.
  */
 import type { DatabaseSync } from 'node:sqlite';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyInstance } from 'fastify';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { decodedOrNothing } from '../../base/codec.ts';
 import type { Random } from '../../base/ports.ts';
 import { decodeSourceContext } from '../../crypto/context.ts';
 import { inTransaction } from '../../platform/home/service-database.ts';
 import { type InventoryItem, type InventoryPage, PAGE_ITEMS } from '../../platform/rules/messages/copies.ts';
+import type { NodeContext } from './extension.ts';
 
 /** Added in version 7 of the proxy's database. For a dataset, `id` is the hash of its header (its encrypted key). */
 export const inventorySchema = (extensionRows: string, extensionTriggers: string) => `
@@ -55,16 +56,10 @@ export const inventoryRunSchema =
 
 const RUNS_KEPT = 10_000;
 
-interface InventoryOptions {
-  readonly database: DatabaseSync;
-  readonly random: Random;
-  readonly authenticatePeer: (request: FastifyRequest) => Promise<unknown>;
-}
-
 type Row = InventoryItem & { readonly position: number; readonly context: Uint8Array | null };
 
 /** Begins a new run, and adds the route. Call this before anything is added to the inventory. */
-export function addInventoryRoute(app: FastifyInstance, { database, random, authenticatePeer }: InventoryOptions): void {
+export function addInventoryRoute(app: FastifyInstance, { database, authenticatePeer }: NodeContext, random: Random): void {
   const run = toHex(random.bytes(16));
   beginRun(database, run);
   const resume = database.prepare(

@@ -12,8 +12,41 @@ import { inventoryRunSchema, inventorySchema } from './inventory.ts';
 import { nameTables } from './names.ts';
 import { previewSchema } from './previews.ts';
 import { saleSchema } from './sales.ts';
-import { proxySchema } from './state.ts';
 import { usageSchema } from './usage.ts';
+
+/** The tables of version 1. A share of a re-encryption key is stored as it arrived: encrypted with the proxy's public message key. */
+const proxySchema = `
+CREATE TABLE upload (
+  id TEXT PRIMARY KEY,
+  owner TEXT NOT NULL,
+  sha256 TEXT NOT NULL,
+  size INTEGER NOT NULL,
+  created_ms INTEGER NOT NULL,
+  state TEXT
+) STRICT;
+CREATE TABLE ciphertext (
+  sha256 TEXT NOT NULL,
+  owner TEXT NOT NULL,
+  size INTEGER NOT NULL,
+  stored_ms INTEGER NOT NULL,
+  PRIMARY KEY (sha256, owner)
+) STRICT;
+CREATE TABLE header (
+  header_hash TEXT PRIMARY KEY,
+  owner TEXT NOT NULL,
+  header BLOB NOT NULL,
+  context BLOB NOT NULL
+) STRICT;
+CREATE TABLE share_grant (
+  offer_id TEXT PRIMARY KEY,
+  owner TEXT NOT NULL,
+  grant_hash TEXT NOT NULL,
+  live_until INTEGER NOT NULL,
+  encoded_grant BLOB NOT NULL,
+  context BLOB NOT NULL,
+  share_box BLOB,
+  receipt TEXT
+) STRICT`;
 
 export function proxyMigrations(extensions: readonly NodeExtension[]): string[] {
   const added = (part: keyof ExtensionSchema, separator = ';') => extensions.flatMap(({ schema }) => schema[part] ?? []).join(separator);

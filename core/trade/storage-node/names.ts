@@ -19,7 +19,7 @@ import {
   validEntry,
 } from '../../platform/rules/membership/confirmed-name.ts';
 import { NAMES_MAX, type NamePage, PAGE_NAMES } from '../../platform/rules/membership/name-pages.ts';
-import type { CopyKind } from './copier.ts';
+import type { CopyKind } from './extension.ts';
 
 /**
  * Added in version 8 of the proxy's database. The trigger lists each name in the inventory from which other proxies copy.

@@ -14,6 +14,7 @@ import type { ClockWatch } from '../../platform/system/clock-watch.ts';
 import type { DamagedFiles } from './damaged-files.ts';
 import type { DeletionOrders } from './deletion-orders.ts';
 import type { DiskSpace } from './disk-space.ts';
+import type { Previews } from './previews.ts';
 import type { ProxyKeys } from './state.ts';
 import type { StorageUsage } from './usage.ts';
 
@@ -26,6 +27,7 @@ export interface NodeBasics {
   readonly hasBucket: boolean;
   readonly disk: DiskSpace;
   readonly usage: StorageUsage;
+  readonly previews: Previews;
   readonly damaged: DamagedFiles;
   readonly orders: DeletionOrders;
   readonly engine: PairingEngine;

@@ -25,12 +25,6 @@ export interface PreviewLimits {
   readonly totalPreviewBytesMax: number;
 }
 
-interface PreviewStore {
-  readonly database: DatabaseSync;
-  readonly limits: PreviewLimits;
-  readonly disk: DiskSpace;
-}
-
 interface StoredPreview {
   readonly name: string;
   readonly datasetId: Hex;
@@ -40,34 +34,40 @@ interface StoredPreview {
   readonly content: Uint8Array;
 }
 
-/** Stores a preview, or replaces the one with its name. @throws AppError `PROXY_QUOTA_EXCEEDED` */
-export function storePreview({ database, limits, disk }: PreviewStore, { name, datasetId, owner, hash, content }: StoredPreview): void {
-  const used = database
-    .prepare('SELECT TOTAL(length(content)) AS total, TOTAL(length(content) * (owner = ?)) AS own FROM preview WHERE name != ?')
-    .get(owner, name);
-  if (
-    Number(used?.total) + content.length > limits.totalPreviewBytesMax ||
-    Number(used?.own) + content.length > limits.ownerPreviewBytesMax
-  )
-    throw new AppError('PROXY_QUOTA_EXCEEDED', {
-      what: 'There is no room for more previews from this account (pseudonym).',
-      consequence: 'The preview was not stored.',
-      remedy: 'Make the offer without a preview, or wait until the requests for which you sent earlier previews have ended.',
-    });
-  disk.requireRoom(owner, content.length);
-  database
-    .prepare('INSERT OR REPLACE INTO preview (name, dataset_id, owner, hash, content) VALUES (?, ?, ?, ?, ?)')
-    .run(name, datasetId, owner, hash, content);
-}
+export type Previews = ReturnType<typeof previewsIn>;
 
-export function storedPreview(database: DatabaseSync, name: string, hash: Hex): Uint8Array | undefined {
-  return database.prepare('SELECT content FROM preview WHERE name = ? AND hash = ?').get(name, hash)?.content as Uint8Array | undefined;
-}
+export function previewsIn(database: DatabaseSync, limits: PreviewLimits, disk: DiskSpace) {
+  return {
+    /** Stores a preview, or replaces the one with its name. @throws AppError `PROXY_QUOTA_EXCEEDED` */
+    store({ name, datasetId, owner, hash, content }: StoredPreview): void {
+      const used = database
+        .prepare('SELECT TOTAL(length(content)) AS total, TOTAL(length(content) * (owner = ?)) AS own FROM preview WHERE name != ?')
+        .get(owner, name);
+      if (
+        Number(used?.total) + content.length > limits.totalPreviewBytesMax ||
+        Number(used?.own) + content.length > limits.ownerPreviewBytesMax
+      )
+        throw new AppError('PROXY_QUOTA_EXCEEDED', {
+          what: 'There is no room for more previews from this account (pseudonym).',
+          consequence: 'The preview was not stored.',
+          remedy: 'Make the offer without a preview, or wait until the requests for which you sent earlier previews have ended.',
+        });
+      disk.requireRoom(owner, content.length);
+      database
+        .prepare('INSERT OR REPLACE INTO preview (name, dataset_id, owner, hash, content) VALUES (?, ?, ?, ?, ?)')
+        .run(name, datasetId, owner, hash, content);
+    },
 
-export function deletePreviews(database: DatabaseSync, names: readonly string[]): void {
-  database.prepare('DELETE FROM preview WHERE name IN (SELECT value FROM json_each(?))').run(JSON.stringify(names));
-}
+    stored(name: string, hash: Hex): Uint8Array | undefined {
+      return database.prepare('SELECT content FROM preview WHERE name = ? AND hash = ?').get(name, hash)?.content as Uint8Array | undefined;
+    },
 
-export function deletePreviewsOf(database: DatabaseSync, datasetId: Hex, owner: Hex): void {
-  database.prepare('DELETE FROM preview WHERE dataset_id = ? AND owner = ?').run(datasetId, owner);
+    remove(names: readonly string[]): void {
+      database.prepare('DELETE FROM preview WHERE name IN (SELECT value FROM json_each(?))').run(JSON.stringify(names));
+    },
+
+    removeOf(datasetId: Hex, owner: Hex): void {
+      database.prepare('DELETE FROM preview WHERE dataset_id = ? AND owner = ?').run(datasetId, owner);
+    },
+  };
 }

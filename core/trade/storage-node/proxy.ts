@@ -53,7 +53,7 @@ import { DeletionOrders } from './deletion-orders.ts';
 import { ProxyDeletions } from './deletions.ts';
 import { DiskSpace } from './disk-space.ts';
 import type { NodeContext, NodeExtension, OpenExtension } from './extension.ts';
-import { OVERHEAD_BYTES } from './footprint.ts';
+import { notFreed, OVERHEAD_BYTES } from './footprint.ts';
 import { ProxyHeaders } from './headers.ts';
 import { addInventoryRoute } from './inventory.ts';
 import { proxyMigrations } from './migrations.ts';
@@ -61,7 +61,7 @@ import { addNameRoutes } from './names.ts';
 import { NewsTickets } from './news-tickets.ts';
 import type { NodeBasics } from './node-basics.ts';
 import { peerAuthentication } from './peer-authentication.ts';
-import type { PreviewLimits } from './previews.ts';
+import { type PreviewLimits, previewsIn } from './previews.ts';
 import { quotaWatch } from './quota-watch.ts';
 import { addProxyReadiness } from './readiness.ts';
 import { ProxySales, type SaleMarket } from './sales.ts';
@@ -295,6 +295,7 @@ async function addProxy(
     hasBucket: bucket !== null,
     disk,
     usage,
+    previews: previewsIn(database, limits, disk),
     damaged: new DamagedFiles(database),
     orders,
     engine,
@@ -312,7 +313,7 @@ async function addProxy(
     authenticateReader,
   };
   const authenticateAuthor = authenticated({ roles: 0, expiredAllowed: true, bodyFollows: true });
-  const node: NodeContext = { ...basics, limits, sales: config.sales, authenticateAuthor, authenticatePeer };
+  const node: NodeContext = { ...basics, limits, notFreed, sales: config.sales, authenticateAuthor, authenticatePeer };
   const uploads = await ProxyUploads.open({
     ...basics,
     limits,
@@ -335,7 +336,6 @@ async function addProxy(
     new ProxySales({
       ...basics,
       ...config.sales,
-      limits,
       heavyLimiter: new RateLimiter(limits.heavyRate, clock),
       hasFile: (record) => uploads.hasWhole(record),
       copyNow: async (record) => copies?.copyNow(record),
@@ -400,7 +400,7 @@ async function addProxy(
     const readers = peerAuthentication(authentication, config.copying, authenticateMember);
     addNameRoutes(app, { database, followed: config.copying.followed, authenticateMember, ...readers });
   }
-  addInventoryRoute(app, { database, random, authenticatePeer });
+  addInventoryRoute(app, node, random);
   if (config.artifactsFolder !== undefined) addArtifactRoutes(app, config.artifactsFolder, config.home, log);
   const quotaUse = quotaWatch({ limits, read: async () => (await config.quotas?.()) ?? {}, storage: () => uploads.storage(), log });
   await quotaUse();

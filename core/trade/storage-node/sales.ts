@@ -31,7 +31,6 @@ import { requireFreeElsewhere } from '../rules/exclusivity.ts';
 import { identityOfDataset, readHeader } from '../rules/header-check.ts';
 import { decodeRequestField, type ProxyHeaders } from './headers.ts';
 import type { NodeBasics } from './node-basics.ts';
-import { deletePreviews, type PreviewLimits, storedPreview, storePreview } from './previews.ts';
 import { type KeptShare, notTheBuyer, type ProxyShares } from './shares.ts';
 
 /** The markets that a proxy serves. */
@@ -49,7 +48,6 @@ interface SalesOptions extends SaleMarket, NodeBasics {
   readonly copyNow: (record: ChainDataRecord) => Promise<void>;
   /** Limits how often each signer may send HTTP requests that need a lot of CPU time. */
   readonly heavyLimiter: RateLimiter;
-  readonly limits: PreviewLimits;
 }
 
 /** The table added in version 2 of the proxy's database. */
@@ -126,11 +124,11 @@ export class ProxySales {
   }
 
   async #deleteEndedAmong(rows: readonly SaleIds[]): Promise<void> {
-    const { database, log } = this.#options;
+    const { database, previews, log } = this.#options;
     const ended: string[] = [];
     for (const row of rows) if ((await this.#boundUntil(row)) === null) ended.push(row.offer_id);
     if (ended.length === 0) return;
-    deletePreviews(database, ended);
+    previews.remove(ended);
     database.prepare('DELETE FROM sale_grant WHERE offer_id IN (SELECT value FROM json_each(?))').run(JSON.stringify(ended));
     // Truncate the write-ahead log, because it still contains the deleted shares.
     database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
@@ -301,7 +299,7 @@ export class ProxySales {
     const datasetIdentity = parseIdentity(decodeGrantContext(this.#row(offerIdText).context).ownerIdentity);
     if (datasetIdentity.kind !== 'dataset' || datasetIdentity.pseudonym !== owner)
       throw refused(say`the dataset is not recorded for the signer`);
-    storePreview(this.#options, { name: offerIdText, datasetId: datasetIdentity.datasetId, owner, hash, content: fromHex(box) });
+    this.#options.previews.store({ name: offerIdText, datasetId: datasetIdentity.datasetId, owner, hash, content: fromHex(box) });
   }
 
   /**
@@ -309,11 +307,11 @@ export class ProxySales {
    * The preview of an offer that was never published therefore stays hidden.
    */
   async #preview(request: FastifyRequest, offerIdText: string): Promise<Uint8Array> {
-    const { database, trade } = this.#options;
+    const { previews, trade } = this.#options;
     const { pseudonym } = await this.#options.authenticateParty(request);
     const offer = await trade.offer(BigInt(this.#row(offerIdText).offer_id));
     const claim = offer?.buyer === pseudonym ? bindingClaimIn((await trade.publishedOffer(offer.offerId)).words) : null;
-    const box = claim && storedPreview(database, offerIdText, claim.hash);
+    const box = claim && previews.stored(offerIdText, claim.hash);
     if (box) return box;
     throw new AppError('PROXY_PREVIEW_UNKNOWN', {
       what: 'The storage node has no preview of this offer for you.',

@@ -104,6 +104,11 @@ export class StorageUsage {
     return Number(sum.get(this.#limits.overheadBytes, owner, exceptUpload)?.used) + this.#separate.bytesOf(owner);
   }
 
+  /** Whether the operator has ordered the pseudonym's storage to be freed. */
+  isFreed(owner: Hex): boolean {
+    return this.#database.prepare('SELECT 1 FROM freed_owner WHERE owner = ?').get(owner) !== undefined;
+  }
+
   /** Returns the pseudonym that uses the most of its quota. */
   largestOwner(): { owner: Hex; used: number } | undefined {
     const largest = this.#database.prepare(
@@ -175,7 +180,12 @@ export class StorageUsage {
     const free = totalBytesMax - this.totals().headers * overheadBytes;
     if (free <= 0) throw nodeFull();
     const held = () => this.#held(owner, 'items') * overheadBytes;
-    requireFairRoom({ database: this.#database, resource: 'headers', capacity: totalBytesMax, free, owner, held }, 1);
+    this.requireFairItem({ resource: 'headers', capacity: totalBytesMax, free, owner, held });
+  }
+
+  /** Checks that one more item fits the pseudonym's fair share of a resource. @throws AppError `PROXY_QUOTA_EXCEEDED` */
+  requireFairItem(room: Omit<Room, 'database'>): void {
+    requireFairRoom({ ...room, database: this.#database }, 1);
   }
 }
 

@@ -6,7 +6,6 @@
 import { EventEmitter } from 'node:events';
 import { type Hex, toHex } from '../../../base/bytes.ts';
 import type { Random } from '../../../base/ports.ts';
-import type { NewsSource } from '../../../trade/storage-node/news-tickets.ts';
 import { PAGE_SLOTS, type SlotAddress, slotKey } from '../rules/slots.ts';
 
 interface ChangeLog {
@@ -19,7 +18,7 @@ interface ChangeLog {
 
 const SPARE_ENTRIES = 256;
 
-export class SlotChanges implements NewsSource {
+export class SlotChanges {
   readonly marker = 'slots';
   readonly #random: Random;
   readonly #keysOf: (pseudonym: Hex) => string[];

@@ -2,11 +2,8 @@
  * Decides whether a storage node has room for a message (docs/spec/channels.md, "Room").
  * Every limit is charged to the sender. The recipient has none, so one sender cannot keep another's messages from reaching it.
  */
-import type { DatabaseSync } from 'node:sqlite';
 import { AppError } from '../../../base/app-error.ts';
-import type { DiskSpace } from '../../../trade/storage-node/disk-space.ts';
-import { requireFairRoom } from '../../../trade/storage-node/fair-share.ts';
-import type { StorageUsage } from '../../../trade/storage-node/usage.ts';
+import type { NodeContext } from '../../../trade/storage-node/extension.ts';
 import { PIECE_BYTES, slotKey, WAITING_MESSAGES_MAX } from '../rules/slots.ts';
 import { type ChannelSlot, SLOT_OVERHEAD_BYTES, type SlotStore } from './slot-store.ts';
 
@@ -16,12 +13,8 @@ export interface SlotLimits {
   readonly pairSlotsMax: number;
 }
 
-export interface SlotRoom {
-  /** The node's main database, which keeps the fair shares. */
-  readonly database: DatabaseSync;
+export interface SlotRoom extends Pick<NodeContext, 'disk' | 'usage'> {
   readonly slots: SlotStore;
-  readonly disk: Pick<DiskSpace, 'requireRoom'>;
-  readonly usage: Pick<StorageUsage, 'requireQuota' | 'requireRoom'>;
   readonly limits: SlotLimits;
 }
 
@@ -51,11 +44,11 @@ export function acceptPiece(room: SlotRoom, slot: ChannelSlot, position: number,
   if (slot.kind !== 'data') for (const old of siblings.slice(0, 1 - REPORTS_MAX)) slots.remove(old, null);
 }
 
-function requireFreeSlot({ database, slots, limits }: SlotRoom, slot: ChannelSlot): void {
+function requireFreeSlot({ usage, slots, limits }: SlotRoom, slot: ChannelSlot): void {
   if (slots.countBetween(slot) >= limits.pairSlotsMax) throw tooManyMessages();
   const capacity = limits.totalSlotsMax;
   const held = () => slots.usageOf(slot.sender).slots;
-  requireFairRoom({ database, resource: 'slots', capacity, free: capacity - slots.totals().slots, owner: slot.sender, held }, 1);
+  usage.requireFairItem({ resource: 'slots', capacity, free: capacity - slots.totals().slots, owner: slot.sender, held });
 }
 
 function requireBytes({ slots, disk, usage }: SlotRoom, { kind, sender }: ChannelSlot, growth: number): void {

@@ -8,8 +8,6 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { Random } from '../../../base/ports.ts';
 import { inTransaction, openServiceDatabase } from '../../../platform/home/service-database.ts';
-import { inDatabase } from '../../../trade/storage-node/footprint.ts';
-import type { SeparateStore } from '../../../trade/storage-node/usage.ts';
 import { PIECE_BYTES, SLOT_LIFETIME_MS, type Slot, type SlotPage, slotKey, tagOfHashes } from '../rules/slots.ts';
 import { SlotChanges } from './slot-changes.ts';
 
@@ -62,19 +60,18 @@ export type ChannelSlot = Slot & { readonly listingId: Hex };
 export type StoredSlot = ChannelSlot & { readonly id: number; readonly received: number };
 type SlotUsage = Readonly<Record<'slots' | 'bytes', number>>;
 
-/** Returns what each sender keeps at the storage node in `home`, which may be running. @throws AppError `HOME_UNREADABLE` */
-export function readSlotUsage(home: string): { owner: Hex; bytes: number }[] {
-  const query = 'SELECT sender AS owner, bytes + slots * ? AS bytes FROM slot_usage';
-  const rows = inDatabase(home, 'slots.sqlite', (database) => database.prepare(query).all(SLOT_OVERHEAD_BYTES));
-  return (rows ?? []) as { owner: Hex; bytes: number }[];
-}
+/** Where the operator's program reads what each sender keeps at a storage node. */
+export const slotUsage = {
+  fileName: 'slots.sqlite',
+  query: `SELECT sender AS owner, bytes + slots * ${SLOT_OVERHEAD_BYTES} AS bytes FROM slot_usage`,
+};
 
-export class SlotStore implements SeparateStore {
+export class SlotStore {
   readonly changes: SlotChanges;
   readonly #database: DatabaseSync;
 
   constructor(home: string, random: Random) {
-    const database = openServiceDatabase(home, 'slots.sqlite', [slotTables]);
+    const database = openServiceDatabase(home, slotUsage.fileName, [slotTables]);
     // A power cut may lose the last messages, which their senders then repeat. That saves a flush for each message.
     database.exec('PRAGMA synchronous = NORMAL; PRAGMA temp_store = MEMORY');
     if (database.prepare('PRAGMA auto_vacuum').get()?.auto_vacuum === 0) database.exec('PRAGMA auto_vacuum = INCREMENTAL; VACUUM');

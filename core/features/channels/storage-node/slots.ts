@@ -9,22 +9,14 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { requireSignedBody } from '../../../platform/hosting/request-authentication.ts';
 import { bodyBytes } from '../../../platform/http/server/http-service.ts';
-import type { ChainEntity } from '../../../platform/rules/chain/chain-reader.ts';
-import type { ClockWatch } from '../../../platform/system/clock-watch.ts';
-import type { SaleMarket } from '../../../trade/storage-node/sales.ts';
+import type { NodeContext } from '../../../trade/storage-node/extension.ts';
 import { orderIn } from '../../listings/rules/order.ts';
 import { isSealedSale } from '../../listings/rules/seals/sale.ts';
 import { PIECE_BYTES, type Slot, slotAddressSchema, slotKey, slotSchema } from '../rules/slots.ts';
 import { acceptPiece, type SlotRoom } from './slot-room.ts';
 import type { ChannelSlot, StoredSlot } from './slot-store.ts';
 
-interface SlotOptions extends SlotRoom, SaleMarket {
-  readonly watch: Pick<ClockWatch, 'trustedMs'>;
-  /** Authenticates a message's sender, before the request's body is read. */
-  readonly authenticateAuthor: (request: FastifyRequest) => Promise<Pick<ChainEntity, 'pseudonym'>>;
-  readonly authenticateParty: (request: FastifyRequest) => Promise<Pick<ChainEntity, 'pseudonym'>>;
-}
-
+type SlotOptions = SlotRoom & NonNullable<NodeContext['sales']> & Omit<NodeContext, 'limits'>;
 type Route = { Params: Record<string, string> };
 
 /** A revoked party may still list, fetch and delete its messages, so these routes need not ask the chain each time. */
@@ -75,7 +67,7 @@ export function addSlotRoutes(app: FastifyInstance, options: SlotOptions): void 
 }
 
 /** Returns the listing of the slot's offer, or undefined unless that offer lets the sender write this kind of message to the recipient. */
-async function listingOfChannel({ trade }: SaleMarket, { kind, sender, recipient, offerId }: Slot): Promise<Hex | undefined> {
+async function listingOfChannel({ trade }: SlotOptions, { kind, sender, recipient, offerId }: Slot): Promise<Hex | undefined> {
   const [owner, buyer] = kind === 'acknowledgement' ? [recipient, sender] : [sender, recipient];
   const offer = await trade.offer(BigInt(offerId));
   if (offer?.state !== 'paid' || offer.owner !== owner || offer.buyer !== buyer || !(await isSealedSale(trade, offer))) return undefined;

@@ -24,7 +24,7 @@ export function mailboxExtension(limits: MailboxLimits): NodeExtension {
         store: null,
         news,
         attach: (app, node) => addMailboxRoutes(app, { ...node, limits, news }),
-        copyKinds: (node) => ({ mailbox: mailboxCopies({ ...node, limits, news }, node.scheduler.signal) }),
+        copyKinds: (node) => ({ mailbox: mailboxCopies({ ...node, limits, news }) }),
         limitsOf: () => ({}),
         freeOwner({ database }, owner) {
           database.prepare('DELETE FROM mailbox WHERE opener = ?').run(owner);

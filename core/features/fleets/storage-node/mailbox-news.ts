@@ -1,9 +1,8 @@
 /** Notifies the members who wait for news when a mailbox changes that they have opened or read (docs/spec/background-work.md). */
 import type { Hex } from '../../../base/bytes.ts';
-import type { NewsSource } from '../../../trade/storage-node/news-tickets.ts';
 import { MAILBOXES_MAX } from '../rules/mailboxes/limits.ts';
 
-export class MailboxNews implements NewsSource {
+export class MailboxNews {
   readonly marker = 'letters';
   /** A pseudonym has at most one ticket, and so one listener. `mailboxes` are those that it has read since it got the ticket. */
   readonly #readers = new Map<Hex, { readonly listener: () => void; readonly mailboxes: Set<Hex> }>();

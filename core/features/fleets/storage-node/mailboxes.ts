@@ -10,16 +10,12 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { AppError } from '../../../base/app-error.ts';
 import { type Hex, isHex } from '../../../base/bytes.ts';
 import { tryParseJson } from '../../../base/json.ts';
-import type { Clock } from '../../../base/ports.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { inTransaction } from '../../../platform/home/service-database.ts';
 import { requireSignedBody } from '../../../platform/hosting/request-authentication.ts';
 import { bodyBytes, readJsonBody } from '../../../platform/http/server/http-service.ts';
-import type { ChainEntity, ChainReader } from '../../../platform/rules/chain/chain-reader.ts';
-import type { CatalogueDeployment } from '../../../platform/rules/market/catalogue.ts';
-import type { CopyKind } from '../../../trade/storage-node/copier.ts';
-import type { DiskSpace } from '../../../trade/storage-node/disk-space.ts';
-import { isFreed } from '../../../trade/storage-node/footprint.ts';
+import type { ChainEntity } from '../../../platform/rules/chain/chain-reader.ts';
+import type { CopyKind, NodeContext } from '../../../trade/storage-node/extension.ts';
 import { getMailboxCopy } from '../mailbox-requests.ts';
 import {
   isLetterOf,
@@ -68,24 +64,12 @@ export interface MailboxLimits {
   readonly totalLetterBytesMax: number;
 }
 
-export interface MailboxStore {
-  readonly database: DatabaseSync;
-  readonly chain: ChainReader;
-  readonly disk: DiskSpace;
-  readonly network: CatalogueDeployment;
+interface MailboxStore extends Omit<NodeContext, 'limits'> {
   readonly limits: MailboxLimits;
   readonly news: MailboxNews;
 }
 
-interface MailboxOptions extends MailboxStore {
-  readonly clock: Clock;
-  /** Authenticates a letter's author, before the request's body is read. */
-  readonly authenticateAuthor: (request: FastifyRequest) => Promise<ChainEntity>;
-  readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
-  readonly authenticatePeer: (request: FastifyRequest) => Promise<unknown>;
-}
-
-export function addMailboxRoutes(app: FastifyInstance, options: MailboxOptions): void {
+export function addMailboxRoutes(app: FastifyInstance, options: MailboxStore): void {
   const { database, network, authenticateAuthor, authenticateParty, authenticatePeer } = options;
   const signers = new WeakMap<FastifyRequest['raw'], ChainEntity>();
   const onRequest = async (request: FastifyRequest) => {
@@ -122,17 +106,17 @@ export function addMailboxRoutes(app: FastifyInstance, options: MailboxOptions):
   });
 }
 
-/** Tells the copier (copier.ts) how to fetch a mailbox from another proxy, and merge its letters with the stored ones. */
-export function mailboxCopies(store: MailboxStore, signal: AbortSignal): CopyKind {
-  const { database, chain, network } = store;
+/** Tells the node's copier how to fetch a mailbox from another proxy, and merge its letters with the stored ones. */
+export function mailboxCopies(store: MailboxStore): CopyKind {
+  const { database, chain, network, usage, scheduler } = store;
   return {
     need: async ({ id, revision }) => (storedRevision(database, id) === revision ? 'settled' : 'missing'),
     async copy({ id, revision }, { client }) {
-      const letters = await getMailboxCopy(client, id, signal);
+      const letters = await getMailboxCopy(client, id, scheduler.signal);
       if (!letters.every((letter) => isLetterOf(id, letter, network))) return 'invalid';
       const [first] = letters;
       if (first === undefined) return 'outdated';
-      if (isFreed(database, first.opener)) return 'settled';
+      if (usage.isFreed(first.opener)) return 'settled';
       // This proxy may not have seen the opener's enrolment yet.
       if ((await chain.entity(first.opener)) === null) return 'absent';
       // Apply the opener's letter first, because its rules decide which guests' letters are accepted.
@@ -235,7 +219,7 @@ function requireRoomForBytes({ database, limits }: MailboxStore, opener: Hex): v
 /**
  * Throws unless the opener is currently enrolled. Otherwise a member could invent openers, and use their quotas to fill the storage node.
  */
-async function requireLiveOpener({ chain, clock }: MailboxOptions, opener: Hex): Promise<void> {
+async function requireLiveOpener({ chain, clock }: MailboxStore, opener: Hex): Promise<void> {
   const entity = await chain.entity(opener);
   if (entity !== null && !entity.revoked && entity.expiry >= Math.floor(clock.nowMs() / 1000)) return;
   throw new AppError('PROXY_MAILBOX_REFUSED', {

@@ -29,8 +29,8 @@ export const listingExtension: NodeExtension = {
     store: null,
     news: null,
     attach: addListingRoutes,
-    copyKinds: (node) => ({ listing: listingCopies(node, node.scheduler.signal), preview: previewCopies(node, node.scheduler.signal) }),
-    limitsOf: ({ database, limits }, owner) => listingRoom(database, limits, owner),
+    copyKinds: (node) => ({ listing: listingCopies(node), preview: previewCopies(node) }),
+    limitsOf: listingRoom,
     freeOwner({ database }, owner) {
       database.prepare("DELETE FROM preview WHERE owner = ? AND name LIKE 'listing %'").run(owner);
     },

@@ -5,19 +5,18 @@
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { previewHash } from '../../../dataset/table/preview.ts';
-import { type ChainReader, entityRoles } from '../../../platform/rules/chain/chain-reader.ts';
-import type { CopyKind } from '../../../trade/storage-node/copier.ts';
-import { isFreed } from '../../../trade/storage-node/footprint.ts';
+import { entityRoles } from '../../../platform/rules/chain/chain-reader.ts';
+import type { CopyKind, NodeContext } from '../../../trade/storage-node/extension.ts';
 import { getListing, getListingPreview } from '../node-requests.ts';
 import { isListingSigned, openListing, openWithLink, type SignedListing } from '../rules/listing.ts';
-import { fitsVersions, type ListingStore, storedListing, storedListingPreview, storeListing, storeListingPreview } from './listings.ts';
+import { fitsVersions, storedListing, storedListingPreview, storeListing, storeListingPreview } from './listings.ts';
 
-export function listingCopies(options: ListingStore & { readonly chain: ChainReader }, signal: AbortSignal): CopyKind {
-  const { database, chain, network } = options;
+export function listingCopies(options: NodeContext): CopyKind {
+  const { database, chain, network, scheduler } = options;
   return {
     need: async ({ id, revision }) => (storedListing(database, id, revision) === undefined ? 'missing' : 'settled'),
     async copy({ id, revision }, { client }) {
-      const listing = await getListing(client, id, revision, signal);
+      const listing = await getListing(client, id, revision, scheduler.signal);
       if (listing === null) return 'absent';
       if (listing.listingId !== id || listing.version !== revision || !isListingSigned(listing, network)) return 'invalid';
       const owner = await chain.entity(listing.owner);
@@ -29,18 +28,18 @@ export function listingCopies(options: ListingStore & { readonly chain: ChainRea
   };
 }
 
-export function previewCopies(options: ListingStore, signal: AbortSignal): CopyKind {
-  const { database } = options;
+export function previewCopies(options: NodeContext): CopyKind {
+  const { database, usage, scheduler } = options;
   const need = (id: Hex, revision: number) => {
     const newest = storedListing(database, id);
     if (newest === undefined || newest.version < revision) return 'early';
-    if (isFreed(database, newest.owner)) return 'settled';
+    if (usage.isFreed(newest.owner)) return 'settled';
     return newest.ended || newest.version > revision || storedListingPreview(database, id) !== undefined ? 'settled' : 'missing';
   };
   return {
     need: async ({ id, revision }) => need(id, revision),
     async copy({ id, revision }, { client }) {
-      const box = await getListingPreview(client, id, signal).catch((error: unknown) => {
+      const box = await getListingPreview(client, id, scheduler.signal).catch((error: unknown) => {
         if (isAppError(error, 'PROXY_LISTING_UNKNOWN')) return null;
         throw error;
       });

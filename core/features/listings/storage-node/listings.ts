@@ -11,10 +11,7 @@ import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
 import { inTransaction } from '../../../platform/home/service-database.ts';
 import { bodyBytes, readJsonBody } from '../../../platform/http/server/http-service.ts';
 import { newPreviewSchema, PREVIEW_BOX_BYTES_MAX } from '../../../platform/rules/market/preview-claim.ts';
-import type { CatalogueLimits } from '../../../trade/storage-node/catalogue.ts';
-import { notFreed } from '../../../trade/storage-node/footprint.ts';
-import type { NodeBasics } from '../../../trade/storage-node/node-basics.ts';
-import { deletePreviews, type PreviewLimits, storePreview } from '../../../trade/storage-node/previews.ts';
+import type { NodeContext } from '../../../trade/storage-node/extension.ts';
 import {
   isListingSigned,
   type ListingPage,
@@ -43,12 +40,8 @@ CREATE TABLE listing_version (
 /** The quota for versions is this many times the quota for listings. */
 const VERSIONS_EACH = 4;
 
-export interface ListingStore extends NodeBasics {
-  readonly limits: CatalogueLimits & PreviewLimits;
-}
-
-export function addListingRoutes(app: FastifyInstance, options: ListingStore): void {
-  const { database, network, authenticateOwner, authenticateParty, authenticateReader } = options;
+export function addListingRoutes(app: FastifyInstance, options: NodeContext): void {
+  const { database, network, notFreed, authenticateOwner, authenticateParty, authenticateReader } = options;
   app.put('/v2/listings', { bodyLimit: 4 * PRICED_BYTES_MAX }, async (request, reply) => {
     const { listing } = readJsonBody(bodyBytes(request), listingMessageSchema);
     // An owner whose enrolment has expired can still end a listing.
@@ -112,8 +105,8 @@ export function storedListingPreview(database: DatabaseSync, listingId: string):
 /**
  * Stores a preview under its listing, not under a dataset, because a feed's preview must remain after the data that it shows is deleted.
  */
-export function storeListingPreview(store: ListingStore, { listingId, owner }: SignedListing, hash: Hex, content: Uint8Array): void {
-  storePreview(store, { name: previewName(listingId), datasetId: listingId, owner, hash, content });
+export function storeListingPreview({ previews }: NodeContext, { listingId, owner }: SignedListing, hash: Hex, content: Uint8Array): void {
+  previews.store({ name: previewName(listingId), datasetId: listingId, owner, hash, content });
 }
 
 export function storedListing(database: DatabaseSync, listingId: string, version?: number): SignedListing | undefined {
@@ -130,7 +123,7 @@ export function fitsVersions(database: DatabaseSync, { listingId, version, ended
   return !followsEnd && storedListing(database, listingId, version) === undefined;
 }
 
-export function storeListing(options: ListingStore, listing: SignedListing): void {
+export function storeListing(options: NodeContext, listing: SignedListing): void {
   const { database } = options;
   const { listingId, owner, version, sealed, ended } = listing;
   const sameVersion = storedListing(database, listingId, version);
@@ -152,12 +145,12 @@ export function storeListing(options: ListingStore, listing: SignedListing): voi
       )
       .run(listingId, owner, version, Number(!sealed));
     // Delete the old preview, because the new version may have none, or may be meant for other readers. The owner sends the preview again.
-    if (isNewest) deletePreviews(database, [previewName(listingId)]);
+    if (isNewest) options.previews.remove([previewName(listingId)]);
   });
 }
 
 /** Returns how many more listings, and versions of listings, the account `owner` may store. */
-export function listingRoom(database: DatabaseSync, limits: CatalogueLimits, owner: Hex) {
+export function listingRoom({ database, limits, notFreed }: NodeContext, owner: Hex) {
   const free = (rows: string, factor: number) => {
     const counts = database.prepare(`SELECT COUNT(*) AS total, TOTAL(owner = ?) AS own FROM ${rows} WHERE ${notFreed}`).get(owner);
     const ofNode = factor * limits.totalEntriesMax - Number(counts?.total);
@@ -168,8 +161,8 @@ export function listingRoom(database: DatabaseSync, limits: CatalogueLimits, own
   return { freeListings: Math.min(free('listing', 1), freeListingVersions), freeListingVersions };
 }
 
-function requireRoom({ database, limits }: ListingStore, owner: Hex, isNew: boolean): void {
-  const { freeListings, freeListingVersions } = listingRoom(database, limits, owner);
+function requireRoom(node: NodeContext, owner: Hex, isNew: boolean): void {
+  const { freeListings, freeListingVersions } = listingRoom(node, owner);
   if ((isNew ? freeListings : freeListingVersions) > 0) return;
   throw new AppError('PROXY_QUOTA_EXCEEDED', {
     what: 'There is no room for more listings or versions of listings from this account (pseudonym).',

@@ -19,7 +19,7 @@ import { type CopyStatus, hasCopiesOf, PAGE_ITEMS } from '../../../../../core/pl
 import { listingIdOf } from '../../../../../core/platform/rules/seals/derived.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
 import { tradeOfferId } from '../../../../../core/proofs/conditions/identifiers.ts';
-import { orderFreeing } from '../../../../../core/trade/storage-node/footprint.ts';
+import { orderFreeing } from '../../../../../core/trade/storage-node/state.ts';
 import { copyScene } from '../../../../kit/services/copy-scene.ts';
 import { toStorageFormat10 } from '../../../../kit/services/older-storage.ts';
 import { askOnChain, DAY, makeGrant, setOffer } from '../../../../kit/services/sale-scene.ts';

@@ -16,7 +16,7 @@ import { readFootprints } from '../../../../../core/program/storage-node/footpri
 import type { ProxyConfig } from '../../../../../core/program/storage-node/start.ts';
 import { tradeOfferId } from '../../../../../core/proofs/conditions/identifiers.ts';
 import { ProxyCleanup } from '../../../../../core/trade/storage-node/cleanup.ts';
-import { orderFreeing } from '../../../../../core/trade/storage-node/footprint.ts';
+import { orderFreeing } from '../../../../../core/trade/storage-node/state.ts';
 import { toStorageFormat10 } from '../../../../kit/services/older-storage.ts';
 import {
   askOnChain,
