@@ -1,7 +1,6 @@
 /** Parses ISO 8601 and Unix timestamps. Rounds them to whole milliseconds (half to even) and reports the rounding error. */
 import { type DecimalMark, type FixedPoint, parseDecimal, toFixedPoint } from './decimal.ts';
 
-/** The format of the time column. */
 export interface TimeReading {
   readonly format: 'calendar' | 'epoch-seconds' | 'epoch-milliseconds';
   /** The offset for timestamps without a zone, in minutes east of UTC. */

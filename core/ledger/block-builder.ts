@@ -11,7 +11,6 @@ import { ethereumReceipt, logsBloom, type Receipt, uniteBlooms } from './receipt
 import { checkSystem, type SystemState } from './system-transactions.ts';
 import type { SignedTransaction } from './transaction.ts';
 
-/** The context for building a block. */
 interface BlockBase {
   readonly chainId: number;
   readonly parentHash: Hex;
@@ -67,7 +66,6 @@ export class BlockBuilder {
     return { kind: 'executed', gasUsed };
   }
 
-  /** Ends the execution and returns the finished block. */
   finish(view: number): ExecutedBlock {
     const change = this.#execution.seal();
     const header = this.#header(view, change.stateRoot);

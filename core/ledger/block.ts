@@ -90,12 +90,10 @@ export function encodeBlock(block: Block): Uint8Array {
   return encoder.finish();
 }
 
-/** Returns the encoded header of an encoded block. */
 export function blockHeaderBytes(block: Uint8Array): Uint8Array {
   return new Decoder(block).bytes(headerBytesMax);
 }
 
-/** Decodes only the header of an encoded block. */
 export function decodeBlockHeader(bytes: Uint8Array): BlockHeader {
   return decodeHeader(blockHeaderBytes(bytes));
 }

@@ -57,9 +57,7 @@ export class Budgets {
 
   #bucket({ sender }: SignedTransaction, kind: BudgetKind): TokenBucket {
     const key = rates[kind].isShared ? kind : `${kind} ${sender}`;
-    const bucket = this.#buckets.get(key) ?? new TokenBucket(rates[kind]);
-    this.#buckets.set(key, bucket);
-    return bucket;
+    return this.#buckets.getOrInsertComputed(key, () => new TokenBucket(rates[kind]));
   }
 }
 

@@ -46,7 +46,6 @@ export interface Anchor extends BlockId {
   readonly epoch: LedgerEpoch;
 }
 
-/** An encoded block with its certificate. */
 export interface CertifiedBytes {
   readonly block: Uint8Array;
   readonly certificate: BlockCertificate;
@@ -222,12 +221,10 @@ export class ChainVerifier {
   }
 
   #committeeOf(epoch: LedgerEpoch): Committee {
-    const known = this.#committees.get(epoch);
-    if (known !== undefined) return known;
-    requireValidList(epoch);
-    const committee = new Committee(this.#options.genesisHash, epoch.number, membersOf(epoch.validators));
-    this.#committees.set(epoch, committee);
-    return committee;
+    return this.#committees.getOrInsertComputed(epoch, () => {
+      requireValidList(epoch);
+      return new Committee(this.#options.genesisHash, epoch.number, membersOf(epoch.validators));
+    });
   }
 }
 

@@ -71,8 +71,7 @@ export class Epochs implements SystemState {
     if (epoch === undefined || epoch.validators.length === 0) return undefined;
     const committee = new Committee(this.genesisHash, number, membersOf(epoch.validators));
     this.#committees.set(number, committee);
-    for (const oldest of [...this.#committees.keys()].slice(0, Math.max(0, this.#committees.size - committeesMax)))
-      this.#committees.delete(oldest);
+    for (const oldest of [...this.#committees.keys()].slice(0, -committeesMax)) this.#committees.delete(oldest);
     return committee;
   };
 

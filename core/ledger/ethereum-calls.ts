@@ -5,7 +5,7 @@
  */
 import type { z } from 'zod';
 import { equalBytes, type Hex, toHex } from '../base/bytes.ts';
-import { DecodeError, Decoder } from '../base/codec.ts';
+import { Decoder, decodedOrNothing } from '../base/codec.ts';
 import { encodeHeader } from './block.ts';
 import { type call, invalidParams } from './ethereum-params.ts';
 import type { CallOutcome, CallRequest } from './evm.ts';
@@ -82,21 +82,16 @@ function callRequest(fields: CallFields, gasMax: bigint): CallRequest {
 export function callError(outcome: Exclude<CallOutcome, { kind: 'returned' }>): RpcError {
   if (outcome.kind === 'failed') return new RpcError(rpcErrorCodes.server, outcome.reason);
   const reason = revertReason(outcome.data);
-  return new RpcError(
-    rpcErrorCodes.reverted,
-    reason === null ? 'execution reverted' : `execution reverted: ${reason}`,
-    toHex(outcome.data),
-  );
+  const message = reason === null ? 'execution reverted' : `execution reverted: ${reason}`;
+  return new RpcError(rpcErrorCodes.reverted, message, toHex(outcome.data));
 }
 
 /** Returns the text of Solidity's `Error(string)`, or null for other revert data. */
 function revertReason(data: Uint8Array): string | null {
-  try {
+  const decode = () => {
     const decoder = new Decoder(data);
     if (toHex(decoder.fixed(4)) !== '0x08c379a0' || decoder.uint(32) !== 32n) return null;
     return new TextDecoder().decode(decoder.fixed(decoder.count(32)));
-  } catch (error) {
-    if (error instanceof DecodeError) return null;
-    throw error;
-  }
+  };
+  return decodedOrNothing(decode) ?? null;
 }

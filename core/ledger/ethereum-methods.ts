@@ -47,7 +47,6 @@ interface EthereumMethodsOptions {
   readonly clientVersion: string;
 }
 
-/** Returns the table of methods, by name. */
 export function ethereumMethods(options: EthereumMethodsOptions): ReadonlyMap<string, RpcMethod> {
   const { ledger, clock, random, keccak256 } = options;
   const waits = new BlockWaits(ledger, options.timers);
@@ -98,15 +97,13 @@ function blockMethods(ledger: Ledger, waits: BlockWaits, keccak256: Keccak256): 
     const final = blockAt(position?.height);
     return position === undefined || final === undefined ? null : { final, index: position.index };
   };
+  const blockOfTag = (tag: BlockTag, withFullTransactions: boolean) => {
+    const final = blockAt(heightOfTag(ledger, tag));
+    return final === undefined ? null : blockJson(final, withFullTransactions);
+  };
   return {
-    eth_getBlockByNumber: method([blockTag, z.boolean().default(false)], (tag, withFullTransactions) => {
-      const final = blockAt(heightOfTag(ledger, tag));
-      return final === undefined ? null : blockJson(final, withFullTransactions);
-    }),
-    eth_getBlockByHash: method([hash, z.boolean().default(false)], (blockHash, withFullTransactions) => {
-      const final = blockAt(ledger.blocks.heightOf(blockHash));
-      return final === undefined ? null : blockJson(final, withFullTransactions);
-    }),
+    eth_getBlockByNumber: method([blockTag, z.boolean().default(false)], blockOfTag),
+    eth_getBlockByHash: method([hash, z.boolean().default(false)], (blockHash, isFull) => blockOfTag({ blockHash }, isFull)),
     eth_getBlockReceipts: method([blockTag], (tag) => {
       const final = blockAt(heightOfTag(ledger, tag));
       if (final === undefined) return null;

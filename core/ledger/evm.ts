@@ -42,7 +42,6 @@ export interface BlockExecution {
   seal(): StateChange;
 }
 
-/** A read-only call. */
 export interface CallRequest {
   readonly from: Hex;
   readonly to: Hex | null;
@@ -58,7 +57,6 @@ export type CallOutcome =
   | { readonly kind: 'reverted'; readonly data: Uint8Array; readonly gasUsed: bigint }
   | { readonly kind: 'failed'; readonly reason: string };
 
-/** An account of the committed state. */
 export interface AccountState {
   readonly nonce: number;
   readonly balance: bigint;
@@ -71,7 +69,6 @@ export interface StateSource {
   code(hash: Uint8Array): Uint8Array | undefined;
 }
 
-/** An EVM that reads and updates the committed state. */
 export interface Evm {
   /** Builds the genesis state. The committed state must be empty. */
   genesis(accounts: readonly GenesisAccount[]): StateChange;

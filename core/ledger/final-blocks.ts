@@ -24,7 +24,6 @@ export interface FinalBlock {
   readonly receipts: readonly Receipt[];
 }
 
-/** A log with its position in the chain. */
 export interface PositionedLog {
   readonly log: Log;
   readonly blockHash: Hex;
@@ -74,7 +73,6 @@ export class FinalBlocks {
     this.#options = options;
   }
 
-  /** Caches the newest block. */
   remember(final: FinalBlock): void {
     const { height } = final.block.header;
     this.#recent.set(height, final);
@@ -94,12 +92,8 @@ export class FinalBlocks {
       if (!decoded.ok) throw corruptStore(say`Block ${height} holds an unreadable transaction (${decoded.reason}).`);
       return decoded.transaction;
     });
-    return {
-      hash: blockHash(block.header, this.#options.keccak256),
-      block,
-      transactions,
-      receipts: decodeReceipts(new Decoder(receiptBytes)),
-    };
+    const hash = blockHash(block.header, this.#options.keccak256);
+    return { hash, block, transactions, receipts: decodeReceipts(new Decoder(receiptBytes)) };
   }
 
   /** Returns a final block with its certificate. Returns undefined for the genesis block, which has no certificate. */
@@ -181,7 +175,6 @@ export class FinalBlocks {
   }
 }
 
-/** Returns all logs of a block with their positions. */
 export function positionedLogs({ hash, block, transactions, receipts }: FinalBlock): PositionedLog[] {
   return numberedLogs(receipts).map((numbered) => ({
     ...numbered,

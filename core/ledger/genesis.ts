@@ -131,7 +131,6 @@ export function genesisAccounts(document: GenesisDocument): GenesisAccount[] {
     .sort((left, right) => (toHex(left.address) < toHex(right.address) ? -1 : 1));
 }
 
-/** Returns the block at height 0. */
 export function genesisBlock(document: GenesisDocument): Block {
   const trie = new MerklePatriciaTrie({ keccak256: keccak_256, read: () => undefined, root: emptyTrieRoot });
   for (const account of genesisAccounts(document)) {

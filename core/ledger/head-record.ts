@@ -71,7 +71,6 @@ export function isStoreFailure(error: unknown): boolean {
   return isAppError(error, 'LEDGER_STORE_CORRUPT') || isAppError(error, 'LEDGER_DISK_FAILED');
 }
 
-/** Returns the error for a damaged or inconsistent store. */
 export function corruptStore(what: LocalizedText): AppError {
   return new AppError('LEDGER_STORE_CORRUPT', {
     what,

@@ -67,7 +67,6 @@ export interface RpcHandler {
   readonly methods: ReadonlyMap<string, RpcMethod>;
   /** Yields to the event loop between parts of a batch. */
   pause(): Promise<void>;
-  /** Called on an internal error. */
   onFailure(method: string, error: unknown): void;
 }
 
@@ -84,13 +83,12 @@ export async function handleRpc(handler: RpcHandler, text: string, client: RpcCl
   try {
     body = await runWithinBudget(client, () => JSON.parse(text));
   } catch {
-    return JSON.stringify(failure(null, new RpcError(rpcErrorCodes.parse, 'request is not JSON')));
+    return refuseRpc(rpcErrorCodes.parse, 'request is not JSON');
   }
   const budget: ResponseBudget = { length: responseLengthMax };
   if (!Array.isArray(body)) return handleOne(handler, body, client, budget);
-  if (body.length === 0) return JSON.stringify(failure(null, new RpcError(rpcErrorCodes.request, 'batch is empty')));
-  if (body.length > batchCallsMax)
-    return JSON.stringify(failure(null, new RpcError(rpcErrorCodes.limit, `batch has more than ${batchCallsMax} calls`)));
+  if (body.length === 0) return refuseRpc(rpcErrorCodes.request, 'batch is empty');
+  if (body.length > batchCallsMax) return refuseRpc(rpcErrorCodes.limit, `batch has more than ${batchCallsMax} calls`);
   const responses: string[] = [];
   const atOnce = client.guest === null ? batchCallsAtOnceMax : 1;
   for (let start = 0; start < body.length; start += atOnce) {
@@ -108,7 +106,7 @@ function runWithinBudget<Result>({ guest }: RpcClient, piece: () => Result): Res
 
 /** Returns the error response for a request that the server refuses to read, for example because the request is too large. */
 export function refuseRpc(code: number, message: string): string {
-  return JSON.stringify(failure(null, new RpcError(code, message)));
+  return failure(null, new RpcError(code, message));
 }
 
 /** The remaining size limit of a response, in characters. All calls of a batch share this limit. */
@@ -119,7 +117,7 @@ interface ResponseBudget {
 /** Returns the response to one call. A result that would exceed the size limit is replaced by an error. */
 async function handleOne(handler: RpcHandler, body: unknown, client: RpcClient, budget: ResponseBudget): Promise<string | null> {
   const request = requestSchema.safeParse(body);
-  if (!request.success) return JSON.stringify(failure(null, new RpcError(rpcErrorCodes.request, 'not a JSON-RPC request')));
+  if (!request.success) return refuseRpc(rpcErrorCodes.request, 'not a JSON-RPC request');
   const { id, method, params } = request.data;
   let response: string;
   try {
@@ -133,9 +131,7 @@ async function handleOne(handler: RpcHandler, body: unknown, client: RpcClient, 
     if (budget.length < 0) throw tooLong();
   } catch (error) {
     if (!(error instanceof RpcError)) handler.onFailure(method, error);
-    response = JSON.stringify(
-      failure(id ?? null, error instanceof RpcError ? error : new RpcError(rpcErrorCodes.internal, 'internal error')),
-    );
+    response = failure(id ?? null, error instanceof RpcError ? error : new RpcError(rpcErrorCodes.internal, 'internal error'));
   }
   return id === undefined ? null : response;
 }
@@ -144,10 +140,6 @@ function tooLong(): RpcError {
   return new RpcError(rpcErrorCodes.limit, `answer is longer than ${responseLengthMax} characters: ask for less at a time`);
 }
 
-function failure(id: string | number | null, error: RpcError): object {
-  return {
-    jsonrpc: '2.0',
-    id,
-    error: { code: error.code, message: error.message, ...(error.data === undefined ? {} : { data: error.data }) },
-  };
+function failure(id: string | number | null, { code, message, data }: RpcError): string {
+  return JSON.stringify({ jsonrpc: '2.0', id, error: { code, message, data } });
 }

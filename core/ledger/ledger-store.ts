@@ -21,7 +21,6 @@ export interface KeyRange {
   readonly to: Uint8Array;
 }
 
-/** Read access to a store. */
 export interface StoreView {
   get(key: Uint8Array): Uint8Array | undefined;
   /** Returns up to `limit` entries in key order. The scan stops early once their total size reaches `bytesMax`. */

@@ -40,7 +40,6 @@ type CallFailure = Extract<CallOutcome, { kind: 'failed' }>;
 export class Ledger implements OrderedLedger {
   readonly genesisHash: Hex;
   readonly chainId: number;
-  /** Read access to final blocks. */
   readonly blocks: FinalBlocks;
   readonly #options: LedgerOptions;
   readonly #evm: Evm;
@@ -273,7 +272,6 @@ export class Ledger implements OrderedLedger {
     if (outcome.isLeftOut) for (const listener of this.#leftOutListeners) listener();
   }
 
-  /** Returns the pending transaction with this hash. */
   waiting(hash: Hex): SignedTransaction | undefined {
     return this.#waiting.get(hash);
   }

@@ -3,7 +3,6 @@
  * The limits on size, gas and timestamp decide whether a block is valid, so all validators must use the same values.
  */
 
-/** Maximum number of transactions in one block. */
 export const blockTransactionsMax = 200;
 /** Maximum gas that the transactions of one block may use together. */
 export const blockGasMax = 30_000_000n;
@@ -11,7 +10,6 @@ export const blockGasMax = 30_000_000n;
 export const transactionGasMax = 16_777_216n;
 /** Maximum number of logs that one transaction can emit, given that each log costs at least 375 gas. */
 export const transactionLogsMax = Number(transactionGasMax / 375n);
-/** Maximum size of one encoded transaction. */
 export const transactionBytesMax = 131_072;
 /** Maximum total size of a block's encoded transactions. */
 export const blockBytesMax = 4_194_304;

@@ -51,19 +51,9 @@ export async function candidateHeights(store: StoreView, filter: LogFilter, from
   // The addresses and each topic position are separate conditions, and a matching block meets all of them.
   // So it is enough to look up one condition, preferably the one with the fewest blocks.
   // To find it cheaply, the loop below tries all conditions with a small limit first, and then with larger ones.
-  const conditions = filter.topics
-    .flatMap((topics, position) =>
-      topics === null
-        ? []
-        : [
-            topics.map(
-              (topic): KeyAt =>
-                (height) =>
-                  topicKey(position, topic, height),
-            ),
-          ],
-    )
-    .reverse();
+  const conditions: KeyAt[][] = [];
+  for (const [position, topics] of filter.topics.entries())
+    if (topics !== null) conditions.unshift(topics.map((topic) => (height) => topicKey(position, topic, height)));
   if (filter.addresses.length > 0) conditions.push(filter.addresses.map((address) => (height) => logKey(address, height)));
   const count = to - from + 1;
   if (count > fewBlocks)

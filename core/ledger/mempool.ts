@@ -147,8 +147,7 @@ export class Mempool {
     for (const { hash } of evicted) this.remove(hash);
     this.#byHash.set(transaction.hash, transaction);
     this.#arrivedAt.set(transaction.hash, this.#blocks);
-    const slots = this.#bySender.get(sender) ?? new Map<number, SignedTransaction>();
-    this.#bySender.set(sender, slots.set(nonce, transaction));
+    this.#bySender.getOrInsertComputed(sender, () => new Map()).set(nonce, transaction);
     this.#bytes += transaction.raw.length;
     this.#refresh(sender);
     return { kind: 'added', evicted };
@@ -239,8 +238,7 @@ export class Mempool {
         for (const sender of round) {
           const nonce = nonces.get(sender) as number;
           const transaction = shares.skipped.has(sender) ? undefined : this.#bySender.get(sender)?.get(nonce);
-          if (transaction === undefined) continue;
-          if (!fits(transaction)) continue;
+          if (transaction === undefined || !fits(transaction)) continue;
           nonces.set(sender, nonce + 1);
           served.push(sender);
           yield transaction;

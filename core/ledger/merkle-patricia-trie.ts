@@ -12,7 +12,6 @@ import { corruptStore } from './head-record.ts';
 
 export type Keccak256 = (bytes: Uint8Array) => Uint8Array;
 
-/** Root of the empty trie. */
 export const emptyTrieRoot = fromHex('0x56e81f171bcc55a6ff8345e692c0f86e5b48e01b996cadc001622fb5e363b421');
 
 /**
@@ -107,7 +106,6 @@ export class MerklePatriciaTrie {
     this.#root = this.#insert(this.#root, nibbles(key), 0, value);
   }
 
-  /** Removes a key if it exists. */
   delete(key: Uint8Array): void {
     this.#root = this.#remove(this.#root, nibbles(key), 0);
   }
@@ -166,7 +164,6 @@ export class MerklePatriciaTrie {
     return raw;
   }
 
-  /** Loads the node at `path` from the store, unless it is in memory. */
   #load(node: Node, path: Uint8Array): Loaded {
     if (node.kind !== 'stored') return node;
     const encoded = this.#read(path, node.hash);

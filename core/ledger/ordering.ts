@@ -54,7 +54,6 @@ export interface OrderedLedger {
   readonly epoch: LedgerEpoch;
   /** Returns the epoch with this number, or undefined if it has not begun. */
   epochAt(number: number): LedgerEpoch | undefined;
-  /** Returns whether the mempool has an executable transaction. */
   hasExecutable(): boolean;
   /** Returns how long the oldest executable transaction has waited, or 0. */
   waitingMs(): number;
@@ -75,7 +74,6 @@ export interface OrderedLedger {
    * Clients see the block only after it is durable. Committing the same block again has no effect.
    */
   commit(executed: ExecutedBlock, certificate: BlockCertificate): Promise<void>;
-  /** Returns whether the ledger's block at `height` has this hash. */
   isFinal(height: number, hash: Hex): boolean;
   /** Returns a final block with its certificate. Returns undefined for the genesis block, which has no certificate. */
   certifiedAt(height: number): { readonly block: Block; readonly certificate: BlockCertificate } | undefined;

@@ -16,7 +16,6 @@ interface LatencySummary {
   readonly greatestMs: number;
 }
 
-/** The statistics of one block. */
 export interface BlockPace {
   readonly height: number;
   /** The time at which the block became final on this validator, in Unix milliseconds. */
@@ -56,8 +55,7 @@ export class PaceHistory {
     this.#sinceMs = clock.nowMs();
     ledger.onSubmitted((raw) => {
       this.#submittedAtMs.set(hashOf(raw), clock.nowMs());
-      if (this.#submittedAtMs.size > mempoolTransactionsMax)
-        for (const oldest of [...this.#submittedAtMs.keys()].slice(0, 1)) this.#submittedAtMs.delete(oldest);
+      if (this.#submittedAtMs.size > mempoolTransactionsMax) this.#submittedAtMs.delete(this.#submittedAtMs.keys().next().value as Hex);
     });
     ledger.onBlock((block) => this.#add(block));
   }

@@ -45,7 +45,6 @@ export function logsBloom(logs: readonly Log[], keccak256: Keccak256): Uint8Arra
   return bloom;
 }
 
-/** Returns the union of Bloom filters. */
 export function uniteBlooms(blooms: readonly Uint8Array[]): Uint8Array {
   const united = new Uint8Array(bloomBytes);
   for (const bloom of blooms)
@@ -75,7 +74,6 @@ export function ethereumReceiptLogs(encoded: Uint8Array): Log[] {
   }
 }
 
-/** Encodes a block's receipts for the store. */
 export function encodeReceipts(receipts: readonly Receipt[]): Uint8Array {
   const encoder = new Encoder().uint(receipts.length, 2);
   for (const receipt of receipts) {

@@ -43,7 +43,6 @@ export interface SignedTransaction {
   readonly signature: { readonly r: bigint; readonly s: bigint; readonly v: bigint };
 }
 
-/** The result of decoding a transaction. */
 export type TransactionVerdict =
   { readonly ok: true; readonly transaction: SignedTransaction } | { readonly ok: false; readonly reason: string };
 

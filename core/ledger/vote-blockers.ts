@@ -63,7 +63,6 @@ export function voteBlockerText(blocker: VoteBlocker): (typeof texts)[VoteBlocke
   return texts[blocker];
 }
 
-/** Describes a recovery that waits for `companies`. */
 export function recoveryText(companies: Sentence | null): (typeof texts)[VoteBlocker] {
   if (companies === null) return texts.recovering;
   return { ...texts.recovering, what: say`A validator is recovering its earlier votes, and waits for ${companies}.` };

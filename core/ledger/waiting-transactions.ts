@@ -198,7 +198,6 @@ export class WaitingTransactions {
     return isLeftOut;
   }
 
-  /** Restores the pending transactions from the journal. */
   async restore(): Promise<void> {
     const entries = await this.#options.store.scan({ ...pendingRange, limit: mempoolTransactionsMax + 1 });
     const writes: StoreWrite[] = [];

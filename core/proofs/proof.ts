@@ -6,6 +6,7 @@
 
 import { z } from 'zod';
 import type { Hex } from '../base/bytes.ts';
+import { decimal } from '../base/hex-shapes.ts';
 import { pointG1Shape, pointG2Shape, type VerifyingKey } from './verifying-key.ts';
 
 /** A circuit's inputs, keyed by the names of the circuit's signals. */
@@ -45,8 +46,6 @@ export interface ContractProof {
   readonly b: readonly [readonly [bigint, bigint], readonly [bigint, bigint]];
   readonly c: readonly [bigint, bigint];
 }
-
-const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 
 /** The stored form of a statement and its proof. Integers are decimal strings, and coordinates are in the order of EIP-197. */
 export const provedStatementSchema = z.strictObject({

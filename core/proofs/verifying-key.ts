@@ -27,7 +27,6 @@ const shape = z
   })
   .refine((key) => key.IC.length === key.nPublic + 1, 'IC must have exactly nPublic + 1 points');
 
-/** The verifying key of one circuit. */
 export type VerifyingKey = z.infer<typeof shape>;
 
 /**

@@ -55,7 +55,6 @@ export function beyondTable(
   };
 }
 
-/** Returns one sentence for each kind of content. */
 export function beyondSentences({ files = [], sheets, columns, lines, isExcerpt, isCorrected, isRenamed }: BeyondTable): Sentence[] {
   return [
     ...(files.length > 0 ? [say`Other files in the archive: ${titleList(files)}.`] : []),

@@ -43,7 +43,6 @@ export function topicsOf(reading: Doubtful, earlier: readonly string[] = []): st
   return [...keys].filter((key) => key !== keyOf(['zone']) && !key.startsWith('["misfit",'));
 }
 
-/** Returns the doubts that stop the import. */
 export function openDoubts(reading: Doubtful, { accepted = [], acceptsAssumed = false, needsZone = false }: Consent): Question[] {
   return doubtsOf(reading).filter(({ topic, needsAnswer }) => {
     if (topic[0] === 'zone') return needsZone;

@@ -14,7 +14,6 @@ export interface Preset {
   readonly accepted?: readonly string[];
 }
 
-/** Returns the options with which a preset reads a file. */
 export function optionsOfPreset(preset: Pick<Preset, 'answers'> | undefined): ImportOptions {
   return preset?.answers ?? {};
 }

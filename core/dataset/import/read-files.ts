@@ -93,7 +93,6 @@ async function withJoinedCounts(reading: Reading, withScratch: WithScratch): Pro
   return { ...reading, rows, time: { ...time, duplicates } };
 }
 
-/** Returns the column names of all files. */
 export function headerOf(files: readonly NamedSource[], options: ImportOptions): readonly string[] {
   return joinedNames(withNameDates(files, options).map(({ source }) => planOf(source, options).layout.names));
 }

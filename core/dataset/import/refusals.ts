@@ -129,7 +129,6 @@ export function otherUnit(column: string, file: GivenUnit, referenceFile: GivenU
   return refusal('DATASET_COLUMNS_DIFFER', what, sameColumns, { data: { file: file.name, column } });
 }
 
-/** Adds the file name to an error. */
 export const inFile = (name: string, { code, sentences, data, cause }: AppError): AppError =>
   new AppError(code, { ...sentences, what: say`${name}: ${sentences.what}` }, { data: { ...data, file: name }, cause });
 export const otherZone = (file: string, referenceFile: string): AppError =>

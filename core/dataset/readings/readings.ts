@@ -160,7 +160,6 @@ export const NS_PER_MS = 1_000_000n;
 /** One read of a journal holds at most this many readings in memory. */
 export const READINGS_MAX = 10_000_000;
 
-/** Returns the exact value of a number. */
 export function decimalOfReading(value: number | Decimal): Decimal {
   return typeof value === 'number' ? (parseDecimal(String(value), '.') as Decimal) : value;
 }

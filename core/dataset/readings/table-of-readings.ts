@@ -141,7 +141,6 @@ export function convertedTable(table: MadeTable, targetColumns: readonly SeriesC
   return { ...table, columns, cells };
 }
 
-/** Yields the blocks of a table, each with the cells of all columns. */
 export function* blocksOf({ rows, cells }: MadeTable): Generator<Cells[]> {
   for (let row = 0; row < rows; row += BLOCK_ROWS) yield cells.map((column) => column.slice(row, row + BLOCK_ROWS));
 }

@@ -264,7 +264,6 @@ export function stateHash(summary: bigint, salt: bigint, { hash: segmentsHash, v
   return hash.hash([TAG_STATE, summary, salt, segmentsHash, values, empty, sum]);
 }
 
-/** Returns the Merkle path from a column to the root. */
 export function merklePath(levels: readonly (readonly bigint[])[], position: number): readonly (readonly bigint[])[] {
   assert(position < (levels[0]?.length ?? 0), 'the column must exist');
   return levels.slice(0, -1).map((level, step) => {

@@ -79,7 +79,6 @@ function product([a, b]: Fraction, [c, d]: Fraction): Fraction {
   return [(a * c) / divisor, (b * d) / divisor];
 }
 
-/** Multiplies a fraction by 10^places. */
 function shifted(fraction: Fraction, places: number): Fraction {
   return product(fraction, places < 0 ? [1n, powerOfTen(-places)] : [powerOfTen(places), 1n]);
 }

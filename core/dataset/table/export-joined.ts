@@ -31,7 +31,6 @@ interface Source extends PlannedColumn, Span {
   readonly position: number;
 }
 
-/** A column of the joined table. */
 interface Joined {
   readonly head: Pick<Column, 'kind' | 'title' | 'unit'>;
   /** The times, a column of the request, an owner's column that could not be converted, or a column that nobody requested. */

@@ -34,7 +34,6 @@ export interface RequestedColumn {
   readonly doubt: Sentence | null;
 }
 
-/** What the export does with one column. */
 export interface PlannedColumn {
   /** The column as the owner recorded it. */
   readonly recorded: Column;

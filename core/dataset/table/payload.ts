@@ -98,7 +98,6 @@ export function blockCount(rows: number): number {
   return Math.ceil(rows / BLOCK_ROWS);
 }
 
-/** Returns the number of rows in a block. */
 export function blockRows(rows: number, block: number): number {
   return Math.min(BLOCK_ROWS, rows - block * BLOCK_ROWS);
 }

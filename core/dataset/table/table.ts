@@ -9,7 +9,6 @@ import type { KINDS } from './constants.ts';
 /** Only the main time column has the kind `time`. Other columns of dates are stored as numbers. */
 export type ColumnKind = (typeof KINDS)[number];
 
-/** A column's metadata. */
 export interface Column {
   readonly kind: ColumnKind;
   readonly title: string;

@@ -11,7 +11,6 @@ import type { Hex } from '../../base/bytes.ts';
 import { clearPartialFiles, ifWritable, renameDurably, writing } from '../system/atomic-file.ts';
 import type { KeyedFolder } from './keyed-folder.ts';
 
-/** Identifies a table: one of the profile's datasets, or received data. */
 export type StoredTableRef = { readonly kind: 'own'; readonly datasetId: string } | { readonly kind: 'received'; readonly offerId: string };
 
 /** Returns the key of a folder, by its name in {@link folderName}. */

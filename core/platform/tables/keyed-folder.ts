@@ -31,7 +31,6 @@ export function temporaryFolder(path: string): KeyedFolder {
   return { path, key: randomKey() };
 }
 
-/** Returns the path and the key of a file in the folder. */
 export function fileIn({ path, key }: KeyedFolder, name: string): { readonly path: string; readonly key: Hex } {
   return { path: join(path, name), key: toHex(subkey(fromHex(key), `file:${name}`)) };
 }
@@ -53,7 +52,6 @@ export function writeInDataset(path: string, bytes: Uint8Array): Promise<void> {
   });
 }
 
-/** Writes a folder's description. */
 export async function writeDescription(folder: KeyedFolder, name: DescriptionName, text: string): Promise<void> {
   const { path, key } = fileIn(folder, name);
   const sealed = Buffer.from(sealBytes(key, utf8(text))).toString('base64');

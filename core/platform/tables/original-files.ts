@@ -19,7 +19,6 @@ const addedName = 'added';
 /** Gives an archive the same bytes each time, so that its stored hash stays true. */
 const reproducible = { compress: false, mtime: new Date(1980, 0, 2), forceDosTimestamp: true };
 
-/** Yields the bytes of a folder's original. */
 export async function* originalPieces(folder: KeyedFolder, { joined }: Originals): AsyncGenerator<Uint8Array> {
   yield* joined ? (await archiveOf(folder, joined)).pieces() : KeyedFile.pieces(fileIn(folder, originalName));
 }

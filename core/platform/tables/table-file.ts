@@ -110,7 +110,6 @@ export class TableFile implements Table, TableBlocks {
     return cells;
   }
 
-  /** Reads one block of a text column. */
   async textBlock(position: number, block: number): Promise<readonly string[]> {
     return decodeTexts(await this.#frame(block, position, TEXT_FRAME_BYTES_MAX), blockRows(this.rows, block));
   }

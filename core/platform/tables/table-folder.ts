@@ -73,7 +73,6 @@ const documentShape = z.object({
   isConverted: z.literal(true).exactOptional(),
 });
 
-/** The description of a stored table. */
 export type TableDocument = Omit<z.infer<typeof documentShape>, 'version'>;
 
 /** Whether a folder contains a table of format version 2. */

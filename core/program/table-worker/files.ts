@@ -12,7 +12,7 @@ import type { ProofResponse } from '../../platform/proving/proof-jobs.ts';
 import { crashed, type JobRunner } from '../../platform/proving/prover.ts';
 import { unlessAborted } from '../../platform/system/polling.ts';
 import { cleanUpFolders } from '../../platform/tables/home-folders.ts';
-import { ProgressPace } from './pace.ts';
+import { paced } from './pace.ts';
 import { openTables } from './table-datasets.ts';
 import { parseTableWorkArgs, tableWork, tableWorkShape } from './table-work.ts';
 import { givenKeys, settleShape } from './work-shapes.ts';
@@ -69,12 +69,12 @@ export class FileWorker {
     const { home, name, given, keys } = tableWorkShape.parse(value);
     const tables = openTables(home, async () => this.#ports.hash, givenKeys(keys));
     const checked = parseTableWorkArgs(name, given);
-    const pace = new ProgressPace((done, total) => context.onProgress({ done, total }));
+    const onProgress = paced((done, total) => context.onProgress({ done, total }));
     const signal = AbortSignal.any([context.signal, this.#stopping.signal]);
     const begin = async (): Promise<unknown> => {
       signal.throwIfAborted();
       if (['remove', 'removeReceived', 'finishZone'].includes(name)) await this.#ports.closeTables(home);
-      return Reflect.apply(tables[name], tables, [...checked, { signal, onProgress: pace.report }]);
+      return Reflect.apply(tables[name], tables, [...checked, { signal, onProgress }]);
     };
     const dataId = (tableWork[name].writes as ((...args: unknown[]) => string) | undefined)?.(...checked);
     return dataId === undefined ? begin() : this.#withMutex(`${home} ${dataId}`, begin, signal);

@@ -4,18 +4,12 @@
 const PACE_MS = 100;
 
 /** Drops reports that come too quickly, but always forwards the first and the last report. */
-export class ProgressPace {
-  readonly #pass: (done: number, total: number) => void;
-  #lastMs = Number.NEGATIVE_INFINITY;
-
-  constructor(pass: (done: number, total: number) => void) {
-    this.#pass = pass;
-  }
-
-  readonly report = (done: number, total: number): void => {
+export function paced(report: (done: number, total: number) => void): typeof report {
+  let lastMs = Number.NEGATIVE_INFINITY;
+  return (done, total) => {
     const nowMs = performance.now();
-    if (done < total && nowMs - this.#lastMs < PACE_MS) return;
-    this.#lastMs = nowMs;
-    this.#pass(done, total);
+    if (done < total && nowMs - lastMs < PACE_MS) return;
+    lastMs = nowMs;
+    report(done, total);
   };
 }

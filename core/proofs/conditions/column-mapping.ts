@@ -39,7 +39,6 @@ export type ColumnMapping = z.infer<typeof columnMappingShape>;
  */
 export const unusedDescription: Description = { kind: 0n, quantity: 0n, numerator: 1n, denominator: 1n, shift: 0n, heading: 0n };
 
-/** Builds the mapping that lists the columns at `positions`. */
 export function columnMappingOf(columns: readonly Column[], positions: readonly number[]): ColumnMapping {
   return {
     version: 2,
@@ -55,11 +54,8 @@ export function columnMappingHash({ slots }: Requirement, { columns }: ColumnMap
   const described = columns.map((column, index): Column => ({ ...column, kind: slots[index]?.kind ?? 'text' }));
   checkColumns(described);
   const descriptions = described.map(describe);
-  return hash.hash(
-    Array.from({ length: SLOTS_MAX }, (_, slot) => {
-      return [BigInt(columns[slot]?.position ?? 0), descriptionHash(descriptions[slot] ?? unusedDescription, hash)];
-    }).flat(),
-  );
+  const ofSlot = (slot: number) => [BigInt(columns[slot]?.position ?? 0), descriptionHash(descriptions[slot] ?? unusedDescription, hash)];
+  return hash.hash(Array.from({ length: SLOTS_MAX }, (_, slot) => ofSlot(slot)).flat());
 }
 
 /** Parses a published mapping. Returns null if it is malformed or does not match the hash in the offer's proof. */

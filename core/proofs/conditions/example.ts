@@ -146,7 +146,6 @@ const greatest = (first: bigint, ...others: readonly (bigint | null)[]): bigint 
   others.reduce<bigint>((found, value) => (value === null ? found : greater(found, value)), first);
 const lowest = (first: bigint, ...others: readonly (bigint | null)[]): bigint =>
   others.reduce<bigint>((found, value) => (value === null ? found : lesser(found, value)), first);
-/** Clamps `value` to the range. */
 const clamp = (value: bigint, least: bigint, most: bigint): bigint => greater(least, lesser(value, most));
 
 /**
@@ -181,10 +180,7 @@ function inventNumbers(ranges: Ranges, facts: bigint[]): Invented | null {
   const low = ends.map((_, index) => greatest(1n - INTEGER_END, ...ends.slice(0, index + 1).map(({ least }) => least)));
   const high = ends.map((_, index) => lowest(INTEGER_END - 1n, ...ends.slice(index).map(({ most }) => most)));
   if (low.some((least, index) => least > (high[index] as bigint))) return null;
-  const [[lowFirst, highFirst], [lowLast, highLast]] = [0, 7].map((index) => [low[index], high[index]]) as [
-    [bigint, bigint],
-    [bigint, bigint],
-  ];
+  const [lowFirst, highFirst, lowLast, highLast] = [low[0], high[0], low[7], high[7]] as [bigint, bigint, bigint, bigint];
   // The mean is lowest if all readings but one equal the minimum. It is highest if all readings but one equal the maximum.
   const meanLeast = greatest(ceilDivide(lowLast + (count - 1n) * lowFirst, count), ranges(14).least, ranges(15).least);
   const meanMost = lowest(floorDivide(highFirst + (count - 1n) * highLast, count), ranges(14).most, ranges(15).most);

@@ -66,14 +66,12 @@ export function matcherOf(
     const found = tests.map(({ index, position, test }) =>
       failsTests?.(index, position) ? 'fails' : test(columns[position] as KnownColumn),
     );
-    const key = found.join();
-    const known = matches.get(key);
-    if (known !== undefined) return known;
-    const table = titleMatches.map(() => headings.map((): Match['verdict'] => 'no-column'));
-    for (const [testIndex, { index, position }] of tests.entries()) table[index]?.splice(position, 1, found[testIndex] as Match['verdict']);
-    const match = bestAssignment(table, titleMatches);
-    matches.set(key, match);
-    return match;
+    return matches.getOrInsertComputed(found.join(), () => {
+      const table = titleMatches.map(() => headings.map((): Match['verdict'] => 'no-column'));
+      for (const [testIndex, { index, position }] of tests.entries())
+        table[index]?.splice(position, 1, found[testIndex] as Match['verdict']);
+      return bestAssignment(table, titleMatches);
+    });
   };
 }
 

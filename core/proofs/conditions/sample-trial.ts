@@ -46,7 +46,6 @@ export function pairColumns(requirement: Requirement, columns: Sample['columns']
   });
 }
 
-/** Checks whether the sample meets the requirement. */
 export async function trySample(requirement: Requirement, { table, columns }: Sample): Promise<readonly TriedSlot[]> {
   const positions = pairColumns(requirement, columns);
   return tryColumns(requirement, columns, positions, (await tryTests(table, requirement, positions)).slots);

@@ -5,7 +5,7 @@
  */
 import { textNumber, textNumbers } from '../../dataset/table/facts.ts';
 import type { Table } from '../../dataset/table/table.ts';
-import type { Requirement } from './requirement.ts';
+import { boundOf, type Requirement } from './requirement.ts';
 
 /** Normalizes a text in the same way as `textNumber`. A lone surrogate becomes U+FFFD, as it does in UTF-8. */
 const normalizeText = (text: string): string =>
@@ -20,9 +20,7 @@ export function textsAsked({ slots }: Requirement, positions: readonly number[])
   return slots.flatMap(({ kind, claims }, slot) => {
     const claim = kind === 'text' ? claims.find(({ fact }) => fact === 'mostFrequent') : undefined;
     const position = positions[slot];
-    return claim === undefined || position === undefined
-      ? []
-      : [{ asked: normalizeText('atMost' in claim ? claim.atMost : claim.atLeast), position }];
+    return claim === undefined || position === undefined ? [] : [{ asked: normalizeText(boundOf(claim)), position }];
   });
 }
 

@@ -16,7 +16,6 @@ import { boundInUnit, exactDecimal, formatRounded, inUnit, type Precision } from
 import { boundOf, type Claim, type Requirement, type RequirementSlot, unitAsked } from './requirement.ts';
 import { unitDoubt } from './unit-doubt.ts';
 
-/** A column with its statistics (facts). */
 export type KnownColumn = Column & { readonly facts: readonly bigint[] };
 
 /** A claim about one column, and the column's actual value. */
@@ -34,7 +33,6 @@ export interface TriedSlot {
   readonly slot: RequirementSlot;
   /** The position of the column, or null if no column matches the slot. */
   readonly position: number | null;
-  /** The unit of the column. */
   readonly unit: string;
   /** Whether the column has the requested kind (number, time or text) and measures the requested physical quantity, such as pressure. */
   readonly fits: boolean;

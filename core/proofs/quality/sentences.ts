@@ -141,7 +141,6 @@ function readings(count: number): Sentence {
   return count === 1 ? say`1 reading` : say`${count} readings`;
 }
 
-/** Writes a decimal number with its unit. */
 export function measure(decimal: string, unit: string): Sentence {
   return unit === '' ? { template: '{0}', values: [{ decimal }] } : { template: '{0} {1}', values: [{ decimal }, unitForPeople(unit)] };
 }

@@ -26,7 +26,6 @@ import { exportName } from './export-name.ts';
 type Returned<Response> = [Response] extends [Record<string, never>] ? Awaitable<void> : Awaitable<Response>;
 type Awaitable<Value> = Value | Promise<Value>;
 
-/** Handlers for the channels that the main process handles itself. */
 export type MainHandlers = Partial<{
   readonly [Name in ChannelName]: (request: RequestOf<Name>, context: CallContext) => Returned<ResponseOf<Name>>;
 }>;
@@ -38,7 +37,6 @@ export function unhandled(handlers: MainHandlers): ChannelName[] {
 }
 
 export interface RoutingPorts {
-  /** Calls a service. */
   ask(service: string, method: string, value: unknown, context: CallContext): Promise<unknown>;
   /** @throws AppError `LOCKED` */
   requireUnlocked(): void;

@@ -20,7 +20,6 @@ import { connectMachine, type MachineCallPorts } from './machine-calls.ts';
 
 export interface DelegateCallPorts extends MachineCallPorts, Pick<RoutingPorts, 'ask' | 'askWhereToSave' | 'askForFolder'> {
   readonly delegates: Pick<Delegates, 'has' | 'of' | 'funded'>;
-  /** Returns the id of a profile's vault. */
   vaultOf(profile: string): Promise<string>;
 }
 

@@ -14,7 +14,6 @@ import { newLocalId } from '../services/tasks.ts';
 /** The maximum number of tokens. When it is exceeded, the oldest token becomes invalid. */
 const tokensMax = 1000;
 
-/** Maps each token to its file. */
 export class ChosenFiles {
   readonly #files = new Map<string, { readonly view: FileView; text?: Promise<string> }>();
 

@@ -370,7 +370,6 @@ function validatorHandlers(parts: HandlerParts): MainHandlers {
   };
 }
 
-/** Builds the response to `app.get`. */
 async function buildAppView({ installation, lock, networks, collecting, updates, setAside }: HandlerParts): Promise<AppView> {
   const { backend, available } = await systemKeychain();
   const startAtLogin = installation.state.settings.startAtLogin && (await startsAtLogin());
@@ -414,7 +413,6 @@ function diagnosticsInput({ installation, services, logs }: HandlerParts) {
   };
 }
 
-/** Drops the undefined fields. */
 function withoutUndefined(change: RequestOf<'app.settings'>): Partial<SettingsView> {
   return Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined));
 }

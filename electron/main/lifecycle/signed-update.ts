@@ -84,7 +84,6 @@ export class SignedUpdater {
     updater.disableWebInstaller = true;
   }
 
-  /** The verified version that waits to be installed. */
   get waitingVersion(): string | null {
     return this.#waiting?.version ?? null;
   }

@@ -23,7 +23,6 @@ import { networkOf, viewOfValidatorFile } from './network-files.ts';
 import type { NetworkPorts, Networks } from './networks.ts';
 import { networkService } from './node-services.ts';
 
-/** The interval for polling a validator's block height. */
 const heightPollMs = 500;
 /** How long a stop waits for the validator's last status. */
 const lastStatusMsMax = 5_000;

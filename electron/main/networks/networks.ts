@@ -372,7 +372,6 @@ export class Networks {
     });
   }
 
-  /** Returns the ids of a network's services. */
   servicesOf(id: string): string[] {
     return [operatorId(id), schedulerId(id), ...this.#servers(this.#record(id)).map((plan) => plan.id)];
   }
@@ -449,7 +448,6 @@ export class Networks {
     });
   }
 
-  /** Returns the text of the network file. */
   networkFile(id: string): Promise<string> {
     this.#record(id);
     return textFile(networkFileIn(this.#ports.appFolders.network(id)), say`the file of this network`);

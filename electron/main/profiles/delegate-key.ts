@@ -16,7 +16,6 @@ export function delegateKey(sealingKey: Uint8Array, profileId: string): Uint8Arr
   return new Uint8Array(hkdfSync('sha256', sealingKey, profileId, 'vouchsafe:1:app:delegate', 32));
 }
 
-/** Returns the service id of a profile's delegate. */
 export function delegateId(profile: string): string {
   return `delegate-${profile}`;
 }

@@ -72,7 +72,6 @@ export interface NewProfile {
   readonly realName: string;
   readonly contact: string;
   readonly roles: readonly RoleName[];
-  /** Text of the network's file. */
   readonly networkFile: string;
   /**
    * The network's id if this installation runs that network, otherwise null.
@@ -486,7 +485,6 @@ const dataPlan: ServicePlan = {
   peers: [{ id: 'prover', name: 'prover' }],
 };
 
-/** Returns the service id of a profile's vault. */
 export function vaultId(profile: string): string {
   return `vault-${profile}`;
 }

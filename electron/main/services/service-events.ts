@@ -31,7 +31,6 @@ interface Listeners {
   isLocked(): boolean;
 }
 
-/** Returns the function that dispatches the events. */
 export function createEventDispatcher(listeners: Listeners) {
   const { installation, services, tasks, window } = listeners;
   const notices = { ...listeners.notices, isWanted: () => listeners.notices.isWanted() && !window.isFocused };

@@ -346,7 +346,6 @@ export class Services {
     else this.#changed();
   }
 
-  /** Connects `service` to a peer, if that peer is running. */
   #connect(service: Service, peerId: string, name: string): void {
     const peer = this.#services.get(peerId);
     if (peer?.state !== 'running' || peer.process === undefined || service.process === undefined) return;

@@ -60,7 +60,6 @@ export function declareAppScheme(): void {
   protocol.registerSchemesAsPrivileged([{ scheme: SCHEME, privileges }]);
 }
 
-/** Serves the pages in `folder`. */
 export function serveApp(session: { readonly protocol: Protocol }, folder: string): void {
   session.protocol.handle(SCHEME, async (request) => {
     const file = request.method === 'GET' ? fileOf(request.url, folder) : undefined;

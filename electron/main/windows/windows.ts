@@ -54,7 +54,6 @@ export class MainWindow {
     this.notify(name, value);
   }
 
-  /** Sends an event to the page. */
   notify<Name extends EventName>(name: Name, value: EventOf<Name>): void {
     const checked = events[name].parse(value);
     if (this.#isPageThere) this.#window?.webContents.send('event', name, checked);

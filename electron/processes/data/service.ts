@@ -16,7 +16,7 @@ import { PATIENCE_MS, viewerMethods } from '../../../core/platform/tables/viewer
 import { readInvitees } from '../../../core/program/operator/invitee-list.ts';
 import { FileWorker } from '../../../core/program/table-worker/files.ts';
 import { OpenViewers } from '../../../core/program/table-worker/open-viewers.ts';
-import { ProgressPace } from '../../../core/program/table-worker/pace.ts';
+import { paced } from '../../../core/program/table-worker/pace.ts';
 import { PendingReadingProofs } from '../../../core/program/table-worker/readings-left.ts';
 import { exportFile } from '../../../core/program/table-worker/table-work.ts';
 import { adviseOnColumns } from '../../../core/proofs/conditions/example-advice.ts';
@@ -53,7 +53,7 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
   const reporting = (step: string, { signal, onProgress }: CallContext) => {
     const report = (done: number, total: number) =>
       onProgress({ step, fraction: total === 0 ? null : Math.min(1, done / total) } satisfies ProgressView);
-    return { signal, onProgress: new ProgressPace(report).report };
+    return { signal, onProgress: paced(report) };
   };
 
   const handlers = {
@@ -95,7 +95,7 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
       'tables.view': (value: unknown, { signal, onProgress }: CallContext) => {
         const { folder, method, request } = viewShape.parse(value);
         const viewerRequest = viewerOperations[`viewer.${method}`].request.parse(request);
-        const { report } = new ProgressPace((done, total) => onProgress({ done, total }));
+        const report = paced((done, total) => onProgress({ done, total }));
         return viewers.use(folder, (viewer) =>
           viewer[method](viewerRequest as never, { signal, onProgress: report, patienceMs: PATIENCE_MS }),
         );

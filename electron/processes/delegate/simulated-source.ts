@@ -13,7 +13,6 @@ import { freePorts } from '../../../core/platform/system/free-ports.ts';
 export const STEP_MS = 10_000;
 
 export interface Simulation {
-  /** The name of the source. */
   readonly name: string;
   /** Returns the time from which missing readings are filled in, at the first start and after the app was closed. */
   historyStartMs(nowMs: number): number;

@@ -34,7 +34,6 @@ export function isDurationName(name: string, names: readonly string[]): boolean 
   return (spellings.get(dateName) ?? []).every((other) => other === name);
 }
 
-/** Returns the function that parses the numbers of a column. */
 export function parserOf(plan: Plan, position: number): typeof parseNumber {
   return plan.durations.get(position)?.isInSeconds ? parseDuration : numberParserOf(plan, position);
 }

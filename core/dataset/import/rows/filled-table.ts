@@ -25,7 +25,6 @@ type TableChoices = { readonly columns?: ReadonlySet<number> };
 /** A column, and its index in the table. */
 type Placed = { readonly column: ColumnCells; readonly index: number };
 
-/** The destination of a table. */
 export interface TableDestination {
   /** Receives the next block of rows, one array per column. The caller reuses the arrays afterwards, so `put` must copy what it keeps. */
   put(block: readonly Cells[]): void;
@@ -217,7 +216,6 @@ class OpenBlocks {
     (this.#block.cells[column] as string[])[this.#at] = text;
   }
 
-  /** Writes the remaining blocks. */
   end(): void {
     while (this.#open.length > 0) this.#pass(Math.min(BLOCK_ROWS, this.rows - this.#rowsWritten));
   }

@@ -4,7 +4,6 @@ import type { Question, RowSource } from '../plan.ts';
 
 export type RowFunction<Result> = (cells: readonly string[], line: number) => Result;
 
-/** Adds decisions and questions to those of the source. */
 export function reported(source: RowSource, decisions: readonly LocalizedText[], questions: readonly Question[] = []): RowSource {
   return { ...source, decisions: [...source.decisions, ...decisions], questions: [...(source.questions ?? []), ...questions] };
 }

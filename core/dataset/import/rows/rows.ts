@@ -74,7 +74,6 @@ export function planOf(source: RowSource, given: ImportOptions): Plan {
   return withRoles(source, { layout, ...marks, ...times, shortRows, isByPreset, isWorkbook, durations }, options);
 }
 
-/** Returns the alternative date order. */
 export function otherOrderOf({ order, otherOrder }: TimePlan): DateOrder {
   return otherOrder ?? (order === 'day-first' ? 'month-first' : 'day-first');
 }

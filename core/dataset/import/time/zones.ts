@@ -49,7 +49,6 @@ export class Zone {
     return !this.isFixed && /^[a-z]{3}$/i.test(this.name) ? this.id : this.name;
   }
 
-  /** Returns the zone's offset at the given UTC time. */
   offsetAt(utc: number): number {
     if (this.#fixed !== null) return this.#fixed[0];
     const { before, change, after } = this.#dayOf(utc);

@@ -346,7 +346,6 @@ function isUpdate({ time }: Key): boolean {
   return time === 'updated';
 }
 
-/** Whether the key itself is a time. */
 function isInstant({ text }: Key): boolean {
   return /^(?:\d{4}-|1[6-9])/.test(text) && isTime(timeOf(text));
 }

@@ -117,7 +117,6 @@ function encodingName(encoding: Encoding): string {
   return encoding.toUpperCase().replace(/[LB]E$/, '');
 }
 
-/** Returns the number of the first line with a NUL byte. */
 export async function firstNulLine(text: TextFile): Promise<number> {
   let line = 1;
   for await (const piece of textOf(text)) {

@@ -38,7 +38,6 @@ export class Unfinished extends Error {
   }
 }
 
-/** Returns the key under which the summaries of a series are cached. */
 const cacheKeyOf = ({ id, title, unit, promisedInterval }: Series) => JSON.stringify([id, title, unit, promisedInterval]);
 
 /** Keeps the rows whose value in `series` lies between the bounds, which are finite and inclusive. */

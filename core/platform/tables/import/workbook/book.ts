@@ -19,7 +19,6 @@ export interface Sheet {
 export interface Workbook {
   readonly sheets: readonly Sheet[];
   readonly texts: readonly string[];
-  /** Returns the number format of a cell style. */
   readonly formatOf: (style: number) => CellFormat;
   /** Workbooks from old Macs count their dates from 1904. */
   readonly countsFrom1904: boolean;
