@@ -363,14 +363,7 @@ export function millisecondsOf({ fromNs, toNs }: Held): [number, number] {
  */
 const jsonOfSeries = new WeakMap<StoredSeries, string>();
 
-function jsonOf(series: StoredSeries): string {
-  let json = jsonOfSeries.get(series);
-  if (json === undefined) {
-    json = JSON.stringify(series);
-    jsonOfSeries.set(series, json);
-  }
-  return json;
-}
+const jsonOf = (series: StoredSeries) => jsonOfSeries.getOrInsertComputed(series, JSON.stringify);
 
 const kindOf = (value: ReadingValue) => (typeof value === 'string' ? 'text' : 'number');
 

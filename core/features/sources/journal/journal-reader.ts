@@ -196,11 +196,7 @@ export class Journal implements JournalReader {
     const cursor = await this.#visit({ series, fromMs, toMs: Infinity, since, until: Infinity }, (frame, isWanted, firstCursor) => {
       const minuteAt = (ms: number, isRepeated = false) => {
         const index = Math.floor(ms / MINUTE_MS);
-        let minute = minutes.get(index);
-        if (minute === undefined) {
-          minute = { minuteMs: index * MINUTE_MS, count: 0, lastArrivalMs: 0, firstCursor };
-          minutes.set(index, minute);
-        }
+        const minute = minutes.getOrInsertComputed(index, () => ({ minuteMs: index * MINUTE_MS, count: 0, lastArrivalMs: 0, firstCursor }));
         if (!isRepeated) minute.lastArrivalMs = frame.head.arrivalMs;
         return minute;
       };
@@ -329,18 +325,14 @@ export class Journal implements JournalReader {
 
   /** Decrypts a segment's frames between two offsets. Returns undefined if the writer has just deleted the segment. */
   async #framesOf(number: number, from: number, to: number): Promise<ReturnType<SegmentCipher['frames']> | undefined> {
-    const file = await open(segmentPath(this.#location, number)).catch(unlessMissing);
+    await using file = await open(segmentPath(this.#location, number)).catch(unlessMissing);
     if (file === undefined) return undefined;
-    try {
-      const bytesAt = async (position: number, length: number) => {
-        const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(length), 0, length, position);
-        return buffer.subarray(0, bytesRead);
-      };
-      const length = Math.max(0, Math.min(to, (await file.stat()).size) - from);
-      return new SegmentCipher(this.#location.key, number, await bytesAt(0, HEADER_BYTES)).frames(await bytesAt(from, length), from);
-    } finally {
-      await file.close();
-    }
+    const bytesAt = async (position: number, length: number) => {
+      const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(length), 0, length, position);
+      return buffer.subarray(0, bytesRead);
+    };
+    const length = Math.max(0, Math.min(to, (await file.stat()).size) - from);
+    return new SegmentCipher(this.#location.key, number, await bytesAt(0, HEADER_BYTES)).frames(await bytesAt(from, length), from);
   }
 }
 

@@ -47,7 +47,7 @@ export class Claims {
       this.#byName.set(name, held);
       this.#keyLists.set(JSON.stringify(held.keys), held.keys);
       const identity = identityOf(held, held.keys);
-      if (!register.isContinued(name)) this.#byIdentity.set(identity, [...(this.#byIdentity.get(identity) ?? []), held]);
+      if (!register.isContinued(name)) this.#byIdentity.getOrInsert(identity, []).push(held);
     }
   }
 

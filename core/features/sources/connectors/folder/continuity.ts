@@ -6,22 +6,18 @@
 
 import { release } from '../../../../base/release.ts';
 import { subjectOf } from '../../../../dataset/import/formats/file-names.ts';
-import type { Recipe } from '../../../../dataset/import/recipe.ts';
 import { type About, isSameValue, NS_PER_MS, type ReadingValue, textOfReading } from '../../../../dataset/readings/readings.ts';
 import type { SeriesRegister } from '../../journal/series-register.ts';
-import { type Column, eachValue, msOf } from './columns.ts';
+import { eachValue, msOf } from './columns.ts';
 import { type Folder, fromStart, hasFixedKind } from './history.ts';
 import type { FileMark, Stretch } from './marks.ts';
-import { overlaps } from './overlap.ts';
+import { type Compared, overlaps } from './overlap.ts';
 
 const NAMED_MAX = 3;
 
 /** A table as it is read today. */
-interface Table {
+interface Table extends Compared {
   readonly name: string;
-  readonly recipe: Recipe;
-  readonly columns: readonly Column[];
-  readonly stretch: Stretch;
 }
 
 interface Value {

@@ -24,39 +24,34 @@ export type Extent = 'all' | 'lines' | 'rows';
  * In the result, `hasGrown` is true if the file still begins with that part, and `hasRowChanged` if the mark's `lastRow` is different now.
  */
 export async function copyLines(path: string, extent: Extent, mark: FileMark | undefined, target: KeyedFile) {
-  const file = await open(path).catch((error: unknown) => {
+  await using file = await open(path).catch((error: unknown) => {
     throw unreadable(path, error);
   });
-  try {
-    const { size } = await file.stat();
-    const length = extent === 'all' ? size : await endOfLines(file, size);
-    const hash = createHash('sha256');
-    let hasGrown = false;
-    for (let at = 0; at < length;) {
-      const stop = mark !== undefined && at < mark.length ? Math.min(mark.length, length) : length;
-      const piece = await bytesAt(file, at, Math.min(PIECE_BYTES, stop - at));
-      // The file was emptied meanwhile. It is read again at the next poll.
-      if (piece.length === 0) throw noRows();
-      await target.append(piece);
-      hash.update(piece);
-      at += piece.length;
-      if (at === mark?.length) hasGrown = hash.copy().digest('hex') === mark.sha256;
-    }
-    const rowAt = async (at: number) => linesIn(await bytesAt(file, at, Math.min(size - at, PIECE_BYTES)))[0] ?? '';
-    const hasRowChanged = hasGrown && mark?.lastRow ? digestOf(await rowAt(mark.length)) !== mark.lastRow : false;
-    const rest = await bytesAt(file, length, Math.min(size - length, PIECE_BYTES));
-    const [row = ''] = linesIn(rest);
-    const from = Math.max(0, length - RECENT_BYTES);
-    const isStored = hasGrown && length === mark?.length && digestOf(row) === mark.lastRow;
-    const isTaken =
-      row !== '' && (isStored || (extent === 'rows' && isCompleteRow(row, linesIn(await bytesAt(file, from, length - from)))));
-    if (isTaken) await target.append(rest);
-    target.finishTemporary();
-    const lastRow = rest.length > 0 && (isTaken || row === '') ? digestOf(row) : undefined;
-    return { length, sha256: hash.digest('hex'), lastRow, hasGrown, hasRowChanged };
-  } finally {
-    await file.close();
+  const { size } = await file.stat();
+  const length = extent === 'all' ? size : await endOfLines(file, size);
+  const hash = createHash('sha256');
+  let hasGrown = false;
+  for (let at = 0; at < length;) {
+    const stop = mark !== undefined && at < mark.length ? Math.min(mark.length, length) : length;
+    const piece = await bytesAt(file, at, Math.min(PIECE_BYTES, stop - at));
+    // The file was emptied meanwhile. It is read again at the next poll.
+    if (piece.length === 0) throw noRows();
+    await target.append(piece);
+    hash.update(piece);
+    at += piece.length;
+    if (at === mark?.length) hasGrown = hash.copy().digest('hex') === mark.sha256;
   }
+  const rowAt = async (at: number) => linesIn(await bytesAt(file, at, Math.min(size - at, PIECE_BYTES)))[0] ?? '';
+  const hasRowChanged = hasGrown && mark?.lastRow ? digestOf(await rowAt(mark.length)) !== mark.lastRow : false;
+  const rest = await bytesAt(file, length, Math.min(size - length, PIECE_BYTES));
+  const [row = ''] = linesIn(rest);
+  const from = Math.max(0, length - RECENT_BYTES);
+  const isStored = hasGrown && length === mark?.length && digestOf(row) === mark.lastRow;
+  const isTaken = row !== '' && (isStored || (extent === 'rows' && isCompleteRow(row, linesIn(await bytesAt(file, from, length - from)))));
+  if (isTaken) await target.append(rest);
+  target.finishTemporary();
+  const lastRow = rest.length > 0 && (isTaken || row === '') ? digestOf(row) : undefined;
+  return { length, sha256: hash.digest('hex'), lastRow, hasGrown, hasRowChanged };
 }
 
 function digestOf(row: string): string {

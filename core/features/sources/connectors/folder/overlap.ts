@@ -19,7 +19,7 @@ import type { Stretch } from './marks.ts';
 const OVERLAP_INTERVAL_FRACTION = 0.9;
 const ASSUMED_STEP_MS = 60_000;
 
-interface Compared {
+export interface Compared {
   readonly recipe: Recipe;
   readonly columns: readonly Column[];
   readonly stretch: Stretch;

@@ -57,7 +57,7 @@ export async function openSocket(address: BrokerAddress, target: MachineTarget, 
 /** Opens a WebSocket on the checked socket. It follows no redirect, so the login reaches no other server. */
 async function upgrade(socket: Socket, address: BrokerAddress): Promise<Duplex> {
   const webSocket = new WebSocket(new URL('/mqtt', address.text), 'mqtt', { createConnection: () => socket, perMessageDeflate: false });
-  const timer = setResponseTimeout(() => webSocket.terminate(), RESPONSE_TIMEOUT_MS);
+  using _timer = setResponseTimeout(() => webSocket.terminate(), RESPONSE_TIMEOUT_MS);
   let status: number | undefined;
   webSocket.once('unexpected-response', (_, response) => {
     status = response.statusCode;
@@ -68,8 +68,6 @@ async function upgrade(socket: Socket, address: BrokerAddress): Promise<Duplex> 
   } catch (error) {
     socket.destroy();
     throw status === 401 || status === 403 ? loginRefused() : (identityRefused(error) ?? notABroker(address));
-  } finally {
-    clearTimeout(timer);
   }
   const stream = createWebSocketStream(webSocket);
   return stream.once('end', () => stream.destroy());

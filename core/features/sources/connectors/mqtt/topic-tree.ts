@@ -163,8 +163,7 @@ export class TopicTree {
     let level = this.#top;
     for (const name of topic.split('/')) {
       const id = level === this.#top ? `#${name}` : `${level.id}/${name}`;
-      level = this.#levels.get(id) ?? addChild(level, { id, name: name || '/' });
-      this.#levels.set(id, level);
+      level = this.#levels.getOrInsertComputed(id, () => addChild(level, { id, name: name || '/' }));
     }
     return level;
   }

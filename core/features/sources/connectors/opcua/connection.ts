@@ -7,7 +7,6 @@
 import { X509Certificate } from 'node:crypto';
 import {
   ActivateSessionRequest,
-  AttributeIds,
   type ClientSession,
   CreateSessionRequest,
   crypto_utils,
@@ -25,11 +24,11 @@ import {
 } from 'node-opcua-client';
 import type { AppError } from '../../../../base/app-error.ts';
 import { assert } from '../../../../base/assert.ts';
-import { setResponseTimeout } from '../../../../platform/system/timeout.ts';
+import { withTimeout } from '../../../../platform/system/timeout.ts';
 import type { KeyPair, MachineTarget } from '../source-kind.ts';
 import { type ServerAddress, serverAddressOf } from './address.ts';
 import { connectingFailed, connectionLost, type Stage } from './failures.ts';
-import { readAll } from './requests.ts';
+import { readValues } from './requests.ts';
 import { chooseEndpoint, leafOf, loginOf, trustedCertificate } from './security.ts';
 
 const RESPONSE_TIMEOUT_MS = 15_000;
@@ -128,10 +127,7 @@ async function runStage<Result>(stage: Stage, client: OPCUAClient, address: Serv
 }
 
 function withDeadline<Result>(ms: number, work: Promise<Result>): Promise<Result> {
-  return new Promise((resolve, reject) => {
-    const timer = setResponseTimeout(() => reject(new Error('ETIMEDOUT')), ms);
-    work.then(resolve, reject).finally(() => clearTimeout(timer));
-  });
+  return withTimeout(work, ms, () => new Error('ETIMEDOUT'));
 }
 
 function disconnect(client: OPCUAClient): Promise<void> {
@@ -151,8 +147,8 @@ function monitorConnection(client: OPCUAClient, session: ClientSession): Pick<Co
     void close();
   };
   // The heartbeat reads the server's state. This also keeps the session and the socket open.
-  const state = { nodeId: `i=${VariableIds.Server_ServerStatus_State}`, attributeId: AttributeIds.Value };
-  const heartbeat = setInterval(() => withDeadline(RESPONSE_TIMEOUT_MS, readAll(session, [state])).catch(lose), HEARTBEAT_MS);
+  const state = `i=${VariableIds.Server_ServerStatus_State}`;
+  const heartbeat = setInterval(() => withDeadline(RESPONSE_TIMEOUT_MS, readValues(session, [state])).catch(lose), HEARTBEAT_MS);
   client.on('close', lose);
   session.on('session_closed', lose);
   // The library silently replaces a session that the server has dropped.

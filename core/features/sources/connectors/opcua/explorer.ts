@@ -4,7 +4,7 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { AttributeIds, type DataValue, type NodeId, sameVariant } from 'node-opcua-client';
+import { type DataValue, type NodeId, sameVariant } from 'node-opcua-client';
 import type { AppError } from '../../../../base/app-error.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import { createQueue } from '../../../../base/task-queue.ts';
@@ -19,7 +19,7 @@ import { type Connection, connect } from './connection.ts';
 import { requestFailed } from './failures.ts';
 import { findPaths, pinsOf } from './paths.ts';
 import { previewOf, type Sample } from './preview.ts';
-import { readAll } from './requests.ts';
+import { readValues } from './requests.ts';
 import { checkRules } from './time-choices.ts';
 import { chosenMoment, isAhead, timeChoiceOf } from './times.ts';
 import { CHILDREN_MAX, Crawl, childrenOf, type Tree, type TreeNode } from './tree.ts';
@@ -198,10 +198,8 @@ class ServerExplorer implements Explorer {
       if (variable !== null) known.set(unknown[index] as string, { variable, recent: [], samples: [] });
     const wanted = [...known].flatMap(([id, watched]) => (watched ? [{ id, watched }] : []));
     for (const { id, watched } of wanted) this.#remember(id, watched);
-    const values = await readAll(
-      session,
-      wanted.map(({ watched }) => ({ nodeId: watched.variable.node, attributeId: AttributeIds.Value })),
-    );
+    const nodes = wanted.map(({ watched }) => watched.variable.node);
+    const values = await readValues(session, nodes);
     const views = new Map(
       wanted.map(({ id, watched }, index) => {
         const { variable } = watched;

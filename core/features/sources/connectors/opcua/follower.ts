@@ -5,7 +5,7 @@
  * and its first one after an interruption, so it does not depend on this computer's clock.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { AttributeIds, type ClientSession, type DataValue } from 'node-opcua-client';
+import type { ClientSession, DataValue } from 'node-opcua-client';
 import { AppError } from '../../../../base/app-error.ts';
 import { say } from '../../../../base/sentence.ts';
 import type { ChangeSink } from '../../../../dataset/readings/machine-readings.ts';
@@ -16,7 +16,7 @@ import type { SourceContext } from '../source-kind.ts';
 import { connectionLost } from './failures.ts';
 import { type Followed, History } from './history.ts';
 import { addGapUntil, advanceMark, isPlausible, type Marks, nsOf, requestPastFrom } from './marks.ts';
-import { readAll } from './requests.ts';
+import { readValues } from './requests.ts';
 import { type Change, type Publication, Subscriptions } from './subscriptions.ts';
 import { nameOf, type Tick, type Ticked, type Ticks } from './ticks.ts';
 import { checkTime, chosenMoment, exampleOf, isAhead, usesSourceTime } from './times.ts';
@@ -176,8 +176,8 @@ export class Follower {
    * Their historical timestamps would look plausible, so only the current value reveals the fault.
    */
   async #skipHistoryAhead(variables: readonly RecordedVariable[]): Promise<void> {
-    const wanted = variables.map(({ node }) => ({ nodeId: node, attributeId: AttributeIds.Value }));
-    const values = await readAll(this.#session, wanted);
+    const nodes = variables.map(({ node }) => node);
+    const values = await readValues(this.#session, nodes);
     for (const [index, { mark, time }] of variables.entries())
       if (time === undefined && isAhead(momentOf(values[index] as DataValue), Date.now())) mark.gaps = [];
   }

@@ -1,8 +1,10 @@
 /** Sends requests to an OPC UA server. A long list of items is split into portions that the server accepts. */
 
 import {
+  AttributeIds,
   type ClientSession,
   type DataValue,
+  type NodeIdLike,
   ReadRequest,
   type ReadResponse,
   type ReadValueIdOptions,
@@ -47,6 +49,11 @@ export async function inPortions<Item, Result>(
     }
   }
   return all;
+}
+
+export function readValues(session: ClientSession, nodes: readonly NodeIdLike[]): Promise<DataValue[]> {
+  const wanted = nodes.map((nodeId) => ({ nodeId, attributeId: AttributeIds.Value }));
+  return readAll(session, wanted);
 }
 
 export function readAll(session: ClientSession, wanted: readonly ReadValueIdOptions[]): Promise<DataValue[]> {

@@ -26,7 +26,7 @@ import {
 import { visibleLine } from '../../../../base/visible-text.ts';
 import { shortestFloat32 } from '../../../../dataset/readings/float32.ts';
 import type { ReadingValue, SeriesKind, SeriesName, SetAside } from '../../../../dataset/readings/readings.ts';
-import { inPortions, readAll, sendRequest } from './requests.ts';
+import { inPortions, readAll, readValues, sendRequest } from './requests.ts';
 
 export interface Variable {
   readonly id: string;
@@ -68,14 +68,14 @@ const textTypes = [DataType.String, DataType.LocalizedText];
 export const isGood = (status: StatusCode) => status.value >>> 30 === 0;
 
 export async function namespacesOf(session: ClientSession): Promise<string[]> {
-  const [found] = await readAll(session, [{ nodeId: NAMESPACES, attributeId: AttributeIds.Value }]);
+  const [found] = await readValues(session, [NAMESPACES]);
   if (!Array.isArray(found?.value.value)) throw new Error('BadUnknownResponse');
   return found.value.value.map(String);
 }
 
 /** Returns the server's current time in Unix milliseconds, or 0 if the server does not report it. */
 export async function serverTimeOf(session: ClientSession): Promise<number> {
-  const [found] = await readAll(session, [{ nodeId: CURRENT_TIME, attributeId: AttributeIds.Value }]);
+  const [found] = await readValues(session, [CURRENT_TIME]);
   return found?.value.value instanceof Date ? found.value.value.getTime() : 0;
 }
 
@@ -210,10 +210,8 @@ async function kindsOf(
   const types = variables.map(({ type }) => type);
   const supertypes = await ancestorsOf(session, types, HAS_SUBTYPE, ({ nodeId }) => standardNumber(nodeId) === ANY_TYPE);
   const looselyTyped = variables.filter(({ type, isScalar }) => !isScalar || [0, ANY_TYPE].includes(standardNumber(type)));
-  const values = await readAll(
-    session,
-    looselyTyped.map(({ node }) => ({ nodeId: node, attributeId: AttributeIds.Value })),
-  );
+  const nodes = looselyTyped.map(({ node }) => node);
+  const values = await readValues(session, nodes);
   const present = new Map(looselyTyped.map((variable, index) => [variable, values[index]?.value]));
   return variables.map((variable, index) => {
     const variant = present.get(variable);
@@ -232,8 +230,8 @@ async function unitsOf(session: ClientSession, nodes: readonly NodeId[]): Promis
     return sendRequest<TranslateBrowsePathsToNodeIdsResponse>(session, new TranslateBrowsePathsToNodeIdsRequest({ browsePaths }));
   });
   const properties = paths.map(({ targets }) => targets?.[0]?.targetId);
-  const nodesToRead = properties.flatMap((nodeId) => (nodeId ? [{ nodeId, attributeId: AttributeIds.Value }] : []));
-  const values = (await readAll(session, nodesToRead)).values();
+  const present = properties.flatMap((nodeId) => nodeId ?? []);
+  const values = (await readValues(session, present)).values();
   return properties.map((property) => {
     if (property === undefined) return null;
     const { statusCode, value } = values.next().value as DataValue;
