@@ -6,7 +6,6 @@
 
 import { withNearestNames } from '../../../base/nearest-names.ts';
 import { type LocalizedText, say } from '../../../base/sentence.ts';
-import { compareDecimals, parseDecimal } from '../../../dataset/decimal.ts';
 import { TIME_TITLE } from '../../../dataset/readings/table-of-readings.ts';
 import { plain } from '../../../proofs/conditions/columns-asked.ts';
 import { encodeSlots, UnusableClaim } from '../../../proofs/conditions/encoding.ts';
@@ -15,6 +14,7 @@ import { type FeedPromise, neededValues, rowInterval } from '../../listings/rule
 import type { Listing } from '../../listings/rules/listing.ts';
 import { shortestPeriodMs } from '../../periods/rules/periods.ts';
 import type { FeedChoice } from '../operations/feeds.ts';
+import { isOrdered } from '../rules/template.ts';
 import { invalidChoice } from './choice.ts';
 import { testedColumns, withTests } from './period-tests.ts';
 import { cellInterval, type Rate } from './rates.ts';
@@ -131,9 +131,7 @@ function rangesOf(between: FeedPromise['between'], columns: readonly FeedColumn[
       { fact: 'least', atLeast: low },
       { fact: 'greatest', atMost: high },
     ];
-    const least = parseDecimal(low, '.');
-    const greatest = parseDecimal(high, '.');
-    if (least === null || greatest === null || compareDecimals(least, greatest) > 0 || !isProvable(slotOf(column, claims)))
+    if (!isOrdered(low, high) || !isProvable(slotOf(column, claims)))
       throw invalidChoice(say`The range of "${title}" needs two ordinary numbers, the lower one first.`);
     ranges.set(column, claims);
   }

@@ -17,26 +17,19 @@ import { columnsHash } from '../../listings/rules/delivery.ts';
 import { conversionsOf, type ListedFeed, type Listing, skippedField } from '../../listings/rules/listing.ts';
 import type { Selling } from '../../listings/selling/listings.ts';
 import { addFeedDataset } from './closed-periods.ts';
+import type { Conditions } from './conditions.ts';
 import { hasLostCorrection, latestCorrection } from './corrected-columns.ts';
 import type { StoredFeed } from './records.ts';
 
-export type ListingContent = Pick<
-  Listing,
-  | 'price'
-  | 'description'
-  | 'keywords'
-  | 'terms'
-  | 'admits'
-  | 'everyReading'
-  | 'rows'
-  | 'conditions'
-  | 'sampling'
-  | 'moreSlots'
-  | 'tests'
-  | 'partnersOnly'
-  | 'vouched'
-  | 'skipped'
-> & { readonly hours: ListedFeed['hours']; readonly needsApproval?: boolean | undefined };
+export interface ListingContent
+  extends Conditions,
+    Pick<
+      Listing,
+      'price' | 'description' | 'keywords' | 'terms' | 'admits' | 'everyReading' | 'rows' | 'partnersOnly' | 'vouched' | 'skipped'
+    > {
+  readonly hours: ListedFeed['hours'];
+  readonly needsApproval?: boolean | undefined;
+}
 
 export function listedColumns({ columns }: Pick<StoredFeed, 'columns'>): Listing['columns'] {
   return [{ kind: 'time', title: TIME_TITLE, unit: 's' }, ...columns.map(({ title, unit, kind }) => ({ title, unit, kind }))];

@@ -30,7 +30,7 @@ export async function exportDeliveries(
   offerIds: readonly string[],
   stretch: FeedStretch,
   target: ExportFile,
-  open: (offerId: string) => Promise<Table & { close(): Promise<void> }>,
+  open: (offerId: string) => Promise<Table & AsyncDisposable>,
   options: TransferOptions,
 ): ReturnType<typeof exportPieces> {
   const checkColumns = stretch.checks !== undefined;
@@ -38,16 +38,12 @@ export async function exportDeliveries(
   async function* pieces() {
     for (const [index, offerId] of offerIds.entries()) {
       options.signal?.throwIfAborted();
-      const table = await open(offerId);
-      try {
-        const machine = stretch.machines?.[index];
-        if (machine === undefined) held = await widenColumns(held, stretch.columns, table);
-        else await assertFits(stretch, machine, table);
-        const { columns, blocks } = fitToColumns(table, held, { machine, check: stretch.checks?.[index] });
-        for await (const block of blocks()) yield { columns, block: within(block, stretch) };
-      } finally {
-        await table.close();
-      }
+      await using table = await open(offerId);
+      const machine = stretch.machines?.[index];
+      if (machine === undefined) held = await widenColumns(held, stretch.columns, table);
+      else await assertFits(stretch, machine, table);
+      const { columns, blocks } = fitToColumns(table, held, { machine, check: stretch.checks?.[index] });
+      for await (const block of blocks()) yield { columns, block: within(block, stretch) };
     }
   }
   return exportPieces(pieces, target, stretch.source, options);

@@ -8,6 +8,7 @@ import { dirname } from 'node:path';
 import { isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import { isCsvPath } from '../../../platform/operations/destination.ts';
+import type { TransferOptions } from '../../../platform/rules/messages/service-ports.ts';
 import { writeFailure } from '../../../platform/system/atomic-file.ts';
 import type { HeldRevision, RevisionRun } from '../rules/revisions.ts';
 import { folderStore } from './folder-store.ts';
@@ -30,7 +31,7 @@ import type {
  * Prepares a table that was chosen as a destination: checks that it can be written, and sets whether its small files are merged.
  * Returns that setting.
  */
-export function chooseTable(target: GrowingTarget, compact: CompactChoice, signal?: AbortSignal): Promise<boolean> {
+export function chooseTable(target: GrowingTarget, compact: CompactChoice, { signal }: TransferOptions = {}): Promise<boolean> {
   return withOpenTable(target, 'choose', signal, async (table) => {
     await table.choose(compact);
     return table.compact;
@@ -41,12 +42,16 @@ export function chooseTable(target: GrowingTarget, compact: CompactChoice, signa
  * Searches the table's log and one batch of its files for damage. Each call checks the next batch.
  * It neither creates nor repairs the table.
  */
-export function checkTable(target: GrowingTarget, signal?: AbortSignal): Promise<TableStatus> {
+export function checkTable(target: GrowingTarget, { signal }: TransferOptions = {}): Promise<TableStatus> {
   return withOpenTable(target, 'check', signal, async (table) => statusOf(table));
 }
 
 /** Reports which of `periods` the table lacks, without creating or repairing it. The periods of a damaged file count as missing. */
-export function deliveriesHeld(target: GrowingTarget, periods: readonly WantedPeriod[], signal?: AbortSignal): Promise<Holdings> {
+export function deliveriesHeld(
+  target: GrowingTarget,
+  periods: readonly WantedPeriod[],
+  { signal }: TransferOptions = {},
+): Promise<Holdings> {
   return withOpenTable(target, 'read', signal, async (table) => {
     const found: Record<PeriodState, number[]> = { held: [], absent: [], taken: [], outdated: [], superseded: [] };
     const missing: number[] = [];
@@ -74,17 +79,17 @@ export function deliveriesHeld(target: GrowingTarget, periods: readonly WantedPe
 }
 
 /** Returns the periods that the table has from the target's listing, with their revisions. */
-export function deliveryRuns(target: GrowingTarget, signal?: AbortSignal): Promise<RevisionRun[]> {
+export function deliveryRuns(target: GrowingTarget, { signal }: TransferOptions = {}): Promise<RevisionRun[]> {
   return withOpenTable(target, 'read', signal, async (table) => table.runs());
 }
 
 /** Returns the revision and root of a period, or null if the table does not have it from the target's listing. */
-export function deliveryOrigin(target: GrowingTarget, period: number, signal?: AbortSignal): Promise<HeldRevision | null> {
+export function deliveryOrigin(target: GrowingTarget, period: number, { signal }: TransferOptions = {}): Promise<HeldRevision | null> {
   return withOpenTable(target, 'read', signal, async (table) => (table.stateOf(period, 0) === 'held' ? table.originOf(period) : null));
 }
 
 /** Returns the names of existing files with the rows of a period. There are none if the table lacks it. */
-export function deliveryFiles(target: GrowingTarget, period: number, signal?: AbortSignal): Promise<string[]> {
+export function deliveryFiles(target: GrowingTarget, period: number, { signal }: TransferOptions = {}): Promise<string[]> {
   return withOpenTable(target, 'read', signal, async (table) => (table.periods.has(period) ? table.filesOf(period) : []));
 }
 
@@ -124,7 +129,7 @@ function cancellable(withReceived: WithReceived, signal: AbortSignal | undefined
 }
 
 /** Takes damaged files out of the table, and does one step of its compaction and clean-up. */
-export function maintainTable(target: GrowingTarget, signal?: AbortSignal): Promise<void> {
+export function maintainTable(target: GrowingTarget, { signal }: TransferOptions = {}): Promise<void> {
   return withOpenTable(target, 'write', signal, (table) => table.maintain());
 }
 

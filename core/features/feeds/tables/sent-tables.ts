@@ -24,7 +24,7 @@ const LABELS_AT = 2;
 export function exportSentTables(
   sent: readonly SentTable[],
   target: ExportFile,
-  open: (datasetId: Hex) => Promise<Table & { close(): Promise<void> }>,
+  open: (datasetId: Hex) => Promise<Table & AsyncDisposable>,
   options: TransferOptions,
 ): ReturnType<typeof exportPieces> {
   // The columns come from the tables and not from the template, so the file hides nothing that was sent.
@@ -32,17 +32,13 @@ export function exportSentTables(
   async function* pieces() {
     for (const { datasetId, machine, revision, state } of sent) {
       options.signal?.throwIfAborted();
-      const table = await open(datasetId);
-      try {
-        held = await widenColumns(held, [], table);
-        const { columns, blocks } = fitToColumns(table, held, { machine });
-        for await (const block of blocks()) {
-          const rows = block[0]?.length ?? 0;
-          const labels = [new BigInt64Array(rows).fill(BigInt(revision)), new Array<string>(rows).fill(state)];
-          yield { columns: columns.toSpliced(LABELS_AT, 0, ...labelColumns), block: block.toSpliced(LABELS_AT, 0, ...labels) };
-        }
-      } finally {
-        await table.close();
+      await using table = await open(datasetId);
+      held = await widenColumns(held, [], table);
+      const { columns, blocks } = fitToColumns(table, held, { machine });
+      for await (const block of blocks()) {
+        const rows = block[0]?.length ?? 0;
+        const labels = [new BigInt64Array(rows).fill(BigInt(revision)), new Array<string>(rows).fill(state)];
+        yield { columns: columns.toSpliced(LABELS_AT, 0, ...labelColumns), block: block.toSpliced(LABELS_AT, 0, ...labels) };
       }
     }
   }

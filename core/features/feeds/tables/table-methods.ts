@@ -26,7 +26,7 @@ import {
   maintainTable,
 } from './growing-table.ts';
 import { exportSentTables, type SentTable } from './sent-tables.ts';
-import type { Batch, CompactChoice, GrowingTarget, Holdings, ListedSeries, PaidDelivery, TableStatus, WantedPeriod } from './shapes.ts';
+import type { Batch, GrowingTarget, ListedSeries, PaidDelivery } from './shapes.ts';
 
 export function feedTableMethods(tables: HomeTables) {
   return {
@@ -53,38 +53,17 @@ export function feedTableMethods(tables: HomeTables) {
       return withTable(tables.receivedFiles(offerId), (table) => checkTemplate(table, template, period, absent, extremes), signal);
     },
 
-    /** Returns which of `periods` are missing from the table that collects a subscription's deliveries. */
-    deliveriesHeld(target: GrowingTarget, periods: readonly WantedPeriod[], { signal }: TransferOptions): Promise<Holdings> {
-      return deliveriesHeld(target, periods, signal);
-    },
-
-    deliveryRuns(target: GrowingTarget, { signal }: TransferOptions) {
-      return deliveryRuns(target, signal);
-    },
-
-    deliveryOrigin(target: GrowingTarget, period: number, { signal }: TransferOptions) {
-      return deliveryOrigin(target, period, signal);
-    },
-
-    deliveryFiles(target: GrowingTarget, period: number, { signal }: TransferOptions): Promise<string[]> {
-      return deliveryFiles(target, period, signal);
-    },
-
     misfitColumn(offerId: string, columns: readonly ListedSeries[], { signal }: TransferOptions): Promise<string | null> {
       return withTable(tables.receivedFiles(offerId), (table) => misfitColumn(columns, table), signal);
     },
 
-    checkTable(target: GrowingTarget, { signal }: TransferOptions): Promise<TableStatus> {
-      return checkTable(target, signal);
-    },
-
-    chooseTable(target: GrowingTarget, compact: CompactChoice, { signal }: TransferOptions): Promise<boolean> {
-      return chooseTable(target, compact, signal);
-    },
-
-    maintainTable(target: GrowingTarget, { signal }: TransferOptions): Promise<void> {
-      return maintainTable(target, signal);
-    },
+    deliveriesHeld,
+    deliveryRuns,
+    deliveryOrigin,
+    deliveryFiles,
+    checkTable,
+    chooseTable,
+    maintainTable,
 
     addBatch(batch: Batch, { signal }: TransferOptions): Promise<void> {
       return addBatch(batch, (offerId, work) => withTable(tables.receivedFiles(offerId), work, signal), signal);

@@ -14,7 +14,7 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 async function exported(deliveries: FilledColumn[][], fromMs: number, untilMs: number, format: ExportFormat = 'csv') {
   const path = join(mkdtempSync(join(root, 'case-')), `stretch.${format}`);
-  const open = async (offerId: string) => ({ ...tableOf(deliveries[Number(offerId)] ?? []), close: async () => undefined });
+  const open = async (offerId: string) => ({ ...tableOf(deliveries[Number(offerId)] ?? []), [Symbol.asyncDispose]: async () => undefined });
   const stretch = { source: 'A feed', columns: [numbers('heat', 'K', 0)], fromMs, untilMs };
   const { rows, notes } = await exportDeliveries(Object.keys(deliveries), stretch, { path, format, replaces: false }, open, {});
   const values = readFileSync(path, 'utf8')
