@@ -80,19 +80,23 @@ export type MakerLetter = z.infer<typeof makerLetterSchema>;
  * Returns the label that ties an encrypted letter to its mailbox and author.
  * A letter that is copied into another mailbox, or under another author, then fails to decrypt.
  */
-function labelOf(invitation: InvitationKey, author: Hex): BoxLabel {
-  return { purpose: 'fleet-letter', context: concatBytes(fromHex(invitationIdOf(invitation)), fromHex(author)) };
+export function labelOf(invitation: InvitationKey, author: Hex, purpose = 'fleet-letter'): BoxLabel {
+  return { purpose, context: concatBytes(fromHex(invitationIdOf(invitation)), fromHex(author)) };
 }
 
 /** Derives the key for the maker's letters. Everybody who holds the invitation can derive it. */
 const holdersKey = ({ key }: InvitationKey) => messageKeyFrom(derived(fromHex(key), 'fleet-holders'));
 
-async function open<Letter>(key: MessageKey, label: BoxLabel, box: Uint8Array, schema: z.ZodType<Letter>): Promise<Letter | null> {
-  const bytes = await openBox(key, label, box).catch((error: unknown) => {
-    // Anybody who has the invitation can write a letter that claims a newer format, so treat it as invalid instead of throwing.
+/** Like `openBox`, but a newer format counts as invalid, because a storage node or anybody who has the invitation can claim one. */
+export function openUntrustedBox(key: MessageKey, label: BoxLabel, box: Uint8Array): Promise<Uint8Array | null> {
+  return openBox(key, label, box).catch((error: unknown) => {
     if (isAppError(error, 'BOX_NEWER_VERSION')) return null;
     throw error;
   });
+}
+
+async function open<Letter>(key: MessageKey, label: BoxLabel, box: Uint8Array, schema: z.ZodType<Letter>): Promise<Letter | null> {
+  const bytes = await openUntrustedBox(key, label, box);
   return bytes && (schema.safeParse(tryParseJson(new TextDecoder().decode(bytes))).data ?? null);
 }
 

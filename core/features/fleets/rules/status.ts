@@ -6,18 +6,18 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { hashMessage } from 'ethers/hash';
 import { z } from 'zod';
-import { isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import { concatBytes, fromHex, type Hex, toHex, utf8 } from '../../../base/bytes.ts';
 import { tryParseJson } from '../../../base/json.ts';
 import type { Random } from '../../../base/ports.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
-import { type BoxLabel, boxOverheadBytes, openBox, sealBox } from '../../../crypto/message-box.ts';
+import { boxOverheadBytes, sealBox } from '../../../crypto/message-box.ts';
 import { isDigestSignedBy, signDigest } from '../../../platform/rules/chain/signatures.ts';
 import { derived } from '../../../platform/rules/seals/derived.ts';
 import { COLUMNS_MAX, machineStatusSchema, statusTime } from '../../alarms/rules/machine-status.ts';
 import { slotName } from '../../channels/rules/channel.ts';
-import { boxKeyOf, type InvitationKey, invitationIdOf } from './invitation.ts';
+import { boxKeyOf, type InvitationKey } from './invitation.ts';
+import { labelOf, openUntrustedBox } from './letters.ts';
 import { CUSTOMER_MACHINES_MAX } from './limits.ts';
 
 const PURPOSE = 'fleet-status';
@@ -45,10 +45,6 @@ function jsonBytes(machines: number, columns: number): number {
 
 export const statusBytes = (machines: number, columns: number) => boxOverheadBytes + SIGNATURE_BYTES + jsonBytes(machines, columns);
 
-function labelOf(invitation: InvitationKey, author: Hex): BoxLabel {
-  return { purpose: PURPOSE, context: concatBytes(fromHex(invitationIdOf(invitation)), fromHex(author)) };
-}
-
 const digestOf = ({ key, maker }: InvitationKey, json: Uint8Array) =>
   hashMessage(derived(fromHex(key), PURPOSE, maker, toHex(sha256(json))));
 
@@ -70,17 +66,13 @@ export function sealStatus(
   assert(text.length <= json.length, 'the schema bounds the size of a status');
   json.set(text);
   const signature = fromHex(signDigest(author, digestOf(invitation, json)));
-  return sealBox(random, fromHex(invitation.boxKey), labelOf(invitation, author.address), concatBytes(signature, json));
+  return sealBox(random, fromHex(invitation.boxKey), labelOf(invitation, author.address, PURPOSE), concatBytes(signature, json));
 }
 
 /** Returns null unless `author` has written a valid status for the invitation with this key. */
 export async function openStatus(maker: ChainAccount, key: Hex, author: Hex, message: Uint8Array): Promise<Status | null> {
   const invitation = { key, maker: maker.address };
-  const opened = await openBox(boxKeyOf(maker, key), labelOf(invitation, author), message).catch((error: unknown) => {
-    // A storage node can claim a newer format, so that counts as invalid.
-    if (isAppError(error, 'BOX_NEWER_VERSION')) return null;
-    throw error;
-  });
+  const opened = await openUntrustedBox(boxKeyOf(maker, key), labelOf(invitation, author, PURPOSE), message);
   if (opened === null || opened.length < SIGNATURE_BYTES) return null;
   const json = opened.subarray(SIGNATURE_BYTES);
   if (!isDigestSignedBy(author, toHex(opened.subarray(0, SIGNATURE_BYTES)), digestOf(invitation, json))) return null;

@@ -85,7 +85,7 @@ async function checkSource(
 ) {
   const journal = await sources.journalOf(source);
   const { facts } = await sources.reportOf(source, nowMs);
-  const tailOf = (key: string) => tails.get(key) ?? (tails.set(key, new JournalTail()).get(key) as JournalTail);
+  const tailOf = (key: string) => tails.getOrInsertComputed(key, () => new JournalTail());
   const seriesIn = (permission: Permission) => [...seriesOf(permission.columns), ...formerSeries(permission)];
   const machineTimeOf = (permission: Permission) => nowMs - leastLag(facts, seriesOf(permission.columns));
   const series = permissions.flatMap(seriesIn);
