@@ -166,7 +166,7 @@ async function readLists(nodes: readonly SlotNode[], asked: readonly SlotNode[])
     for (const [key, slot] of node.slots) {
       // All fields must agree. Otherwise one node could spoil a message that another holds, for example by naming a wrong offer.
       const id = `${key}/${slot.tag}/${slot.bytes}/${slot.offerId}`;
-      merged.set(id, { ...slot, nodes: [...(merged.get(id)?.nodes ?? []), node.index] });
+      merged.getOrInsertComputed(id, () => ({ ...slot, nodes: [] })).nodes.push(node.index);
     }
   return inFairOrder(merged.values());
 }

@@ -65,13 +65,9 @@ export async function createDelegateHome(config: { readonly home: string; readon
   const pseudonyms = [{ index: 0, address }];
   const identity: Identity = { version: HOME_FORMAT, phrase: null, delegate, networkSigner, applicationId: null, roles, pseudonyms };
 
-  const store = await HomeStore.openOrCreate(config.home, config.lock);
-  try {
-    const documents = homeDocuments(store);
-    if ((await readIdentityOutline(store))?.delegate?.seed !== delegate.seed) await initializeHome(store, networkFile, identity);
-    if (addressRecord && (await documents.load(addressesDocument)) === undefined) await documents.save(addressesDocument, addressRecord);
-    await documents.save(predecessorsDocument, { version: 1, addresses: predecessors });
-  } finally {
-    await store.close();
-  }
+  await using store = await HomeStore.openOrCreate(config.home, config.lock);
+  const documents = homeDocuments(store);
+  if ((await readIdentityOutline(store))?.delegate?.seed !== delegate.seed) await initializeHome(store, networkFile, identity);
+  if (addressRecord && (await documents.load(addressesDocument)) === undefined) await documents.save(addressesDocument, addressRecord);
+  await documents.save(predecessorsDocument, { version: 1, addresses: predecessors });
 }

@@ -93,9 +93,10 @@ function overlap(left: PeriodRange, right: PeriodRange): PeriodRange | null {
 }
 
 function* shiftsWithin(hours: WorkingHours, range: PeriodRange): Generator<PeriodRange> {
+  const known = knownDays.getOrInsertComputed(hours, () => new Map());
   // A shift can have begun on the day before, and the zone's date can differ from UTC by one more.
   for (let day = Math.floor(range.fromMs / DAY_MS) - 2; day <= range.toMs / DAY_MS + 1; day++)
-    for (const shift of shiftsOn(hours, day)) {
+    for (const shift of known.getOrInsertComputed(day, () => shiftsOn(hours, day))) {
       const part = overlap(shift, range);
       if (part !== null) yield part;
     }
@@ -106,9 +107,6 @@ const knownDays = new WeakMap<WorkingHours, Map<number, readonly PeriodRange[]>>
 
 /** Returns the shifts that begin on a day of the zone, in the order of their starts. */
 function shiftsOn(hours: WorkingHours, day: number): readonly PeriodRange[] {
-  const known = knownDays.get(hours) ?? new Map<number, readonly PeriodRange[]>();
-  const cached = known.get(day);
-  if (cached !== undefined) return cached;
   const zone = zoneNamed(hours.zone) as Zone;
   const date = new Date(day * DAY_MS);
   const dateText = date.toISOString().slice(0, 10);
@@ -118,10 +116,8 @@ function shiftsOn(hours: WorkingHours, day: number): readonly PeriodRange[] {
     const clock = onDay * DAY_SECONDS + 3600 * Number(time.slice(0, 2)) + 60 * Number(time.slice(3));
     return 1000 * (clock - zone.offsetOf(clock));
   };
-  const shifts = hours.shifts
+  return hours.shifts
     .filter(({ days }) => !isDayOff && days.includes(weekday))
     .map(({ from, to }) => ({ fromMs: timeOf(day, from), toMs: timeOf(to > from ? day : day + 1, to) }))
     .sort((left, right) => left.fromMs - right.fromMs);
-  knownDays.set(hours, known.set(day, shifts));
-  return shifts;
 }

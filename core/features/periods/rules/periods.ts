@@ -84,11 +84,8 @@ const zones = new Map<string, Zone | null>();
 
 /** Returns the time zone with this name, or null. The results are cached, because looking up a zone is slow. */
 export function zoneNamed(name: string): Zone | null {
-  if (!zones.has(name)) {
-    if (zones.size >= ZONES_KEPT) zones.clear();
-    zones.set(name, Zone.named(name));
-  }
-  return zones.get(name) ?? null;
+  if (!zones.has(name) && zones.size >= ZONES_KEPT) zones.clear();
+  return zones.getOrInsertComputed(name, () => Zone.named(name));
 }
 
 /** What is known about a period that has readings and is still open. A period without readings never closes. */
