@@ -4,16 +4,9 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { isPadded, type NetworkContent } from '../../platform/rules/network/network-file.ts';
+import { rawContent } from '../rules/changes/list.ts';
 
 type Content = Extract<NetworkContent, { version: 2 }>;
-
-/**
- * Returns a network file's content as plain JSON.
- * `readNetworkFile` is unsuitable for a comparison, because it drops the fields that only later versions of this program know.
- */
-export function rawContent(text: string): NetworkContent {
-  return (JSON.parse(text) as { network: NetworkContent }).network;
-}
 
 /**
  * Returns whether `text` differs from the current file only by `change` and by the next serial number.

@@ -23,7 +23,7 @@ import {
 import type { AuthoritiesState } from '../../platform/rules/authorities/reader.ts';
 import { type PkgInfo, pkgMessagesVersion } from '../../platform/rules/messages/pkg-messages.ts';
 import type { AuthorityContext } from './context.ts';
-import { KeyRights } from './key-rights.ts';
+import { requireKeyRight } from './key-rights.ts';
 import { recordIssuance } from './pkg/state.ts';
 
 const anyPseudonym: EntityTerms = { roles: 0, expiredAllowed: true, revokedAllowed: true };
@@ -31,12 +31,10 @@ const anyPseudonym: EntityTerms = { roles: 0, expiredAllowed: true, revokedAllow
 export class KeyIssuer {
   readonly parameters: PublicParameters;
   readonly #context: AuthorityContext;
-  readonly #rights: KeyRights;
   #isConfirmed = false;
 
   private constructor(context: AuthorityContext) {
     this.#context = context;
-    this.#rights = new KeyRights(context);
     this.parameters = decodePublicParameters(context.engine, fromHex(context.followed.network.pkg.parameters));
   }
 
@@ -82,7 +80,7 @@ export class KeyIssuer {
     const entity = await authentication.entity(request, chain, { ...anyPseudonym, freshness });
     const { identity, offerId } = readJsonBody(bodyBytes(request), keyPartRequestSchema);
     const state = await this.state();
-    await this.#rights.require(entity, identity, offerId);
+    await requireKeyRight(this.#context, entity, identity, offerId);
     if (!this.#isConfirmed) await this.#confirm(state);
     const part = await keeper.keyPart(state, identity);
     if (part === null) throw shareMissing();

@@ -21,11 +21,12 @@ import { describeChainNodeChange, describeMarketChange, describeRateChange } fro
 import type { AuthoritiesCall } from '../../platform/rules/authorities/calls.ts';
 import { closingChange, closingFault } from '../../platform/rules/chain/chain-access.ts';
 import { type Network, networkFileHash, readNetworkFile, type TradeMarket } from '../../platform/rules/network/network-file.ts';
+import { rawContent } from '../rules/changes/list.ts';
 import { readStepSupport } from '../rules/nodes/plan.ts';
 import { ruleOnCertificates } from './certificate-rule.ts';
 import { ruleOnCheckpoint } from './checkpoint-rule.ts';
 import type { AuthorityContext } from './context.ts';
-import { changesOnly, rawContent } from './file-change.ts';
+import { changesOnly } from './file-change.ts';
 import { addedCeremonyKey, hasGenuineQualityKeys, ruleOnQualityKey, unknownQualityCode } from './quality-key-rule.ts';
 import type { CallPolicy, Ruling } from './signatures.ts';
 

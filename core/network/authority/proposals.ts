@@ -130,9 +130,7 @@ export class Proposals {
    * The result is null if this authority cannot sign the call yet.
    */
   #attempt(id: Hex, call: AuthoritiesCall, support: string | undefined): Promise<CallProgress | null> {
-    const attempt = this.#attempts.get(id) ?? this.#advance(id, call, support).finally(() => this.#attempts.delete(id));
-    this.#attempts.set(id, attempt);
-    return attempt;
+    return this.#attempts.getOrInsertComputed(id, () => this.#advance(id, call, support).finally(() => this.#attempts.delete(id)));
   }
 
   async #advance(id: Hex, call: AuthoritiesCall, support: string | undefined): Promise<CallProgress | null> {

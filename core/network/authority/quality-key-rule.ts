@@ -34,11 +34,7 @@ export async function ruleOnQualityKey(
 ): Promise<Ruling> {
   const next = readNetworkFile(text).network;
   const added = next.quality?.at(-1);
-  if (added === undefined)
-    return {
-      kind: 'refuse',
-      reason: say`the proposed network file lacks the key for quality tests`,
-    };
+  if (added === undefined) return { kind: 'refuse', reason: say`the proposed network file lacks the key for quality tests` };
   if (!changesOnly(presentText, text, { quality: [...(known.quality ?? []), added] }))
     return { kind: 'refuse', reason: say`the proposed network file may only add one key for quality tests` };
   if (added.ceremony !== undefined || qualityKeyState(known) !== 'missing')

@@ -19,8 +19,9 @@ export function addReachRoute(app: FastifyInstance, { followed, clock }: Pick<Au
     const node = followed.network.nodes?.find((listed) => listed.account === account);
     if (node === undefined) return reply.callNotFound();
     const card = { url: `${node.url}${nodePaths.card}`, authority: node.authority };
-    const check = checks.get(account) ?? probe(() => dial(card, responseTimeout(PROBE_TIMEOUT_MS)), RESULT_CACHE_MS, clock);
-    checks.set(account, check);
+    const check = checks.getOrInsertComputed(account, () =>
+      probe(() => dial(card, responseTimeout(PROBE_TIMEOUT_MS)), RESULT_CACHE_MS, clock),
+    );
     return { version: 3, isReached: await check() };
   });
 }

@@ -65,8 +65,7 @@ export class ChainGate implements RpcGate, PeerGate {
 
   mayRead(observer: Observer): boolean {
     if (!this.isClosed) return true;
-    if (!this.#companies.has(observer)) this.#companies.set(observer, companyOf(observer));
-    const company = this.#companies.get(observer);
+    const company = this.#companies.getOrInsertComputed(observer, () => companyOf(observer));
     if (this.#network?.authorities?.members.some(({ requestKey }) => requestKey === company)) return true;
     return (this.#duties.readers ?? []).some(({ key, untilMs }) => key === company && this.#clock.nowMs() < untilMs);
   }

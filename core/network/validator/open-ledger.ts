@@ -74,8 +74,7 @@ export async function openLedger(settings: LedgerSettings, choice: LedgerChoice,
   const { keccak256 } = crypto;
   const bn254 = await loadMclBn254();
   const rules = ledgerCommon(genesis.chainId, crypto);
-  const decodeTransaction = decoders.get(genesis.chainId) ?? cachingDecoder(transactionDecoder(rules), keccak256);
-  decoders.set(genesis.chainId, decodeTransaction);
+  const decodeTransaction = decoders.getOrInsertComputed(genesis.chainId, () => cachingDecoder(transactionDecoder(rules), keccak256));
   const common = { genesis, keccak256, decodeTransaction, verify };
   const store = await openLedgerFolder(folder, (percent) => settings.onEvent({ event: 'ledger-upgrading', data: { folder, percent } }));
   let ledger: Ledger;

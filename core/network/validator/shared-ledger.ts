@@ -38,9 +38,7 @@ const ledgersByKey = new Map<string, SharedLedger>();
 export function ledgerFor({ sharedFolders, genesis }: LedgerSettings): SharedLedger {
   if (sharedFolders.length === 0) return new SharedLedger();
   const key = JSON.stringify([genesisHash(genesis), sharedFolders.toSorted()]);
-  const ledger = ledgersByKey.get(key) ?? new SharedLedger();
-  ledgersByKey.set(key, ledger);
-  return ledger;
+  return ledgersByKey.getOrInsertComputed(key, () => new SharedLedger());
 }
 
 class SharedLedger {

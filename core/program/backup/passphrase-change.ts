@@ -9,7 +9,7 @@ import { say } from '../../base/sentence.ts';
 import { type DocumentLock, requireAcceptablePassphrase } from '../../crypto/sealed-document.ts';
 import { isNode } from '../../network/company/node-folder.ts';
 import { isNetworkHome } from '../../platform/home/backup-manifest.ts';
-import { type HomeLock, lockHome } from '../../platform/home/home-lock.ts';
+import { lockHome } from '../../platform/home/home-lock.ts';
 import { HomeStore, requireHome, resealHomeKeys } from '../../platform/home/home-store.ts';
 import { homesIn } from './content.ts';
 
@@ -20,20 +20,16 @@ import { homesIn } from './content.ts';
 export async function changePassphrase(folder: string, current: DocumentLock, next: DocumentLock): Promise<number> {
   if ('passphrase' in next) requireAcceptablePassphrase(next.passphrase);
   const homes = await homesAt(folder);
-  const locks: HomeLock[] = [];
-  try {
-    // Take all locks first, because a running program would keep the old passphrase, and fail when it next opens a home.
-    if (isNode(folder)) locks.push(lockHome(folder, 'node.lock'));
-    for (const home of homes) locks.push(lockHome(home));
-    await resealHomeKeys(homes, current, next).catch((error: unknown) => {
-      if (!isAppError(error, 'SEALED_WRONG_PASSPHRASE')) throw error;
-      // Retry with the new passphrase, because after an interrupted change it may be the only one that opens all homes.
-      return resealHomeKeys(homes, next, next);
-    });
-    return homes.length;
-  } finally {
-    for (const lock of locks) lock.release();
-  }
+  using locks = new DisposableStack();
+  // Take all locks first, because a running program would keep the old passphrase, and fail when it next opens a home.
+  if (isNode(folder)) locks.use(lockHome(folder, 'node.lock'));
+  for (const home of homes) locks.use(lockHome(home));
+  await resealHomeKeys(homes, current, next).catch((error: unknown) => {
+    if (!isAppError(error, 'SEALED_WRONG_PASSPHRASE')) throw error;
+    // Retry with the new passphrase, because after an interrupted change it may be the only one that opens all homes.
+    return resealHomeKeys(homes, next, next);
+  });
+  return homes.length;
 }
 
 async function homesAt(folder: string): Promise<string[]> {

@@ -103,19 +103,15 @@ export async function backUpIfDue(work: ScheduledWork): Promise<void> {
   const { home, clock = systemClock } = work;
   const schedule = await readSchedule(home);
   if (schedule === null) return;
-  const lock = lockHome(home, 'backup-schedule.lock');
-  try {
-    const atMs = clock.nowMs();
-    const { hasOldShare } = await lastBackup(home, 'scheduled');
-    if (dueAtMs(schedule, await readRecord(home, schedule), atMs, hasOldShare) > atMs) return;
-    await backUp(work, schedule, atMs).catch(async (error: unknown) => {
-      const failure = { atMs, revision: schedule.revision, error: viewOfError(error) };
-      if (!work.signal.aborted) await writeRecord(home, { ...(await readRecord(home, schedule)), failure });
-      throw error;
-    });
-  } finally {
-    lock.release();
-  }
+  using _lock = lockHome(home, 'backup-schedule.lock');
+  const atMs = clock.nowMs();
+  const { hasOldShare } = await lastBackup(home, 'scheduled');
+  if (dueAtMs(schedule, await readRecord(home, schedule), atMs, hasOldShare) > atMs) return;
+  await backUp(work, schedule, atMs).catch(async (error: unknown) => {
+    const failure = { atMs, revision: schedule.revision, error: viewOfError(error) };
+    if (!work.signal.aborted) await writeRecord(home, { ...(await readRecord(home, schedule)), failure });
+    throw error;
+  });
 }
 
 async function backUp(work: ScheduledWork, schedule: Schedule, atMs: number): Promise<void> {

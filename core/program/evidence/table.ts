@@ -43,14 +43,10 @@ export async function* encodeTable(folder: KeyedFolder, seed: Hex): AsyncGenerat
   const document = await readTableDocument(folder);
   const { columns, rows } = document;
   yield encodeManifest({ columns: columns.map(({ zone: _, ...column }) => column), rows, seed, original: null });
-  const cells = await KeyedFile.open(cellsFile(folder, document));
-  try {
-    if (cells.size > TABLE_BYTES_MAX)
-      throw evidenceNotAvailable(say`The table is larger than 4 GB.`, say`Save the evidence without the data.`);
-    yield* cells.pieces(0, cells.size);
-  } finally {
-    await cells.close();
-  }
+  await using cells = await KeyedFile.open(cellsFile(folder, document));
+  if (cells.size > TABLE_BYTES_MAX)
+    throw evidenceNotAvailable(say`The table is larger than 4 GB.`, say`Save the evidence without the data.`);
+  yield* cells.pieces(0, cells.size);
 }
 
 interface Expected {

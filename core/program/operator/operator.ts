@@ -49,7 +49,7 @@ import { requireBlocksAfter } from './quorum-guard.ts';
 import { Settlement } from './settlement.ts';
 import { StartingCoins } from './starting-coins.ts';
 
-const JUDGEMENT_POLL_MS = 1000;
+const judgementPolling = { everyMs: 1000, awaited: 'the key service to check the data' };
 
 /** One application for membership, as the PKG's operator sees it. */
 export type OperatedApplication = ApplicationList['applications'][number];
@@ -127,7 +127,8 @@ function createNetworkOperator(store: HomeStore, keys: OperatorKeys, network: Ne
      * Asks the judge, the part of the authority that decides unconfirmed sales, about an offer.
      * If `decide` is true, the judge also sends its verdict to the chain, if it has one.
      */
-    judge: (offerId: bigint, decide: boolean) => pollForResult(() => pkg.judgement(signer, offerId, decide)),
+    judge: (offerId: bigint, decide: boolean) =>
+      poll(async () => (await pkg.judgement(signer, offerId, decide)) ?? undefined, judgementPolling),
     /**
      * Sends coins from the treasury and waits until they have arrived.
      * If the result has `isResumed`, the call has finished an identical, interrupted payment instead of sending a second payment.
@@ -234,9 +235,4 @@ function isAlreadyApplied(present: ValidatorList, change: ValidatorChange): bool
   if (change.kind !== 'replace' || change.key === change.by.key) return false;
   const [replaced, replacement] = [change.key, change.by.key].map((key) => present.flat().find((validator) => validator.key === key));
   return replaced === undefined && replacement !== undefined && isDeepStrictEqual(replacement, change.by);
-}
-
-/** Polls until the answer is not null. */
-function pollForResult<Result>(ask: () => Promise<Result | null>): Promise<Result> {
-  return poll(async () => (await ask()) ?? undefined, { everyMs: JUDGEMENT_POLL_MS, awaited: 'the key service to check the data' });
 }

@@ -13,18 +13,15 @@ import { Worker } from 'node:worker_threads';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
-import type { Clock, Random } from '../../base/ports.ts';
+import type { Clock } from '../../base/ports.ts';
 import { english } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import { fileLabelOf } from '../../crypto/file-stream.ts';
 import { parseIdentity } from '../../crypto/identity.ts';
 import { decapsulate } from '../../crypto/identity-encryption.ts';
-import type { PairingEngine } from '../../crypto/pairing-engine.ts';
-import type { PublicParameters } from '../../crypto/scheme-algebra.ts';
 import { decodeIdentityKey } from '../../crypto/scheme-encodings.ts';
 import { ProxyClient } from '../../platform/clients/proxy.ts';
 import type { RequestSigner } from '../../platform/http/request-signature.ts';
-import type { ServiceLog } from '../../platform/http/server/http-service.ts';
 import { notJudged } from '../../platform/rules/authorities/judges.ts';
 import type { ChainDataRecord } from '../../platform/rules/chain/chain-reader.ts';
 import type { TradeOffer } from '../../platform/rules/market/market.ts';
@@ -32,37 +29,37 @@ import type { Markets } from '../../platform/rules/market/markets.ts';
 import type { Judgement, JudgeOutcome } from '../../platform/rules/market/messages.ts';
 import { bindingClaimIn } from '../../platform/rules/market/preview-claim.ts';
 import { downloadTimeoutMs } from '../../platform/rules/messages/proxy-messages.ts';
-import type { NetworkAuthority, NetworkProxy } from '../../platform/rules/network/network-file.ts';
+import type { NetworkProxy } from '../../platform/rules/network/network-file.ts';
 import { holdersOf } from '../../platform/rules/network/network-proxies.ts';
 import type { ServiceScheduler } from '../../platform/scheduler/service-scheduler.ts';
 import { promisesTests } from '../../proofs/quality/promise.ts';
 import { conditionsOf } from '../market/requests/published-requests.ts';
 import { TESTS_WITHOUT_COLUMNS } from '../rules/failed-tests.ts';
 import { type RecordDeployment, readHeader } from '../rules/header-check.ts';
-import type { Complaints, StoredComplaint } from './complaints.ts';
-import type { JudgePolicy } from './policy.ts';
+import { Complaints, type ComplaintsOptions, type StoredComplaint } from './complaints.ts';
 import type { JudgedSale } from './sale-check.ts';
 
-export interface JudgeOptions {
+/**
+ * The rules that a judge applies in addition to those of the plain trade. core/program/policies/judge.ts supplies them.
+ * There is no default policy, because all judges of a network must reach the same verdict.
+ */
+export interface JudgePolicy {
+  /** Returns the further claims in an offer's description, as JSON data. The judge passes them to the thread. */
+  claimsIn(offerDescription: string): unknown;
+  /** The script of the worker thread. It gets a `JudgedSale`, runs `checkSale` (sale-check.ts), and posts the result. */
+  readonly thread: URL;
+}
+
+export interface JudgeOptions extends ComplaintsOptions {
   readonly policy: JudgePolicy;
-  readonly engine: PairingEngine;
-  readonly parameters: PublicParameters;
   readonly trade: Markets;
   /** Finds the member to whom a pseudonym belongs. */
   readonly applications: { byPseudonym(pseudonym: Hex): { readonly applicationId: Hex } | undefined };
-  readonly complaints: Complaints;
-  readonly access: { toJudge(offers: readonly TradeOffer[]): Promise<TradeOffer[]> };
   /** Signs the requests to the storage nodes. */
   readonly signer: RequestSigner;
-  readonly verdicts: {
-    stored(offerId: bigint): Promise<Judgement | undefined>;
-    send(offerId: bigint, found: Judgement): Promise<Judgement>;
-  };
+  readonly verdicts: ComplaintsOptions['verdicts'] & { send(offerId: bigint, found: Judgement): Promise<Judgement> };
   readonly clock: Clock;
-  readonly random: Random;
   readonly scheduler: ServiceScheduler;
-  readonly log: ServiceLog;
-  readonly certificateAuthority?: () => NetworkAuthority | undefined;
   /** Working folder for downloaded files. */
   readonly folder: string;
   /** Returns the download timeout per proxy for a file of this size. */
@@ -76,6 +73,7 @@ const OWNERS_AT_ONCE = 4;
 export const JUDGE_LIMITS = { maxOldGenerationSizeMb: 1024 };
 
 export class Judge {
+  readonly complaints: Complaints;
   readonly #options: JudgeOptions;
   readonly #stopped = new AbortController();
   /** Judgements in progress, by offer. */
@@ -91,7 +89,8 @@ export class Judge {
   readonly #postponed = new Set<bigint>();
   readonly #polling = createQueue();
 
-  constructor(options: JudgeOptions) {
+  constructor(options: JudgeOptions, complaints = new Complaints(options)) {
+    this.complaints = complaints;
     this.#options = options;
   }
 
@@ -102,7 +101,7 @@ export class Judge {
       this.#postponed.clear();
       // A stored complaint does not wait for the other judges' answers.
       await this.#polling(() => this.#beginDue());
-      await this.#options.complaints.collect();
+      await this.complaints.collect();
       await this.#polling(() => this.#beginDue());
     });
   }
@@ -116,13 +115,13 @@ export class Judge {
 
   /** Stores a buyer's complaint, and starts the check. @throws AppError `COMPLAINT_REFUSED` */
   async hear(offerId: bigint, box: Hex): Promise<void> {
-    await this.#options.complaints.accept(offerId, box);
+    await this.complaints.accept(offerId, box);
     this.#poll();
   }
 
   /** Answers the operator. It asks the other judges for a complaint first, and then follows the same rules as the judge's own polling. */
   async review(offerId: bigint, decide: boolean): Promise<JudgeOutcome> {
-    await this.#options.complaints.collect([await this.#offer(offerId)]);
+    await this.complaints.collect([await this.#offer(offerId)]);
     return decide ? this.decide(offerId) : this.judge(offerId);
   }
 
@@ -133,10 +132,9 @@ export class Judge {
 
   /** Judges a sold offer and sends the verdict to the chain. @throws AppError `AUTHORITIES_WAITING` if too few judges agree so far */
   async decide(offerId: bigint): Promise<JudgeOutcome> {
-    const { complaints, verdicts } = this.#options;
-    await complaints.payIfSilent(await this.#offer(offerId));
+    await this.complaints.payIfSilent(await this.#offer(offerId));
     const outcome = await this.judge(offerId);
-    return outcome === 'waiting' ? outcome : verdicts.send(offerId, outcome);
+    return outcome === 'waiting' ? outcome : this.#options.verdicts.send(offerId, outcome);
   }
 
   async #offer(offerId: bigint): Promise<TradeOffer> {
@@ -162,8 +160,8 @@ export class Judge {
   /** Starts judging the sales that are due. At most `OWNERS_AT_ONCE` sales are judged at the same time. */
   async #beginDue(): Promise<void> {
     if (this.#stopped.signal.aborted) return;
-    const { complaints, applications } = this.#options;
-    const due = (await complaints.dueSales()).filter(({ offerId }) => !this.#postponed.has(offerId));
+    const { applications } = this.#options;
+    const due = (await this.complaints.dueSales()).filter(({ offerId }) => !this.#postponed.has(offerId));
     const byPerson = Map.groupBy(due, ({ owner }) => applications.byPseudonym(owner)?.applicationId ?? owner);
     const order = [...this.#served];
     const waiting = [...byPerson]
@@ -190,9 +188,9 @@ export class Judge {
 
   /** Judges an offer. A failure counts only if the same step fails again on a fresh download. */
   async #judgeTwice(offerId: bigint): Promise<JudgeOutcome> {
-    const { complaints, verdicts, access } = this.#options;
+    const { verdicts, access } = this.#options;
     // A complaint is deleted after its verdict, so read the complaint first.
-    const complaint = await complaints.stored(offerId);
+    const complaint = await this.complaints.stored(offerId);
     const stored = await verdicts.stored(offerId);
     if (stored !== undefined) return stored;
     if ((await access.toJudge([await this.#offer(offerId)])).length === 0) throw notJudged();
@@ -248,10 +246,7 @@ export class Judge {
 
   async #inThread(script: URL, data: JudgedSale): Promise<Judgement> {
     this.#stopped.signal.throwIfAborted();
-    const thread = new Worker(script, {
-      workerData: data,
-      resourceLimits: JUDGE_LIMITS,
-    });
+    const thread = new Worker(script, { workerData: data, resourceLimits: JUDGE_LIMITS });
     const stop = () => void thread.terminate();
     this.#stopped.signal.addEventListener('abort', stop, { once: true });
     try {
@@ -276,7 +271,7 @@ export class Judge {
     const { engine, signer, clock, random, patienceMs = downloadTimeoutMs } = this.#options;
     const bytes = Number(record.ciphertextSize);
     let failure: unknown = new Error('no storage node has the recorded header');
-    for (const { url, index, signingKey, authority = this.#options.certificateAuthority?.() } of proxies) {
+    for (const { url, index, signingKey, authority = this.#options.followed.network.authority } of proxies) {
       const proxy = new ProxyClient({ url, authority, index, signingKey, clock, random, signer });
       // After a timeout, the download resumes at the next proxy.
       const timeout = AbortSignal.timeout(patienceMs(bytes));

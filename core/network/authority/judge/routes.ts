@@ -18,9 +18,8 @@ import {
   judgementRequestSchema,
   tradeMessagesVersion,
 } from '../../../platform/rules/market/messages.ts';
-import { Complaints } from '../../../trade/judge/complaints.ts';
+import type { JudgePolicy } from '../../../trade/judge/judge.ts';
 import { Judge } from '../../../trade/judge/judge.ts';
-import type { JudgePolicy } from '../../../trade/judge/policy.ts';
 import type { AuthorityContext } from '../context.ts';
 import { JudgeAccess } from '../judge-access.ts';
 import type { Signatures } from '../signatures.ts';
@@ -44,18 +43,8 @@ export function addJudge(
   signatures.addPolicy(verdicts);
   const access = new JudgeAccess(context);
   if (context.authorities === null) context.scheduler.repeat('judge-not-enrolled', DAY_MS, () => access.enrol());
-  const complaints = new Complaints({ ...context, parameters, access, verdicts });
-  const judge = new Judge({
-    ...context,
-    policy,
-    parameters,
-    complaints,
-    access,
-    signer: pseudonymSigner(context.keys),
-    verdicts,
-    certificateAuthority: () => context.followed.network.authority,
-    folder: join(context.home, 'judge'),
-  });
+  const signer = pseudonymSigner(context.keys);
+  const judge = new Judge({ ...context, policy, parameters, access, signer, verdicts, folder: join(context.home, 'judge') });
 
   app.post('/v3/complaints', async (request) => {
     const { offerId, box } = readJsonBody(bodyBytes(request), complaintRequestSchema);
@@ -66,7 +55,7 @@ export function addJudge(
     const { messageKey } = await signatures.senderOf(request);
     requireSignedBody(request);
     const { offerIds } = readJsonBody(bodyBytes(request), complaintQuestionSchema);
-    return { version: 3, complaints: await complaints.passOn(offerIds.map(BigInt), messageKey) };
+    return { version: 3, complaints: await judge.complaints.passOn(offerIds.map(BigInt), messageKey) };
   });
   const judgements = new SlowResponses<JudgeOutcome>();
   context.operatorRoutes.post('/v2/judgements', judgementRequestSchema, ({ offerId, decide }): JudgementResponse => {

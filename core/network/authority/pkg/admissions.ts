@@ -39,64 +39,53 @@ const REFUSED_MAX = 10;
 /** The roles that an admission can grant. An applicant can also ask for the roles of services, but never gets them through an admission. */
 const MEMBER_ROLES = entityRoles.owner | entityRoles.consumer;
 
-export class PkgAdmissions {
-  readonly #context: AuthorityContext;
-  readonly #store: AdmissionStore;
+export function addAdmissionRoutes(app: FastifyInstance, context: AuthorityContext, store: AdmissionStore): void {
+  const { applications, operatorRoutes, authorities, followed, keys, clock, log } = context;
 
-  constructor(context: AuthorityContext, store: AdmissionStore) {
-    this.#context = context;
-    this.#store = store;
-  }
-
-  addRoutes(app: FastifyInstance): void {
-    const { applications, operatorRoutes, keys } = this.#context;
-    operatorRoutes.post('/v3/admissions', newAdmissionSchema, async (order) => {
-      if (order.startingCoins !== '0' && !(await this.#paysCoins())) throw needsHandOver();
-      return { version: 3, authority: keys.account.address, issued: await applications.exclusively(() => this.#issue(order)) };
-    });
-    operatorRoutes.get('/v3/admissions', () => ({ version: 3, admissions: this.#list() }));
-    operatorRoutes.get('/v3/admission-coins', async () => ({ version: 3, paysCoins: await this.#paysCoins() }));
-    operatorRoutes.post('/v3/admission-withdrawals', admissionWithdrawalSchema, async ({ admissionId }) => {
-      return { version: 3, ...(await applications.exclusively(() => this.#withdraw(admissionId))) };
-    });
-    app.post('/v3/admission-checks', async (request) => {
-      const { key } = readJsonBody(bodyBytes(request), admissionCheckSchema);
-      const record = this.#store.byId(admissionIdOf(key));
-      return { version: 3, isUsed: record?.key === key && record.state === 'used' };
-    });
-    app.post('/v3/admission-uses', async (request) => {
-      const applicantKey = await applicantOf(this.#context, request);
-      const { applicant, ...proof } = readJsonBody(bodyBytes(request), admissionUseRequestSchema);
-      if (!this.#isProved(proof, applicantKey)) return { version: 3, outcome: 'unknown' };
-      return { version: 3, outcome: await applications.exclusively(() => this.#use(admissionIdOf(proof.key), applicantKey, applicant)) };
-    });
-  }
+  operatorRoutes.post('/v3/admissions', newAdmissionSchema, async (order) => {
+    if (order.startingCoins !== '0' && !(await paysCoins())) throw needsHandOver();
+    return { version: 3, authority: keys.account.address, issued: await applications.exclusively(() => issue(order)) };
+  });
+  operatorRoutes.get('/v3/admissions', () => ({ version: 3, admissions: list() }));
+  operatorRoutes.get('/v3/admission-coins', async () => ({ version: 3, paysCoins: await paysCoins() }));
+  operatorRoutes.post('/v3/admission-withdrawals', admissionWithdrawalSchema, async ({ admissionId }) => {
+    return { version: 3, ...(await applications.exclusively(() => withdraw(admissionId))) };
+  });
+  app.post('/v3/admission-checks', async (request) => {
+    const { key } = readJsonBody(bodyBytes(request), admissionCheckSchema);
+    const record = store.byId(admissionIdOf(key));
+    return { version: 3, isUsed: record?.key === key && record.state === 'used' };
+  });
+  app.post('/v3/admission-uses', async (request) => {
+    const applicantKey = await applicantOf(context, request);
+    const { applicant, ...proof } = readJsonBody(bodyBytes(request), admissionUseRequestSchema);
+    if (!isProved(proof, applicantKey)) return { version: 3, outcome: 'unknown' };
+    return { version: 3, outcome: await applications.exclusively(() => useAdmission(admissionIdOf(proof.key), applicantKey, applicant)) };
+  });
 
   /**
    * Returns whether this service (the authority) can pay a new member's starting coins.
    * They come from the network's treasury, which at first only the key of the network's creator can spend.
    * The authorities can do so after the creator has handed control to them, and the chain has then recorded a network file.
    */
-  async #paysCoins(): Promise<boolean> {
-    const { authorities } = this.#context;
+  async function paysCoins(): Promise<boolean> {
     return authorities !== null && (await authorities.state()).networkFile !== null;
   }
 
-  #viewOf(record: AdmissionRecord): IssuedAdmission {
-    return admissionAsOf(record, this.#context.clock.nowMs());
+  function viewOf(record: AdmissionRecord): IssuedAdmission {
+    return admissionAsOf(record, clock.nowMs());
   }
 
-  #list(): IssuedAdmission[] {
-    return this.#store.all().map((record) => this.#viewOf(record));
+  function list(): IssuedAdmission[] {
+    return store.all().map((record) => viewOf(record));
   }
 
-  async #issue({ days, ...order }: NewAdmission): Promise<IssuedAdmission> {
-    const { clock, log } = this.#context;
+  async function issue({ days, ...order }: NewAdmission): Promise<IssuedAdmission> {
     const admissionId = admissionIdOf(order.key);
     // A repeated request must not reopen an admission.
-    const known = this.#store.byId(admissionId);
-    if (known !== undefined) return this.#viewOf(known);
-    if (this.#list().filter(({ state }) => state === 'open').length >= OPEN_MAX) throw tooManyOpen();
+    const known = store.byId(admissionId);
+    if (known !== undefined) return viewOf(known);
+    if (list().filter(({ state }) => state === 'open').length >= OPEN_MAX) throw tooManyOpen();
     const createdAtMs = clock.nowMs();
     const expiresAtMs = createdAtMs + days * DAY_MS;
     const record: AdmissionRecord = {
@@ -109,44 +98,42 @@ export class PkgAdmissions {
       usedBy: null,
       refused: [],
     };
-    await this.#store.save(record);
+    await store.save(record);
     log({ event: 'admission-issued', data: { admissionId } });
-    return this.#viewOf(record);
+    return viewOf(record);
   }
 
-  async #withdraw(admissionId: Hex): Promise<IssuedAdmission> {
-    const record = this.#store.byId(admissionId);
+  async function withdraw(admissionId: Hex): Promise<IssuedAdmission> {
+    const record = store.byId(admissionId);
     if (record === undefined) throw admissionUnknown(admissionId);
     if (record.usedBy !== null) throw alreadyUsed(record.usedBy.applicationId);
     const withdrawn: AdmissionRecord = { ...record, state: 'withdrawn' };
-    await this.#store.save(withdrawn);
-    this.#context.log({ event: 'admission-withdrawn', data: { admissionId } });
-    return this.#viewOf(withdrawn);
+    await store.save(withdrawn);
+    log({ event: 'admission-withdrawn', data: { admissionId } });
+    return viewOf(withdrawn);
   }
 
-  #isProved(proof: AdmissionProof, applicantKey: Hex): boolean {
-    const { followed, keys } = this.#context;
-    if (this.#store.byId(admissionIdOf(proof.key))?.key !== proof.key) return false;
+  function isProved(proof: AdmissionProof, applicantKey: Hex): boolean {
+    if (store.byId(admissionIdOf(proof.key))?.key !== proof.key) return false;
     return isAdmissionProved(proof, { network: followed.network, authority: keys.account.address, applicantKey });
   }
 
-  async #use(admissionId: Hex, applicantKey: Hex, applicant: Applicant): Promise<AdmissionOutcome> {
-    const { applications, clock, log } = this.#context;
-    const record = this.#store.byId(admissionId) as AdmissionRecord;
+  async function useAdmission(admissionId: Hex, applicantKey: Hex, applicant: Applicant): Promise<AdmissionOutcome> {
+    const record = store.byId(admissionId) as AdmissionRecord;
     const application = applications.byApplicant(applicantKey) ?? newApplication(applicantKey, applicant, clock.nowMs());
     const { applicationId, name } = application;
     const use = { applicationId, name, atMs: clock.nowMs() };
     const isRepeat = record.usedBy?.applicationId === applicationId;
-    const state = isRepeat ? 'open' : this.#viewOf(record).state;
+    const state = isRepeat ? 'open' : viewOf(record).state;
     const refusal = application.state === 'refused' || application.state === 'revoked' ? 'decided' : state;
     if (refusal !== 'open') {
       const isKnown = isRepeat || record.refused.some((earlier) => earlier.applicationId === applicationId);
       if (isKnown || record.refused.length >= REFUSED_MAX) return refusal;
-      await this.#store.save({ ...record, refused: [...record.refused, use] });
+      await store.save({ ...record, refused: [...record.refused, use] });
       log({ event: 'admission-refused', data: { admissionId, applicationId, reason: refusal } });
       return refusal;
     }
-    if (!isRepeat) await this.#store.save({ ...record, state: 'used', usedBy: use });
+    if (!isRepeat) await store.save({ ...record, state: 'used', usedBy: use });
     await applications.save(admitApplication(withFirstLimit(application, INVITED_PSEUDONYMS_MAX), record));
     log({ event: 'admission-used', data: { admissionId, applicationId } });
     return 'admitted';

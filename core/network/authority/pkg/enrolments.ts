@@ -59,65 +59,42 @@ const defaultLimits: EnrolmentLimits = {
   applicationRate: { burst: 50, perSecond: 0.05 },
 };
 
-interface EnrolmentsOptions extends AuthorityContext {
-  /** Signs enrolments. */
-  readonly account: Wallet;
-  readonly domain: ReturnType<typeof contractDomain>;
-  readonly applicationLimiter: RateLimiter;
-  readonly limits: EnrolmentLimits;
-}
+export function addEnrolmentRoutes(app: FastifyInstance, context: AuthorityContext, changedLimits: Partial<EnrolmentLimits> = {}): void {
+  const { applications, operatorRoutes, followed, chain, clock, log } = context;
+  const limits = { ...defaultLimits, ...changedLimits };
+  const account = new Wallet(new AccountKey(context.keys.account.privateKey));
+  const domain = contractDomain(BigInt(followed.network.chain.chainId), followed.network.contracts.entityRegistry);
+  const applicationLimiter = new RateLimiter(limits.applicationRate, clock);
 
-export class PkgEnrolments {
-  readonly #options: EnrolmentsOptions;
+  app.post('/v1/applications', async (request) => apply(request));
+  app.get<{ Params: { id: string } }>('/v1/applications/:id', async (request) =>
+    statusOf(ownApplication(request.params.id, await applicantOf(context, request))),
+  );
+  app.get('/v3/applicant', async (request): Promise<Applicant> => {
+    const id = applications.byApplicant(await applicantOf(context, request))?.applicationId;
+    const { name, contact, roles } = applicationNamed(id ?? '');
+    return { name, contact, roles };
+  });
+  operatorRoutes.get('/v1/applications', () => list());
+  operatorRoutes.post('/v1/applications/:id/decision', decisionRequestSchema, (decision, { id }) => decide(id, decision));
+  app.post('/v1/enrolments', { bodyLimit: enrolmentBatchMax * 1024 }, async (request) => enrol(request));
+  app.post('/v3/own-revocations', async (request) => revokeOwn(request));
+  operatorRoutes.get('/v2/pseudonyms', (): PseudonymList => {
+    const listed = ({ applicationId, enrolments }: Application) => [applicationId, enrolments.map(({ enrolment }) => enrolment.pseudonym)];
+    return { pseudonyms: Object.fromEntries(applications.all().map(listed)) };
+  });
+  operatorRoutes.get('/v1/revocations', () => signRevocations());
 
-  constructor(context: AuthorityContext, changedLimits: Partial<EnrolmentLimits> = {}) {
-    const { chain, contracts } = context.followed.network;
-    const limits = { ...defaultLimits, ...changedLimits };
-    this.#options = {
-      ...context,
-      account: new Wallet(new AccountKey(context.keys.account.privateKey)),
-      domain: contractDomain(BigInt(chain.chainId), contracts.entityRegistry),
-      applicationLimiter: new RateLimiter(limits.applicationRate, context.clock),
-      limits,
-    };
-  }
-
-  addRoutes(app: FastifyInstance): void {
-    const { operatorRoutes } = this.#options;
-    app.post('/v1/applications', async (request) => this.#apply(request));
-    app.get<{ Params: { id: string } }>('/v1/applications/:id', async (request) =>
-      statusOf(this.#ownApplication(request.params.id, await applicantOf(this.#options, request))),
-    );
-    app.get('/v3/applicant', async (request): Promise<Applicant> => {
-      const id = this.#options.applications.byApplicant(await applicantOf(this.#options, request))?.applicationId;
-      const { name, contact, roles } = this.#applicationNamed(id ?? '');
-      return { name, contact, roles };
-    });
-    operatorRoutes.get('/v1/applications', () => this.#list());
-    operatorRoutes.post('/v1/applications/:id/decision', decisionRequestSchema, (decision, { id }) => this.#decide(id, decision));
-    app.post('/v1/enrolments', { bodyLimit: enrolmentBatchMax * 1024 }, async (request) => this.#enrol(request));
-    app.post('/v3/own-revocations', async (request) => this.#revokeOwn(request));
-    operatorRoutes.get('/v2/pseudonyms', (): PseudonymList => {
-      const listed = ({ applicationId, enrolments }: Application) => [
-        applicationId,
-        enrolments.map(({ enrolment }) => enrolment.pseudonym),
-      ];
-      return { pseudonyms: Object.fromEntries(this.#options.applications.all().map(listed)) };
-    });
-    operatorRoutes.get('/v1/revocations', () => this.#signRevocations());
-  }
-
-  #list() {
-    const applications = this.#options.applications.all().map((application) => {
+  function list() {
+    const listed = applications.all().map((application) => {
       const { applicationId, state, roles, reason, name, contact, submittedAtMs, enrolments } = application;
       return { applicationId, state, roles, reason, name, contact, submittedAtMs, pseudonyms: enrolments.length };
     });
-    return { version: pkgMessagesVersion, applications };
+    return { version: pkgMessagesVersion, applications: listed };
   }
 
-  async #apply(request: FastifyRequest): Promise<ApplicationStatus> {
-    const { applications, applicationLimiter, limits, clock, log } = this.#options;
-    const applicantKey = await applicantOf(this.#options, request);
+  async function apply(request: FastifyRequest): Promise<ApplicationStatus> {
+    const applicantKey = await applicantOf(context, request);
     const { name, contact, roles } = readJsonBody(bodyBytes(request), applicationRequestSchema);
     return applications.exclusively(async () => {
       const existing = applications.byApplicant(applicantKey);
@@ -145,8 +122,7 @@ export class PkgEnrolments {
     });
   }
 
-  #applicationNamed(id: string): Application {
-    const { applications } = this.#options;
+  function applicationNamed(id: string): Application {
     const application = isHex(id) ? applications.byId(id) : undefined;
     if (application === undefined)
       throw new AppError('PKG_APPLICATION_UNKNOWN', {
@@ -158,13 +134,13 @@ export class PkgEnrolments {
   }
 
   /** Returns the application only to its applicant. Any other signer gets the same error as for an application that does not exist. */
-  #ownApplication(id: string, applicantKey: Hex): Application {
-    const application = this.#applicationNamed(id);
-    return application.applicantKey === applicantKey ? application : this.#applicationNamed('');
+  function ownApplication(id: string, applicantKey: Hex): Application {
+    const application = applicationNamed(id);
+    return application.applicantKey === applicantKey ? application : applicationNamed('');
   }
 
-  #approvedApplication(id: string, applicantKey: Hex): Application {
-    const application = this.#ownApplication(id, applicantKey);
+  function approvedApplication(id: string, applicantKey: Hex): Application {
+    const application = ownApplication(id, applicantKey);
     if (application.state === 'approved') return application;
     throw new AppError('PKG_NOT_APPROVED', {
       what: say`The membership application is ${stateLabels[application.state]}.`,
@@ -176,17 +152,16 @@ export class PkgEnrolments {
     });
   }
 
-  async #decide(id: string, { outcome, roles, reason }: DecisionRequest): Promise<ApplicationStatus> {
-    const { applications, log } = this.#options;
+  async function decide(id: string, { outcome, roles, reason }: DecisionRequest): Promise<ApplicationStatus> {
     if (outcome === 'approve' && roles === 0)
       throw new AppError('REQUEST_MALFORMED', {
         what: 'To approve a member, you must choose a role for that member, such as owner or buyer.',
         consequence: 'The membership application is unchanged.',
         remedy: 'Approve it for at least one role, or refuse it.',
       });
-    const limit = outcome === 'approve' ? await limitForApproval(this.#options, this.#applicationNamed(id).applicationId) : undefined;
+    const limit = outcome === 'approve' ? await limitForApproval(context, applicationNamed(id).applicationId) : undefined;
     return applications.exclusively(async () => {
-      const { isKept: _, ...application } = withFirstLimit(this.#applicationNamed(id), limit);
+      const { isKept: _, ...application } = withFirstLimit(applicationNamed(id), limit);
       const state = ({ approve: 'approved', refuse: 'refused', revoke: 'revoked' } as const)[outcome];
       // After a refusal or revocation, keep the requested roles, because the operator may still approve the applicant later.
       const decided: Application = { ...application, state, reason, roles: outcome === 'approve' ? roles : application.roles };
@@ -196,24 +171,23 @@ export class PkgEnrolments {
     });
   }
 
-  async #enrol(request: FastifyRequest): Promise<{ version: 1; enrolments: SignedEnrolment[] }> {
-    const { applications, limits, log } = this.#options;
-    const applicantKey = await applicantOf(this.#options, request);
+  async function enrol(request: FastifyRequest): Promise<{ version: 1; enrolments: SignedEnrolment[] }> {
+    const applicantKey = await applicantOf(context, request);
     const { applicationId, pseudonyms, expiry: proposed } = readJsonBody(bodyBytes(request), enrolmentsRequestSchema);
     // Each pseudonym comes with a signature by its own key (a proof of possession), and each signature takes a millisecond to verify.
     // So first check that the application is approved. Otherwise anybody could keep the PKG busy with verifying signatures.
-    const approved = this.#approvedApplication(applicationId, applicantKey);
-    for (const { possession, ...pseudonym } of pseudonyms) this.#requirePossession(pseudonym, possession, applicantKey);
-    const nowMs = await enrolmentTimeMs(this.#options);
-    const newRoleExpiries = await this.#expiriesForNewRole(approved.roleRequest?.state === 'approved' ? pseudonyms : [], nowMs);
+    const approved = approvedApplication(applicationId, applicantKey);
+    for (const { possession, ...pseudonym } of pseudonyms) requirePossession(pseudonym, possession, applicantKey);
+    const nowMs = await enrolmentTimeMs(context);
+    const newRoleExpiries = await expiriesForNewRole(approved.roleRequest?.state === 'approved' ? pseudonyms : [], nowMs);
     const wanted = pseudonyms.map(({ pseudonym }) => pseudonym);
-    const exemptions = await readExemptions(this.#options, approved, wanted, nowMs);
+    const exemptions = await readExemptions(context, approved, wanted, nowMs);
     return applications.exclusively(async () => {
-      const application = this.#approvedApplication(applicationId, applicantKey);
+      const application = approvedApplication(applicationId, applicantKey);
       const response: SignedEnrolment[] = [];
       const kept = new Map(application.enrolments.map((entry) => [entry.enrolment.pseudonym, entry]));
       for (const { possession: _, ...pseudonym } of pseudonyms) {
-        this.#requireEnrollable(pseudonym, application);
+        requireEnrollable(pseudonym, application);
         const earlier = kept.get(pseudonym.pseudonym);
         const seconds = limits.enrolmentSeconds;
         const defaultExpiry =
@@ -224,7 +198,7 @@ export class PkgEnrolments {
         // Always sign the enrolment again, because a signature is valid for only one `EntityRegistry` contract.
         // A network deploys a new registry when it divides its single PKG among several companies (pkg-split.ts), so a stored signature may
         // be for the previous registry.
-        const entry = await this.#signEnrolment({ ...pseudonym, expiry, secretCommitment: '0' });
+        const entry = await signEnrolment({ ...pseudonym, expiry, secretCommitment: '0' });
         kept.set(pseudonym.pseudonym, entry);
         response.push(entry);
       }
@@ -246,8 +220,7 @@ export class PkgEnrolments {
    * later than the current one. If several companies run the PKG, their services (authorities) must all sign the same expiry. It is
    * therefore computed from the chain's entry, which also works for an authority that missed the earlier enrolment.
    */
-  async #expiriesForNewRole(pseudonyms: readonly Pseudonym[], nowMs: number): Promise<Map<Hex, number>> {
-    const { chain, limits } = this.#options;
+  async function expiriesForNewRole(pseudonyms: readonly Pseudonym[], nowMs: number): Promise<Map<Hex, number>> {
     const expiries = new Map<Hex, number>();
     for (const { pseudonym, roles } of pseudonyms) {
       const held = await chain.entity(pseudonym);
@@ -261,12 +234,11 @@ export class PkgEnrolments {
    * Signs the revocation of one pseudonym at its member's request. The membership is unchanged, and the revocation is stored only on the
    * chain. If this authority missed the pseudonym's enrolment, it relies on the member's proof that it holds the pseudonym's key.
    */
-  async #revokeOwn(request: FastifyRequest): Promise<{ version: 1; signature: Hex }> {
-    const { applications, account, domain, log } = this.#options;
-    const applicantKey = await applicantOf(this.#options, request);
+  async function revokeOwn(request: FastifyRequest): Promise<{ version: 1; signature: Hex }> {
+    const applicantKey = await applicantOf(context, request);
     const { applicationId, pseudonym: proven } = readJsonBody(bodyBytes(request), ownRevocationRequestSchema);
     const { possession, ...pseudonym } = proven;
-    const application = this.#ownApplication(applicationId, applicantKey);
+    const application = ownApplication(applicationId, applicantKey);
     const holder = applications.byPseudonym(pseudonym.pseudonym);
     if (holder === undefined ? application.state !== 'approved' : holder.applicationId !== applicationId)
       throw new AppError('PKG_PSEUDONYM_NOT_YOURS', {
@@ -274,14 +246,13 @@ export class PkgEnrolments {
         consequence: 'The account was not revoked.',
         remedy: "Ask the network's operator.",
       });
-    this.#requirePossession(pseudonym, possession, applicantKey);
+    requirePossession(pseudonym, possession, applicantKey);
     const signature = (await account.signTypedData(domain, revocationTypes, { pseudonym: pseudonym.pseudonym })) as Hex;
     log({ event: 'own-revocation-signed', data: {} });
     return { version: pkgMessagesVersion, signature };
   }
 
-  #requirePossession(pseudonym: Pseudonym, possession: Hex, applicantKey: Hex): void {
-    const { domain, followed } = this.#options;
+  function requirePossession(pseudonym: Pseudonym, possession: Hex, applicantKey: Hex): void {
     const isSignedFor = (verifyingContract: Hex) => {
       const digest = TypedDataEncoder.hash({ ...domain, verifyingContract }, possessionTypes, { ...pseudonym, applicant: applicantKey });
       return signerOfDigest(possession, digest) === pseudonym.pseudonym;
@@ -296,8 +267,7 @@ export class PkgEnrolments {
     });
   }
 
-  #requireEnrollable(pseudonym: Pseudonym, application: Application): void {
-    const { applications } = this.#options;
+  function requireEnrollable(pseudonym: Pseudonym, application: Application): void {
     const holder = applications.byPseudonym(pseudonym.pseudonym);
     if (holder !== undefined && holder.applicationId !== application.applicationId)
       throw new AppError('PKG_PSEUDONYM_TAKEN', {
@@ -313,8 +283,7 @@ export class PkgEnrolments {
       });
   }
 
-  async #signEnrolment(enrolment: Enrolment): Promise<SignedEnrolment> {
-    const { account, domain } = this.#options;
+  async function signEnrolment(enrolment: Enrolment): Promise<SignedEnrolment> {
     return { enrolment, signature: (await account.signTypedData(domain, enrolmentTypes, enrolment)) as Hex };
   }
 
@@ -322,8 +291,7 @@ export class PkgEnrolments {
    * Signs a revocation for each pseudonym of every revoked member.
    * Only the operator may see the revocations, because they reveal which pseudonyms belong to the same person.
    */
-  async #signRevocations(): Promise<RevocationList> {
-    const { applications, account, domain } = this.#options;
+  async function signRevocations(): Promise<RevocationList> {
     const revoked = applications.all().filter(({ state }) => state === 'revoked');
     const revocations = revoked.flatMap(({ enrolments }) =>
       enrolments.map(async ({ enrolment: { pseudonym } }) => ({

@@ -11,7 +11,7 @@ import type { TransactionSender } from '../../../platform/rules/chain/chain.ts';
 import { tradeMessagesVersion } from '../../../platform/rules/market/messages.ts';
 import type { AuthorityCard } from '../../../platform/rules/network/network-file.ts';
 import { Outbox } from '../../../platform/rules/workflows/outbox.ts';
-import type { JudgePolicy } from '../../../trade/judge/policy.ts';
+import type { JudgePolicy } from '../../../trade/judge/judge.ts';
 import { addAllowances } from '../allowance-task.ts';
 import { Approvals } from '../approvals.ts';
 import { Ceremonies } from '../ceremony/ceremonies.ts';
@@ -33,16 +33,16 @@ import { type BackgroundTask, type ServerConfig, startAuthorityServer } from '..
 import { Signatures } from '../signatures.ts';
 import { StartingSignatures } from '../starting-signatures.ts';
 import { AdmissionStore } from './admission-store.ts';
-import { PkgAdmissions } from './admissions.ts';
+import { addAdmissionRoutes } from './admissions.ts';
 import { addChainTokens } from './chain-tokens.ts';
-import { type EnrolmentLimits, PkgEnrolments } from './enrolments.ts';
+import { addEnrolmentRoutes, type EnrolmentLimits } from './enrolments.ts';
 import { addGrantedCoinsRoutes } from './granted-coins.ts';
 import { KeptMembers } from './kept-members.ts';
 import { PkgNames } from './names.ts';
 import { addPseudonymLimitRoutes } from './pseudonym-limits.ts';
 import { ReaderStore } from './reader-store.ts';
 import { addRoleRoutes } from './roles.ts';
-import { StartingPayments } from './starting-payments.ts';
+import { addStartingPayments } from './starting-payments.ts';
 import { Applications } from './state.ts';
 
 export interface PkgConfig
@@ -75,16 +75,15 @@ export async function startPkg(config: PkgConfig): Promise<RunningService> {
 /** Adds the routes and signing policies of all modules. Returns their background tasks. */
 async function addModules(app: FastifyInstance, context: AuthorityContext, config: PkgConfig): Promise<BackgroundTask[]> {
   addInfo(app, context, config.card);
-  const tasks: BackgroundTask[] = [];
   app.get('/v2/network', async () => ({ version: tradeMessagesVersion, file: context.followed.text }));
   const approvals = new Approvals(context);
   const signatures = new Signatures(context, approvals);
   const proposals = new Proposals(context, approvals, signatures);
   const startingSignatures = new StartingSignatures(context, approvals);
-  const startingPayments = new StartingPayments(context, startingSignatures, proposals);
+  addStartingPayments(context, startingSignatures, proposals);
   const names = await PkgNames.open(context);
   const keptMembers = new KeptMembers(context, approvals, signatures, names);
-  for (const module of [approvals, signatures, proposals, startingPayments, names, keptMembers]) module.addRoutes(app);
+  for (const module of [approvals, signatures, proposals, names, keptMembers]) module.addRoutes(app);
   const plans = await PlanStore.open(context, approvals);
   const ceremonies = await Ceremonies.open(context, plans, signatures);
   addCeremonyRoutes(app, context, ceremonies, signatures);
@@ -94,12 +93,12 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   for (const policy of [revocationPolicy, validatorPolicy]) signatures.addPolicy(policy(context, signatures));
   const readers = await ReaderStore.open(context.documents);
   signatures.addPolicy(networkFilePolicy(context, ceremonies.checkKeys));
-  tasks.push(proposals, ceremonies);
   const changes = addMemberChanges(app, context, approvals, signatures, planDecision(plans, context));
-  tasks.push(changes, addMemberPlans(app, context, { store: plans, signatures, changes, ceremonies }));
+  const planTask = addMemberPlans(app, context, { store: plans, signatures, changes, ceremonies });
+  const tasks: BackgroundTask[] = [proposals, ceremonies, changes, planTask];
 
-  new PkgEnrolments(context, config.limits).addRoutes(app);
-  new PkgAdmissions(context, await AdmissionStore.open(context.documents)).addRoutes(app);
+  addEnrolmentRoutes(app, context, config.limits);
+  addAdmissionRoutes(app, context, await AdmissionStore.open(context.documents));
   addRoleRoutes(app, context);
   addPseudonymLimitRoutes(app, context, signatures);
   addGrantedCoinsRoutes(app, context);

@@ -16,47 +16,34 @@ const RETRY_MS = 15_000;
 
 type Grant = NonNullable<Application['startingCoins']>;
 
-export class StartingPayments {
-  readonly #context: AuthorityContext;
-  readonly #signatures: StartingSignatures;
-  readonly #proposals: Proposals;
+export function addStartingPayments(context: AuthorityContext, signatures: StartingSignatures, proposals: Proposals): void {
+  const { applications, operatorRoutes, scheduler, stopped } = context;
+  scheduler.repeat('starting-coins-not-proposed', POLL_MS, proposeDue, { retryMs: () => RETRY_MS });
+  operatorRoutes.post('/v3/starting-coins', startingCoinsSchema, async ({ applicationId, wei }) => {
+    const grant = await update(applicationId, (known) => (known.stage === 'granted' ? { ...known, wei } : known));
+    return { version: 3, applicationId, wei: grant.wei };
+  });
 
-  constructor(context: AuthorityContext, signatures: StartingSignatures, proposals: Proposals) {
-    this.#context = context;
-    this.#signatures = signatures;
-    this.#proposals = proposals;
-    context.scheduler.repeat('starting-coins-not-proposed', POLL_MS, () => this.#proposeDue(), { retryMs: () => RETRY_MS });
-  }
-
-  addRoutes(): void {
-    this.#context.operatorRoutes.post('/v3/starting-coins', startingCoinsSchema, async ({ applicationId, wei }) => {
-      const grant = await this.#update(applicationId, (known) => (known.stage === 'granted' ? { ...known, wei } : known));
-      return { version: 3, applicationId, wei: grant.wei };
-    });
-  }
-
-  async #proposeDue(): Promise<void> {
-    const { applications, stopped } = this.#context;
+  async function proposeDue(): Promise<void> {
     const failures: unknown[] = [];
     for (const { applicationId, state, enrolments, startingCoins } of applications.all()) {
       const account = enrolments[0]?.enrolment.pseudonym;
       const isOwed = state === 'approved' && startingCoins !== undefined && startingCoins.wei !== '0' && startingCoins.stage !== 'proposed';
       if (!isOwed || account === undefined || stopped.aborted) continue;
       // A payment that fails must not hold up the others.
-      await this.#propose(applicationId, account).catch((error: unknown) => failures.push(error));
+      await propose(applicationId, account).catch((error: unknown) => failures.push(error));
     }
     if (failures.length > 0) throw failures[0];
   }
 
-  async #propose(applicationId: Hex, account: Hex): Promise<void> {
-    const { wei } = await this.#update(applicationId, (known) => ({ ...known, stage: 'due' }));
+  async function propose(applicationId: Hex, account: Hex): Promise<void> {
+    const { wei } = await update(applicationId, (known) => ({ ...known, stage: 'due' }));
     const call = startingCoinsCall(account, wei);
-    if ((await this.#signatures.refusal(call)) === null) await this.#proposals.propose(call);
-    await this.#update(applicationId, (known) => ({ ...known, stage: 'proposed' }));
+    if ((await signatures.refusal(call)) === null) await proposals.propose(call);
+    await update(applicationId, (known) => ({ ...known, stage: 'proposed' }));
   }
 
-  #update(applicationId: Hex, next: (known: Grant) => Grant): Promise<Grant> {
-    const { applications } = this.#context;
+  function update(applicationId: Hex, next: (known: Grant) => Grant): Promise<Grant> {
     return applications.exclusively(async () => {
       const application = applications.require(applicationId);
       const startingCoins = next(application.startingCoins ?? { wei: '0', stage: 'granted' });

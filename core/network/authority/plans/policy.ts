@@ -13,6 +13,7 @@ import type { AuthoritiesCall } from '../../../platform/rules/authorities/calls.
 import { isPadded, networkFileHash, readNetworkFile } from '../../../platform/rules/network/network-file.ts';
 import { nodeUrls } from '../../../platform/rules/nodes/urls.ts';
 import { nodeCardAt } from '../../company/node-cards.ts';
+import { rawContent } from '../../rules/changes/list.ts';
 import { nodeAddress } from '../../rules/nodes/card.ts';
 import { readStepSupport } from '../../rules/nodes/plan.ts';
 import type { PlanEffects } from '../../rules/nodes/plan-effects.ts';
@@ -20,7 +21,6 @@ import { type FileStep, isFinalFile, maySignFinalFile, withMarketAt } from '../.
 import type { PlanDecision } from '../changes/handler.ts';
 import { ATTEMPT_SECONDS } from '../changes/pieces.ts';
 import type { AuthorityContext } from '../context.ts';
-import { rawContent } from '../file-change.ts';
 import { hasGenuineMarket } from '../network-file-policy.ts';
 import type { CallPolicy } from '../signatures.ts';
 import { orderIn, requireStepReady } from '../validator-orders.ts';

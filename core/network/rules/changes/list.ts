@@ -48,7 +48,7 @@ export function requireDistinct(cards: Cards): void {
 
 /** Returns the content of the next network file: a copy of the file `text`, with `next` as its list of authorities. */
 export function contentWithList(text: string, next: Cards): NetworkContent {
-  return withList(contentOf(text), next);
+  return withList(rawContent(text), next);
 }
 
 export function withList<Content extends NetworkContent>(content: Content, next: Cards): Content {
@@ -64,7 +64,7 @@ export function withList<Content extends NetworkContent>(content: Content, next:
  * @throws AppError `CHANGE_INVALID`
  */
 export function requireOnlyListChanged(known: string, proposed: string, next: Cards): void {
-  if (canonicalize(contentOf(proposed)) !== canonicalize(contentWithList(known, next)) || isPadded(proposed))
+  if (canonicalize(rawContent(proposed)) !== canonicalize(contentWithList(known, next)) || isPadded(proposed))
     throw changeInvalid(say`The proposed network file is outdated, or changes more than the list of authorities.`);
   const present = readNetworkFile(known).network.authorities?.members ?? [];
   // If an authority's account stays in the list, the other keys in its card must not change.
@@ -125,6 +125,10 @@ function formatAuthorities(cards: Cards): string {
   return cards.map(({ name, url }) => `${name} (${new URL(url).host})`).join(', ');
 }
 
-function contentOf(text: string): NetworkContent {
+/**
+ * Returns a network file's content as plain JSON.
+ * `readNetworkFile` is unsuitable for a comparison, because it drops the fields that only later versions of this program know.
+ */
+export function rawContent(text: string): NetworkContent {
   return (JSON.parse(text) as { network: NetworkContent }).network;
 }

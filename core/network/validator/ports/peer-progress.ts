@@ -84,9 +84,7 @@ export class PeerProgress {
   #of(name: Hex): Progress | undefined {
     const connection = this.#ports.connectionTo(name);
     if (connection === undefined) return undefined;
-    if (!this.#known.has(connection))
-      this.#known.set(connection, { epoch: 0, height: null, currentAtMs: Number.NEGATIVE_INFINITY, isProbed: false });
-    return this.#known.get(connection);
+    return this.#known.getOrInsert(connection, { epoch: 0, height: null, currentAtMs: Number.NEGATIVE_INFINITY, isProbed: false });
   }
 }
 

@@ -20,6 +20,7 @@ import { openMajority } from '../../../network/company/majority.ts';
 import { isNode } from '../../../network/company/node-folder.ts';
 import { inOperatorHome, openOperatorKeys } from '../../../network/company/operator-keys.ts';
 import { ownAuthority } from '../../../network/company/own-authority.ts';
+import { rawContent } from '../../../network/rules/changes/list.ts';
 import type { ChainProvider } from '../../../platform/chain/connection/ethers-provider.ts';
 import { nameEffect } from '../../../platform/chain/contracts/call-effects.ts';
 import { withChainErrors } from '../../../platform/chain/contracts/contract-events.ts';
@@ -112,7 +113,7 @@ export async function distributeNetworkFile(home: string, text: string): Promise
 }
 
 async function buildFile({ known, build }: Publication, networkKey: Uint8Array): Promise<string> {
-  const present = (JSON.parse(known.text) as { network: NetworkContent }).network;
+  const present = rawContent(known.text);
   assert(present.version === 2, 'the network file must have version 2');
   const next = { ...(await build(present)), serial: present.serial + 1 };
   if (next.earlier !== undefined && present.earlier === undefined)

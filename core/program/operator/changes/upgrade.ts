@@ -15,6 +15,7 @@ import { type Sentence, say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { inOperatorHome, openOperatorKeys } from '../../../network/company/operator-keys.ts';
 import { JUDGE_WEI, networkCircuits } from '../../../network/founding/deployment.ts';
+import { rawContent } from '../../../network/rules/changes/list.ts';
 import { deployNextMarket } from '../../../platform/chain/contracts/contract-deployment.ts';
 import { withChainErrors } from '../../../platform/chain/contracts/contract-events.ts';
 import { sendAndWait } from '../../../platform/chain/transactions/ethers-transaction-sender.ts';
@@ -60,7 +61,7 @@ export async function isUpgraded(home: string): Promise<boolean> {
 
 async function networkOf(home: string): Promise<{ readonly network: Network; readonly content: NetworkContent }> {
   const text = await textFile(join(home, 'network.json'), say`the file of the network`);
-  return { network: readNetworkFile(text).network, content: (JSON.parse(text) as { network: NetworkContent }).network };
+  return { network: readNetworkFile(text).network, content: rawContent(text) };
 }
 
 /**

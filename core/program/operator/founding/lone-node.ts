@@ -61,20 +61,16 @@ export async function foundNode(options: FoundNodeOptions, log: (line: string) =
   if (await isComplete(home)) return void (await createNode(options));
 
   const ports = isNode(home) ? {} : await prepareNetwork(options, log, context);
-  const processLock = lockHome(home, 'node.lock');
-  try {
-    await createNode({ ...options, ...ports, ...(await founderOptions(options)) });
-    // Write the services' settings again, in case an earlier run crashed right after writing `node.json`. The node's validators are meant
-    // to share two copies of the chain (ledgers). Without these settings, they would create an unnecessary third copy.
-    await writeRoleFiles(home, await readNode(home));
-    const known = await networkIn(home);
-    await giveEndpointLedger(home, known);
-    // Hand over automatically only if this module created the network.
-    // The operator of an existing network must confirm the hand-over, and lists the node in a separate change.
-    if ((await sharedPeerPort(home)) !== undefined) await listAndHandOver(home, lock, known);
-  } finally {
-    processLock.release();
-  }
+  using _processLock = lockHome(home, 'node.lock');
+  await createNode({ ...options, ...ports, ...(await founderOptions(options)) });
+  // Write the services' settings again, in case an earlier run crashed right after writing `node.json`. The node's validators are meant
+  // to share two copies of the chain (ledgers). Without these settings, they would create an unnecessary third copy.
+  await writeRoleFiles(home, await readNode(home));
+  const known = await networkIn(home);
+  await giveEndpointLedger(home, known);
+  // Hand over automatically only if this module created the network.
+  // The operator of an existing network must confirm the hand-over, and lists the node in a separate change.
+  if ((await sharedPeerPort(home)) !== undefined) await listAndHandOver(home, lock, known);
 }
 
 /**

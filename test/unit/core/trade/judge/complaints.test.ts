@@ -15,7 +15,7 @@ import { Outbox } from '../../../../../core/platform/rules/workflows/outbox.ts';
 import { ServiceScheduler } from '../../../../../core/platform/scheduler/service-scheduler.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
 import { judgePolicy } from '../../../../../core/program/policies/judge.ts';
-import { Complaints, type ComplaintsOptions } from '../../../../../core/trade/judge/complaints.ts';
+import type { Complaints, ComplaintsOptions } from '../../../../../core/trade/judge/complaints.ts';
 import { Judge, type JudgeOptions } from '../../../../../core/trade/judge/judge.ts';
 import { boxComplaint, type Complaint, openComplaint, signComplaint } from '../../../../../core/trade/rules/seals/complaint.ts';
 import { readSaleFacts, withSeal } from '../../../../../core/trade/rules/seals/sale-facts.ts';
@@ -104,11 +104,11 @@ class TestJudge {
       random: systemRandom,
       log: () => undefined,
     };
-    this.complaints = new Complaints(options);
     const applications = { byPseudonym: () => undefined };
     const scheduler = new ServiceScheduler(() => undefined);
-    const more = { complaints: this.complaints, policy: judgePolicy, folder: `${world.folder}/${this.key}`, applications, scheduler };
+    const more = { policy: judgePolicy, folder: `${world.folder}/${this.key}`, applications, scheduler };
     this.judge = new Judge({ ...options, ...more } as unknown as JudgeOptions);
+    this.complaints = this.judge.complaints;
   }
 
   async hear({ offerId, boxFor }: Sale): Promise<void> {

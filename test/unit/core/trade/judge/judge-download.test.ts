@@ -13,6 +13,7 @@ import { pseudonymSigner } from '../../../../../core/platform/http/request-signa
 import type { Network, TradeMarket } from '../../../../../core/platform/rules/network/network-file.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
 import { judgePolicy } from '../../../../../core/program/policies/judge.ts';
+import type { Complaints } from '../../../../../core/trade/judge/complaints.ts';
 import { Judge, type JudgeOptions } from '../../../../../core/trade/judge/judge.ts';
 import { saleFactsOf } from '../../../../../core/trade/rules/seals/sale-facts.ts';
 import { paperNetwork } from '../../../../kit/networks/network-file.ts';
@@ -77,11 +78,12 @@ async function judgeSale(liar: Liar, change: Partial<JudgeOptions>) {
   const listed = { ...paperNetwork, contracts: { ...paperNetwork.contracts, ...network } } as unknown as Network;
   const facts = saleFactsOf(listed, dataset.record, { words: '', requirementHash: 1n }, { offerId, answer: 0n, words: '' });
   const complaint = { datasetKey: datasetKeyOf(world, dataset), innerKey: null };
-  const judge = new Judge({
+  const complaints = { stored: async () => ({ complaint, facts, market: market.address }) } as unknown as Complaints;
+  const options = {
     policy: judgePolicy,
     engine,
     parameters: publicParameters,
-    complaints: { stored: async () => ({ complaint, facts, market: market.address }) },
+    followed: { network: listed },
     access: { toJudge: async (offers: unknown) => offers },
     signer: pseudonymSigner(asked.buyer),
     verdicts: { stored: async () => undefined },
@@ -91,7 +93,8 @@ async function judgeSale(liar: Liar, change: Partial<JudgeOptions>) {
     random: systemRandom,
     log: () => undefined,
     ...change,
-  } as unknown as JudgeOptions);
+  } as unknown as JudgeOptions;
+  const judge = new Judge(options, complaints);
   return judge.judge(offerId).finally(() => judge.stop());
 }
 

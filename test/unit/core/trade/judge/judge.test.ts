@@ -8,6 +8,7 @@ import type { Hex } from '../../../../../core/base/bytes.ts';
 import type { TradeOffer } from '../../../../../core/platform/rules/market/market.ts';
 import type { Judgement } from '../../../../../core/platform/rules/market/messages.ts';
 import { ServiceScheduler } from '../../../../../core/platform/scheduler/service-scheduler.ts';
+import type { Complaints } from '../../../../../core/trade/judge/complaints.ts';
 import { Judge, type JudgeOptions } from '../../../../../core/trade/judge/judge.ts';
 
 /** A judge whose decisions finish only when the test releases them. */
@@ -36,14 +37,15 @@ let judge: SlowJudge;
 beforeEach(() => {
   vi.useFakeTimers();
   sold = [];
-  judge = new SlowJudge({
+  const complaints = { dueSales: async () => sold, collect: async () => undefined } as unknown as Complaints;
+  const options = {
     // All pseudonyms that start with 0xa belong to one person.
     applications: { byPseudonym: (owner: Hex) => (owner.startsWith('0xa') ? { applicationId: 'a' } : undefined) },
-    complaints: { dueSales: async () => sold, collect: async () => undefined },
     log: () => undefined,
     scheduler: new ServiceScheduler(() => undefined).start(),
     folder,
-  } as unknown as JudgeOptions);
+  } as unknown as JudgeOptions;
+  judge = new SlowJudge(options, complaints);
 });
 afterEach(() => vi.useRealTimers());
 
