@@ -9,9 +9,9 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import { authorityConnection } from '../../platform/clients/authority.ts';
 import { readServiceDescription } from '../../platform/hosting/service-description.ts';
 import type { Destination } from '../../platform/http/connection/outgoing.ts';
+import { ServiceConnection } from '../../platform/http/connection/service-connection.ts';
 import { addressFor } from '../../platform/http/server/http-service.ts';
 import { networkIn } from '../../platform/network-file/renewal.ts';
-import { connectTo } from '../../platform/network-file/service-connection.ts';
 import { type AuthorityInfo, authorityInfoSchema, fingerprintOf } from '../../platform/rules/authorities/address.ts';
 import { type AuthorityCard, isAllowedUrl, type Network } from '../../platform/rules/network/network-file.ts';
 import { shareStatusSchema } from '../rules/changes/progress.ts';
@@ -37,7 +37,8 @@ export async function cardAt(address: string, signal?: AbortSignal): Promise<Aut
 
 /** Fetches an authority's card, and the network to which it belongs. @throws AppError `SERVICE_*` */
 export function infoAt(destination: Destination, signal?: AbortSignal): Promise<AuthorityInfo> {
-  return connectTo(destination, say`authority`).requestJson({ method: 'GET', path: '/v3/info', signal }, authorityInfoSchema);
+  const connection = new ServiceConnection({ ...destination, serviceName: say`authority` });
+  return connection.requestJson({ method: 'GET', path: '/v3/info', signal }, authorityInfoSchema);
 }
 
 /** Returns the URL and the root certificate that are needed to reach the authority in the company folder `home`. */

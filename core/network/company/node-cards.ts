@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import { connectTo } from '../../platform/network-file/service-connection.ts';
+import { ServiceConnection } from '../../platform/http/connection/service-connection.ts';
 import { isAllowedUrl } from '../../platform/rules/network/network-file.ts';
 import { nodePaths } from '../../platform/rules/nodes/urls.ts';
 import { type NodeCard, nodeAddress, nodeCardSchema } from '../rules/nodes/card.ts';
@@ -20,7 +20,7 @@ export async function nodeCardAt(address: string, signal?: AbortSignal): Promise
   const parsed = isAllowedUrl(address) ? new URL(address) : null;
   if (parsed === null || !/^\/#[0-9a-f]{32}$/.test(parsed.href.slice(parsed.origin.length)))
     throw addressInvalid(say`"${address}" is not the address of a node.`);
-  const connection = connectTo({ url: parsed.origin, acceptsAnyCertificate: true }, say`node`);
+  const connection = new ServiceConnection({ url: parsed.origin, acceptsAnyCertificate: true, serviceName: say`node` });
   const card = await connection.requestJson({ method: 'GET', path: nodePaths.card, signal }, nodeCardSchema);
   if (nodeAddress(card) === `${parsed.origin}${parsed.hash}`) return card;
   throw addressInvalid(say`The node at ${parsed.origin} does not match the full node address that you entered.`);

@@ -8,8 +8,8 @@ import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { addLocalRoute } from '../../platform/http/connection/local-routes.ts';
+import { ServiceConnection } from '../../platform/http/connection/service-connection.ts';
 import { networkFileName } from '../../platform/network-file/folders.ts';
-import { connectTo } from '../../platform/network-file/service-connection.ts';
 import { authorityCard, readNetworkFile } from '../../platform/rules/network/network-file.ts';
 import { nodePaths } from '../../platform/rules/nodes/urls.ts';
 import { responseTimeout } from '../../platform/system/timeout.ts';
@@ -76,7 +76,7 @@ function listedUrl(networkFile: string, card: NodeCard): string | undefined {
 /** Returns undefined if no node answers. The node may have moved to another computer, so the caller then dials its public name. */
 async function fetchCard(port: number): Promise<NodeCard | undefined> {
   const signal = responseTimeout(CARD_TIMEOUT_MS);
-  const connection = connectTo({ url: `http://${LOOPBACK}:${port}` }, say`node`);
+  const connection = new ServiceConnection({ url: `http://${LOOPBACK}:${port}`, serviceName: say`node` });
   try {
     return await connection.requestJson({ method: 'GET', path: nodePaths.card, signal }, nodeCardSchema);
   } catch (error) {

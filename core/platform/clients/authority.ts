@@ -40,12 +40,9 @@ import {
 } from '../rules/membership/role-requests.ts';
 import type { AuthorityCard, Network } from '../rules/network/network-file.ts';
 import { poll, retry } from '../system/polling.ts';
-import { systemClock } from '../system/system-clock.ts';
-import { systemRandom } from '../system/system-random.ts';
 
 const POLL_MS = 500;
 const RATE_WAIT_MS = 30_000;
-const ports = { clock: systemClock, random: systemRandom };
 
 /**
  * Connects to one company's authority (its PKG service). The field `authority` means something else: a certificate authority (CA) for TLS.
@@ -55,7 +52,7 @@ export function authorityConnection(
   { name, url, authority }: Pick<AuthorityCard, 'name' | 'url' | 'authority'>,
   network?: Pick<Network, 'authority'>,
 ): ServiceConnection {
-  return new ServiceConnection({ url, authority: authority ?? network?.authority, serviceName: say`authority of ${name}`, ...ports });
+  return new ServiceConnection({ url, authority: authority ?? network?.authority, serviceName: say`authority of ${name}` });
 }
 
 /** The client through which an operator controls their own authority. */
@@ -64,7 +61,7 @@ export class AuthorityOperatorClient {
   readonly signer: RequestSigner;
 
   constructor({ url, authority }: Destination, signer: RequestSigner) {
-    this.connection = new ServiceConnection({ url, authority, serviceName: say`PKG`, ...ports });
+    this.connection = new ServiceConnection({ url, authority, serviceName: say`PKG` });
     this.signer = signer;
   }
 

@@ -4,8 +4,6 @@ import { say } from '../../base/sentence.ts';
 import { type Destination, msSinceNewConnection, newAgent } from '../http/connection/outgoing.ts';
 import { ServiceConnection } from '../http/connection/service-connection.ts';
 import { type News, newsHeaders, newsPaths, newsSchema } from '../rules/nodes/news.ts';
-import { systemClock } from '../system/system-clock.ts';
-import { systemRandom } from '../system/system-random.ts';
 
 const TIMEOUT_MS = 35_000;
 /** This is a little longer than the pause between two status messages, whose connections then make a renewal unnecessary. */
@@ -18,8 +16,7 @@ export class NewsClient {
 
   constructor(node: Destination) {
     this.#agent = newAgent(node);
-    const ports = { agent: this.#agent, clock: systemClock, random: systemRandom };
-    this.#connection = new ServiceConnection({ ...node, ...ports, serviceName: say`node`, timeoutMs: TIMEOUT_MS });
+    this.#connection = new ServiceConnection({ ...node, agent: this.#agent, serviceName: say`node`, timeoutMs: TIMEOUT_MS });
   }
 
   /** `tickets` has an entry for each of the node's storage nodes. Without `known`, the node does not wait. @throws AppError `SERVICE_*` */

@@ -113,16 +113,9 @@ export class ProxyClient implements SignedRequests {
     const { path, sha256, bytes, signal, onProgress } = file;
     // The upload library is loaded on demand, because it would slow the start of every command.
     const { uploadFile } = await import('../http/connection/resumable-upload.ts');
+    const uploadId = uploadIdOf(signer.keyId, sha256);
     try {
-      await uploadFile(this.#connection, {
-        file: path,
-        sha256,
-        bytes,
-        uploadId: uploadIdOf(signer.keyId, sha256),
-        signer,
-        signal,
-        onProgress,
-      });
+      await uploadFile(this.#connection, { file: path, sha256, bytes, uploadId, signer, signal, onProgress });
     } catch (error) {
       // The proxy already has the file, from an earlier attempt or from another owner. The proxy now also keeps the file for this owner.
       if (error instanceof AppError && error.code === 'PROXY_CIPHERTEXT_EXISTS') return;
@@ -265,9 +258,8 @@ export class ProxyClient implements SignedRequests {
    * Returns null if the proxy makes no copies, because its network has only the market of version 1.
    */
   async copyStatus(signal?: AbortSignal): Promise<CopyStatus | null> {
-    return this.#connection
-      .requestJson({ method: 'GET', path: '/v2/copies', signal }, copyStatusSchema)
-      .catch(fallBackTo(null, 'NOT_FOUND'));
+    const request = { method: 'GET', path: '/v2/copies', signal };
+    return this.#connection.requestJson(request, copyStatusSchema).catch(fallBackTo(null, 'NOT_FOUND'));
   }
 
   /**
@@ -293,8 +285,7 @@ export class ProxyClient implements SignedRequests {
    * The signer must itself be a proxy that is registered in the network's newest market contract.
    */
   async inventory(after: InventoryCursor | undefined, signal?: AbortSignal): Promise<InventoryPage> {
-    const path = `/v2/inventory/${after?.run ?? 'first'}/${after?.position ?? 0}`;
-    return this.#get(path, inventoryPageSchema, signal);
+    return this.#get(`/v2/inventory/${after?.run ?? 'first'}/${after?.position ?? 0}`, inventoryPageSchema, signal);
   }
 
   async entry(datasetId: Hex, signal?: AbortSignal): Promise<Entry | null> {

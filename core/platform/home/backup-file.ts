@@ -14,6 +14,7 @@ import { AppError, isAppError } from '../../base/app-error.ts';
 import { concatBytes, equalBytes, fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { Decoder, Encoder } from '../../base/codec.ts';
 import { fileAdvice, reasonOf } from '../../base/file-failure.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import { tryParseJsonBytes } from '../../base/json.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { aeadTagBytes } from '../../crypto/aead.ts';
@@ -37,7 +38,6 @@ import {
   type BackupManifest,
   entryBytes,
   type HomeKind,
-  hash32,
   manifestShape,
   manifestVersionMax,
   tarBytes,
@@ -378,7 +378,7 @@ async function readPrefix(input: FileHandle, passphrase: string): Promise<{ pref
   if (sealedKey.length < length) throw damaged('truncated', 0);
   try {
     const value = await openDocument(systemSealing, sealedKeyName, { passphrase }, sealedKey);
-    const parsed = z.strictObject({ version: z.literal(1), key: hash32 }).safeParse(value);
+    const parsed = z.strictObject({ version: z.literal(1), key: hexOfLength(32) }).safeParse(value);
     if (!parsed.success) throw damaged('changed', 0);
     return { prefix: concatBytes(fixed, sealedKey), key: fromHex(parsed.data.key) };
   } catch (error) {

@@ -5,7 +5,8 @@
  * its small encrypted files are called documents. The manifest states the kind of home, and lists every file with its size and SHA-256.
  */
 import { z } from 'zod';
-import { type Hex, isHex } from '../../base/bytes.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import { plaintextBytesMax } from '../../crypto/file-stream.ts';
 import { documentBytesMax } from '../../crypto/sealed-document.ts';
 import { archiveFile } from './archive.ts';
@@ -87,16 +88,15 @@ function matchAnyOf(...patterns: readonly string[]): RegExp {
 }
 
 const networkHome = matchAnyOf(homeName);
-export const hash32 = z.custom<Hex>((text) => isHex(text) && text.length === 66, 'must be 32 bytes in hexadecimal');
 const fileShape = z.strictObject({
   path: z.string().max(200),
   size: z.int().min(0).max(plaintextBytesMax),
-  sha256: hash32,
+  sha256: hexOfLength(32),
 });
 const commonFields = {
   createdAtMs: z.int().min(0),
   /** The key that encrypts the home's documents. A restore encrypts this key with the new home's passphrase or keychain key. */
-  homeKey: hash32,
+  homeKey: hexOfLength(32),
   files: z.array(fileShape),
 };
 /** The numbers of documents and received datasets in a person's archive, the SQLite file for finished purchases (archive.ts). */
@@ -119,7 +119,7 @@ export const manifestShape = z
       version: z.literal(3),
       kind: z.literal('network'),
       ...commonFields,
-      homes: z.record(z.string().regex(networkHome), hash32),
+      homes: z.record(z.string().regex(networkHome), hexOfLength(32)),
     }),
   ])
   .superRefine((manifest, context) => {

@@ -16,8 +16,9 @@ import { setImmediate as breathe } from 'node:timers/promises';
 import { z } from 'zod';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
-import { fromHex, type Hex, isHex, toHex } from '../../base/bytes.ts';
+import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { fileAdvice } from '../../base/file-failure.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import { say } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import {
@@ -52,7 +53,7 @@ const suffix = '.sealed';
 const snapshotAttemptsMax = 1000;
 const documentNamePattern = /^[a-z0-9][a-z0-9-]{0,99}$/;
 
-const homeKeyDocument = z.object({ version: z.literal(1), key: z.string().refine((text) => isHex(text) && text.length === 66) });
+const homeKeyDocument = z.object({ version: z.literal(1), key: hexOfLength(32) });
 
 /** All sealed documents of a home at one moment. */
 interface HomeSnapshot {
@@ -509,7 +510,7 @@ async function openHomeKey(
   const sealed = readOrNull(folder, name);
   assert(sealed !== null, 'the home key must still exist');
   try {
-    return { key: parseDocument(homeKeyName, homeKeyDocument, await openDocument(ports, homeKeyName, lock, sealed)).key as Hex, name };
+    return { key: parseDocument(homeKeyName, homeKeyDocument, await openDocument(ports, homeKeyName, lock, sealed)).key, name };
   } catch (error) {
     if (name === nextKeyName || !isAppError(error, 'SEALED_WRONG_PASSPHRASE') || !existsSync(pathOf(folder, nextKeyName))) throw error;
     return openHomeKey(folder, ports, lock, nextKeyName);

@@ -9,11 +9,11 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { fallBackTo, isAppError } from '../../base/app-error.ts';
 import { equalBytes, fromHex, toHex, utf8 } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import { openDocument, sealDocument } from '../../crypto/sealed-document.ts';
 import { writeFileAtomically } from '../system/atomic-file.ts';
 import { subkey } from '../system/keyed-file.ts';
 import { systemSealing } from './argon2id.ts';
-import { hash32 } from './backup-manifest.ts';
 import { HomeStore } from './home-store.ts';
 import { type SpareKind, spareKeyFile } from './spare-key-file.ts';
 
@@ -21,7 +21,7 @@ import { type SpareKind, spareKeyFile } from './spare-key-file.ts';
 export type SpareSecret = { readonly phrase: string } | { readonly homeKey: Uint8Array };
 
 const documentName = 'spare-key';
-const spareSchema = z.strictObject({ version: z.literal(1), key: hash32 });
+const spareSchema = z.strictObject({ version: z.literal(1), key: hexOfLength(32) });
 const phraseHolder = z.object({ phrase: z.string().nullable() });
 
 /** Writes the copies of `key` that are missing or damaged. Another process may use the home meanwhile. */

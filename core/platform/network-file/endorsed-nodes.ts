@@ -5,11 +5,11 @@
  */
 
 import { say } from '../../base/sentence.ts';
+import { ServiceConnection } from '../http/connection/service-connection.ts';
 import { askFirst } from '../http/connection/several-hosts.ts';
 import { isServedBy, servedNetworkPath, servedNetworkSchema } from '../rules/chain/chain-access.ts';
 import { type AuthorityCard, NETWORK_FILE_BYTES_MAX, type Network, readNetworkFile } from '../rules/network/network-file.ts';
 import type { AddressRules } from './address-rules.ts';
-import { connectTo } from './service-connection.ts';
 
 /**
  * Returns `known` with the addresses and certificates that one of its authorities has signed, or undefined.
@@ -23,7 +23,8 @@ export async function withEndorsedNodes(
 ): Promise<Network | undefined> {
   const ask = async ({ url, authority = claimed.authority }: AuthorityCard, ended: AbortSignal) => {
     const request = { method: 'GET', path: servedNetworkPath, responseBytesMax: 2 * NETWORK_FILE_BYTES_MAX, signal: ended };
-    const served = await connectTo({ url, authority, acceptsAnyCertificate: true }, say`network`).requestJson(request, servedNetworkSchema);
+    const connection = new ServiceConnection({ url, authority, acceptsAnyCertificate: true, serviceName: say`network` });
+    const served = await connection.requestJson(request, servedNetworkSchema);
     if (!isServedBy(known, served)) return null;
     const { network } = readNetworkFile(served.file);
     // An older file may pin a certificate that was stolen since.

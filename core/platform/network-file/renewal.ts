@@ -20,6 +20,7 @@ import { createAuthoritiesReader } from '../chain/readers/ethers-authorities.ts'
 import { readServiceDescription } from '../hosting/service-description.ts';
 import { isAnyUntrusted } from '../http/certificates/certificate-probe.ts';
 import type { Destination } from '../http/connection/outgoing.ts';
+import { ServiceConnection } from '../http/connection/service-connection.ts';
 import type { ContractName } from '../rules/chain/chain.ts';
 import { networkResponseSchema } from '../rules/market/messages.ts';
 import { certifiedUrls, isSameIssuer } from '../rules/network/network-certificates.ts';
@@ -32,7 +33,6 @@ import type { AddressRules } from './address-rules.ts';
 import { withEndorsedNodes } from './endorsed-nodes.ts';
 import { networkFileName } from './folders.ts';
 import { trustIn } from './home-trust.ts';
-import { connectTo } from './service-connection.ts';
 import { storedNetworkFile } from './stored-files.ts';
 
 /**
@@ -338,7 +338,7 @@ export async function networkAt(
   signal?: AbortSignal,
 ): Promise<HeldNetwork | null> {
   const { url, authority = network.authority, acceptsAnyCertificate } = service;
-  const connection = connectTo({ url, authority, acceptsAnyCertificate }, say`network`);
+  const connection = new ServiceConnection({ url, authority, acceptsAnyCertificate, serviceName: say`network` });
   try {
     const { file: text } = await connection.requestJson({ method: 'GET', path: '/v2/network', signal }, networkResponseSchema);
     return text === null ? null : { ...readNetworkFile(text), text };

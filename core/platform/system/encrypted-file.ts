@@ -19,7 +19,7 @@ import {
   fileHeaderBytes,
   fileRefused,
 } from '../../crypto/file-stream.ts';
-import { AtomicFile, withAtomicOutput } from './atomic-file.ts';
+import { type AtomicFile, withAtomicOutput } from './atomic-file.ts';
 import { nodeAead } from './node-aead.ts';
 
 /** Size of one read or write. */

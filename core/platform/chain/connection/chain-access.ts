@@ -14,7 +14,6 @@ import type { RequestSigner } from '../../http/request-signature.ts';
 import { chainTokenPath, chainTokenSchema, tokenNeeded } from '../../rules/chain/chain-access.ts';
 import { nodeUrls } from '../../rules/nodes/urls.ts';
 import { systemClock } from '../../system/system-clock.ts';
-import { systemRandom } from '../../system/system-random.ts';
 
 /** Returns the keys that can sign a request for a token, in order. The next key is tried only if the authority refuses the previous one. */
 export type Signers = () => Iterable<RequestSigner> | AsyncIterable<RequestSigner>;
@@ -74,8 +73,8 @@ export class NodeAccess {
    * If all are refused, prefers to throw the refusal of a key that the authority knows, because it gives the most detail.
    */
   async #fetch(nodeMs: number): Promise<string> {
-    const ports = { clock: { nowMs: () => Math.min(nodeMs, systemClock.nowMs() + AHEAD_MS_MAX) }, random: systemRandom };
-    const connection = new ServiceConnection({ ...this.#issuer, ...ports, serviceName: say`node` });
+    const clock = { nowMs: () => Math.min(nodeMs, systemClock.nowMs() + AHEAD_MS_MAX) };
+    const connection = new ServiceConnection({ ...this.#issuer, clock, serviceName: say`node` });
     let refusal: unknown = tokenNeeded();
     for await (const signer of this.#signers()) {
       try {

@@ -18,8 +18,6 @@ import type { LedgerEpoch } from '../../../ledger/system-transactions.ts';
 import { voteBlockers } from '../../../ledger/vote-blockers.ts';
 import { ServiceConnection } from '../../http/connection/service-connection.ts';
 import type { NetworkAuthority } from '../../rules/network/network-file.ts';
-import { systemClock } from '../../system/system-clock.ts';
-import { systemRandom } from '../../system/system-random.ts';
 import { BlockClient } from './block-client.ts';
 import { ledgerEpochSchema } from './epoch-schema.ts';
 
@@ -119,15 +117,7 @@ export class ValidatorClient {
 
   constructor(url: string, timeoutMs: number, authority?: NetworkAuthority, signal?: AbortSignal) {
     this.#signal = signal;
-    this.#connection = new ServiceConnection({
-      url,
-      authority,
-      serviceName: say`validator`,
-      clock: systemClock,
-      random: systemRandom,
-      timeoutMs,
-      isJsonRpc: true,
-    });
+    this.#connection = new ServiceConnection({ url, authority, serviceName: say`validator`, timeoutMs, isJsonRpc: true });
   }
 
   /**

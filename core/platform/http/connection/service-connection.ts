@@ -18,6 +18,8 @@ import { isNewerProtocol, programOutdated, protocolHeaders, serviceOutdated, unc
 import { isAllowedUrl } from '../../rules/network/network-file.ts';
 import { despiteCut, linkDelayMs, noteReceived, roundTripMs } from '../../system/link.ts';
 import { sleep, unlessAborted } from '../../system/polling.ts';
+import { systemClock } from '../../system/system-clock.ts';
+import { systemRandom } from '../../system/system-random.ts';
 import { sendingMs, setResponseTimeout } from '../../system/timeout.ts';
 import { type RequestSigner, signRequest } from '../request-signature.ts';
 import { connectionFault, poorLinkFault } from './connection-reason.ts';
@@ -29,8 +31,8 @@ import { parseRetryAfter } from './time-headers.ts';
 interface ServiceConnectionOptions extends Destination {
   /** The service's name in error messages, such as "PKG" or "storage node 2". */
   readonly serviceName: Sentence;
-  readonly clock: Clock;
-  readonly random: Random;
+  readonly clock?: Clock | undefined;
+  readonly random?: Random | undefined;
   /** How long the service may be silent during one request. */
   readonly timeoutMs?: number | undefined;
   /** A pool of connections, instead of the shared one. */
@@ -195,7 +197,14 @@ export class ServiceConnection {
   }
 
   async #exchangeOnce(request: ServiceRequest): Promise<ServiceResponse> {
-    const { authority, acceptsAnyCertificate, agent, clock, random, timeoutMs = defaultTimeoutMs } = this.#options;
+    const {
+      authority,
+      acceptsAnyCertificate,
+      agent,
+      clock = systemClock,
+      random = systemRandom,
+      timeoutMs = defaultTimeoutMs,
+    } = this.#options;
     const body = request.body ?? empty;
     const unsigned = { method: request.method, url: this.addressOf(request.path), headers: request.headers ?? {}, body };
     const signed = request.signer && (await signRequest(unsigned, request.signer, clock, random));

@@ -10,6 +10,7 @@ import { hexOfLength, hexUpTo } from '../../../base/hex-shapes.ts';
 import { localizedTextShape } from '../../../base/localized-text-shape.ts';
 import type { Sentence } from '../../../base/sentence.ts';
 import { visibleLine } from '../../../base/visible-text.ts';
+import { inGroups } from './signer-code.ts';
 
 /**
  * The maximum number of contributions per phase.
@@ -165,10 +166,7 @@ export function partsOf(ceremony: Hosted): [Hosted, ...Hosted[]] {
 
 /** Computes the code of a contribution from the contribution's hashes. The code has eight groups of four hexadecimal digits. */
 export function contributionCode(hashes: readonly Hex[]): string {
-  return digestOf(hashes)
-    .slice(2, 34)
-    .toUpperCase()
-    .replaceAll(/(.{4})(?=.)/g, '$1-');
+  return inGroups(digestOf(hashes).slice(2, 34));
 }
 
 /** Returns the contributors that a network file lists, without checking their contributions. */

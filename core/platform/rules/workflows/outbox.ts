@@ -6,7 +6,7 @@
  * It gets a new nonce only if its transaction reverted, another transaction used the nonce, or the caller repeats the step deliberately.
  */
 import { z } from 'zod';
-import { AppError } from '../../../base/app-error.ts';
+import { AppError, fallBackTo } from '../../../base/app-error.ts';
 import { type Hex, isHex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { createKeyedQueue } from '../../../base/task-queue.ts';
@@ -191,22 +191,14 @@ export class Outbox {
     return this.#documents.load(outboxDocument(name));
   }
 
-  /** Returns the stored entries by step. A damaged entry is left out, so that only its own step fails and reports the damage. */
-  async #entries() {
-    const entries = [];
-    for (const name of await idsIn(this.#documents, outboxDocument)) {
-      try {
-        entries.push({ name, entry: await this.#load(name) });
-      } catch (error) {
-        if (!isDamage(error)) throw error;
-      }
-    }
-    return entries;
-  }
-
   /** Returns the pending transactions in the order of their nonces. */
   async pendingTransactions(): Promise<(SignedTransaction & { readonly name: string })[]> {
-    const pending = (await this.#entries()).flatMap(({ name, entry }) => (entry === undefined ? [] : { ...entry, name }));
+    const pending = [];
+    for (const name of await idsIn(this.#documents, outboxDocument)) {
+      // A damaged entry is left out, so that only its own step fails and reports the damage.
+      const entry = await this.#load(name).catch(fallBackTo(undefined, isDamage));
+      if (entry !== undefined) pending.push({ ...entry, name });
+    }
     return pending.sort((left, right) => left.nonce - right.nonce);
   }
 }

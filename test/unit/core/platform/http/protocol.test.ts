@@ -7,9 +7,9 @@ import { z } from 'zod';
 import type { AppError } from '../../../../../core/base/app-error.ts';
 import { protocol } from '../../../../../core/base/release.ts';
 import { say } from '../../../../../core/base/sentence.ts';
+import { ServiceConnection } from '../../../../../core/platform/http/connection/service-connection.ts';
 import { createHttpServer, defaultHttpLimits, startHttpService } from '../../../../../core/platform/http/server/http-service.ts';
 import { verdictOf } from '../../../../../core/platform/member/work/agenda/schedule.ts';
-import { connectTo } from '../../../../../core/platform/network-file/service-connection.ts';
 import { systemClock } from '../../../../../core/platform/system/system-clock.ts';
 
 const refusal = JSON.stringify({ error: { code: 'NOT_FOUND', what: '', consequence: '', remedy: '' } });
@@ -19,7 +19,7 @@ async function connectToServer(status: number, headers: OutgoingHttpHeaders, bod
   const server = createServer((_, response) => response.writeHead(status, headers).end(body)).listen(0, '127.0.0.1');
   onTestFinished(() => server.close().closeAllConnections());
   await once(server, 'listening');
-  return connectTo({ url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` }, say`node`);
+  return new ServiceConnection({ url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, serviceName: say`node` });
 }
 
 test.each([
