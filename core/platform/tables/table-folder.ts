@@ -296,6 +296,9 @@ export function pausing({ signal, onProgress }: TransferOptions): CommitWatch {
 }
 
 /** Returns the original file if the commitment and the payload hold it, and otherwise null. */
-export function sentOriginal({ original, isOriginalPrivate }: TableDocument): TableDocument['original'] {
+export function sentOriginal({
+  original,
+  isOriginalPrivate,
+}: Pick<TableDocument, 'original' | 'isOriginalPrivate'>): TableDocument['original'] {
   return isOriginalPrivate ? null : original;
 }
