@@ -1,8 +1,8 @@
 /** A notice on every screen that asks whether the profile and its delegate may call private addresses that the network lists. */
 import { useState } from 'react';
 import { call, useCall } from '../api/client.ts';
-import { Button, ConfirmDialog, Notice } from '../ui/index.ts';
-import styles from './shell.module.css';
+import { Button, ConfirmDialog } from '../ui/index.ts';
+import { Banner } from './banner.tsx';
 import { useTexts } from './texts.ts';
 import { useTrader } from './trader.ts';
 
@@ -23,11 +23,9 @@ export function AddressConsent() {
   return (
     <>
       {waiting.length > 0 && (
-        <div className={styles.failing}>
-          <Notice kind="warning" action={<Button onPress={() => setAddresses(waiting)}>{t('addresses.review')}</Button>}>
-            {t('addresses.notice')}
-          </Notice>
-        </div>
+        <Banner kind="warning" action={<Button onPress={() => setAddresses(waiting)}>{t('addresses.review')}</Button>}>
+          {t('addresses.notice')}
+        </Banner>
       )}
       <ConfirmDialog
         isOpen={addresses.length > 0}

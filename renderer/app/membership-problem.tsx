@@ -3,7 +3,8 @@
  * to join, use an invitation's admission, or enrol or renew the profile's pseudonyms (its accounts on the chain).
  */
 import { useAction, useCall } from '../api/client.ts';
-import { ErrorPanel, Notice } from '../ui/index.ts';
+import { ErrorPanel } from '../ui/index.ts';
+import { Banner } from './banner.tsx';
 import styles from './shell.module.css';
 import { useLocalizedText, useTexts } from './texts.ts';
 
@@ -15,21 +16,15 @@ export function MembershipProblem() {
   if (identity?.admissionProblem && !identity.problem) {
     const { what, consequence, remedy } = identity.admissionProblem;
     return (
-      <div className={styles.failing}>
-        <Notice kind="warning" title={localize(what)}>
-          {localize(consequence)} {localize(remedy)}
-        </Notice>
-      </div>
+      <Banner kind="warning" title={localize(what)}>
+        {localize(consequence)} {localize(remedy)}
+      </Banner>
     );
   }
   if (!identity?.problem) return null;
   // A neutral notice is enough here, because the notices about the connection already name the unreachable host.
   if (identity.state === 'sending' && identity.problem.code === 'SERVICE_UNREACHABLE')
-    return (
-      <div className={styles.failing}>
-        <Notice kind="neutral">{ofSettings('identity.sending')}</Notice>
-      </div>
-    );
+    return <Banner kind="neutral">{ofSettings('identity.sending')}</Banner>;
   return (
     <div className={styles.failing}>
       <ErrorPanel

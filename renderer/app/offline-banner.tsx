@@ -6,7 +6,7 @@ import { Check, CloudOff, Copy, Play } from 'lucide-react';
 import { useState } from 'react';
 import { connectionParts, explainParts } from '../../core/platform/operations/connection.ts';
 import { useAction, useCall, useTask } from '../api/client.ts';
-import { Button, Dialog, ErrorPanel, Query, Row, Stack, Text } from '../ui/index.ts';
+import { Button, ButtonRow, Dialog, ErrorPanel, Query, Stack, Text } from '../ui/index.ts';
 import styles from './shell.module.css';
 import { useApp, useProfile } from './state.tsx';
 import { useLocalizedText, useTexts } from './texts.ts';
@@ -62,11 +62,9 @@ function ConnectionDetails() {
             {lines.map((line) => (
               <Text key={line}>{line}</Text>
             ))}
-            <Row>
-              <Button icon={isCopied ? <Check /> : <Copy />} onPress={() => copy.start({ text: lines.join('\n').slice(0, 4096) })}>
-                {t(isCopied ? 'old.copied' : 'old.copy')}
-              </Button>
-            </Row>
+            <ButtonRow icon={isCopied ? <Check /> : <Copy />} onPress={() => copy.start({ text: lines.join('\n').slice(0, 4096) })}>
+              {t(isCopied ? 'old.copied' : 'old.copy')}
+            </ButtonRow>
             <ErrorPanel error={copy.error} compact />
           </Stack>
         );

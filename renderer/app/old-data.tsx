@@ -5,10 +5,9 @@
 import { useEffect, useState } from 'react';
 import { useCall } from '../api/client.ts';
 import { formatDistance, formatTime } from '../ui/format.ts';
-import { Notice } from '../ui/index.ts';
 import { useNow } from '../ui/values.tsx';
+import { Banner } from './banner.tsx';
 import { OfflineBanner } from './offline-banner.tsx';
-import styles from './shell.module.css';
 import { useLanguage, useTexts } from './texts.ts';
 
 /** The data is old for a moment at each start. The notice waits, so that it does not flash. */
@@ -29,12 +28,7 @@ export function OldData() {
     return () => clearTimeout(timer);
   }, [isOld]);
   if (!isOld || !isLasting) return null;
-  if (verification === 'forked' || verification === 'ahead')
-    return (
-      <div className={styles.failing}>
-        <Notice kind="danger">{t('old.stopped')}</Notice>
-      </div>
-    );
+  if (verification === 'forked' || verification === 'ahead') return <Banner kind="danger">{t('old.stopped')}</Banner>;
   // The network was restored from a backup, and `RestoreNotice` already explains that.
   if (restore === 'checking' || restore === 'needs-consent') return null;
   const age =
@@ -43,12 +37,10 @@ export function OldData() {
       : t('old.age', { time: formatTime(checkedAtMs, language), distance: formatDistance(Math.min(checkedAtMs, nowMs), nowMs, language) });
   if (state !== 'reading') return <OfflineBanner state={state} age={age} />;
   return (
-    <div className={styles.failing}>
-      <Notice kind="info">
-        <strong role="status">{t('old.reading')}</strong> {fraction !== null && t('old.progress', { percent: Math.floor(100 * fraction) })}{' '}
-        {age}
-      </Notice>
-    </div>
+    <Banner>
+      <strong role="status">{t('old.reading')}</strong> {fraction !== null && t('old.progress', { percent: Math.floor(100 * fraction) })}{' '}
+      {age}
+    </Banner>
   );
 }
 
@@ -57,10 +49,8 @@ export function UnfinishedRestore() {
   const percent = useCall('network.freshness', {}, { everyMs: 1000 }).data?.restoredPercent;
   if (percent === undefined) return null;
   return (
-    <div className={styles.failing}>
-      <Notice kind="info">
-        <strong role="status">{t('restoring')}</strong> {t('old.progress', { percent })} {t('restoring.text')}
-      </Notice>
-    </div>
+    <Banner>
+      <strong role="status">{t('restoring')}</strong> {t('old.progress', { percent })} {t('restoring.text')}
+    </Banner>
   );
 }

@@ -64,11 +64,7 @@ function WaitingLink({ id, waitsFor }: { readonly id: string; readonly waitsFor:
   const [isAdding, setAdding] = useState(false);
   const actions = (
     <Row wrap>
-      {waitsFor === 'profile' && (
-        <LinkButton to="/welcome" kind="secondary">
-          {t('link.join')}
-        </LinkButton>
-      )}
+      {waitsFor === 'profile' && <LinkButton to="/welcome">{t('link.join')}</LinkButton>}
       {waitsFor === 'role' && <Button onPress={() => setAdding(true)}>{t('link.addRole')}</Button>}
       <Button kind="quiet" onPress={() => discardLink(id)}>
         {t('link.discard')}

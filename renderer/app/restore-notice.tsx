@@ -6,8 +6,8 @@
 import { useLocation } from 'wouter';
 import { useReconciliation } from '../features/network/reconciliation.ts';
 import { formatTime } from '../ui/format.ts';
-import { LinkButton, Notice } from '../ui/index.ts';
-import styles from './shell.module.css';
+import { LinkButton } from '../ui/index.ts';
+import { Banner } from './banner.tsx';
 import { useApp } from './state.tsx';
 import { useLanguage, useTexts } from './texts.ts';
 
@@ -19,15 +19,9 @@ export function RestoreNotice() {
   const { state, needsAttention } = useReconciliation();
   if (!needsAttention || path === detailsPath) return null;
   return (
-    <div className={styles.failing}>
-      <Notice
-        kind={state === 'done' ? 'info' : 'warning'}
-        title={t('title')}
-        action={<LinkButton to={detailsPath}>{t('show')}</LinkButton>}
-      >
-        {t(`state.${state}`)}
-      </Notice>
-    </div>
+    <Banner kind={state === 'done' ? 'info' : 'warning'} title={t('title')} action={<LinkButton to={detailsPath}>{t('show')}</LinkButton>}>
+      {t(`state.${state}`)}
+    </Banner>
   );
 }
 
@@ -37,10 +31,13 @@ export function OperatorRestoreNotices() {
   const language = useLanguage();
   const restored = useApp().networks.filter(({ restoredFromMs, lastBackupAtMs }) => restoredFromMs === lastBackupAtMs);
   return restored.map(({ id, name, restoredFromMs = 0 }) => (
-    <div key={id} className={styles.failing}>
-      <Notice kind="warning" title={t('operator.title', { name })} action={<LinkButton to="/members">{t('operator.members')}</LinkButton>}>
-        {t('operator.text', { time: formatTime(restoredFromMs, language) })}
-      </Notice>
-    </div>
+    <Banner
+      key={id}
+      kind="warning"
+      title={t('operator.title', { name })}
+      action={<LinkButton to="/members">{t('operator.members')}</LinkButton>}
+    >
+      {t('operator.text', { time: formatTime(restoredFromMs, language) })}
+    </Banner>
   ));
 }

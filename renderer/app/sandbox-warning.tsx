@@ -3,8 +3,8 @@
  * The user may not know this, because an AppImage silently disables the sandbox on systems that forbid it.
  */
 import { useState } from 'react';
-import { Button, Notice } from '../ui/index.ts';
-import styles from './shell.module.css';
+import { Button } from '../ui/index.ts';
+import { Banner } from './banner.tsx';
 import { useApp } from './state.tsx';
 import { useTexts } from './texts.ts';
 
@@ -13,10 +13,8 @@ export function SandboxWarning() {
   const [isRead, setRead] = useState(false);
   if (useApp().hasSandbox || isRead) return null;
   return (
-    <div className={styles.failing}>
-      <Notice kind="warning" title={t('sandbox.title')} action={<Button onPress={() => setRead(true)}>{t('sandbox.hide')}</Button>}>
-        {t('sandbox.text')}
-      </Notice>
-    </div>
+    <Banner kind="warning" title={t('sandbox.title')} action={<Button onPress={() => setRead(true)}>{t('sandbox.hide')}</Button>}>
+      {t('sandbox.text')}
+    </Banner>
   );
 }

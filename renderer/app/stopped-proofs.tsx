@@ -1,7 +1,7 @@
 /** A notice on every screen while the profile or its delegate makes no proofs, because a proving key gave an invalid one. */
 import { call, useCall } from '../api/client.ts';
-import { Button, Notice, toastError } from '../ui/index.ts';
-import styles from './shell.module.css';
+import { Button, toastError } from '../ui/index.ts';
+import { Banner } from './banner.tsx';
 import { useTexts } from './texts.ts';
 import { useTrader } from './trader.ts';
 
@@ -18,10 +18,8 @@ export function StoppedProofs() {
     if (delegated.data) await call('network.resumeProofs', { ofDelegate: true });
   };
   return (
-    <div className={styles.failing}>
-      <Notice kind="danger" action={<Button onPress={() => void resume().catch(toastError)}>{t('proofs.resume')}</Button>}>
-        {t('proofs.stopped')}
-      </Notice>
-    </div>
+    <Banner kind="danger" action={<Button onPress={() => void resume().catch(toastError)}>{t('proofs.resume')}</Button>}>
+      {t('proofs.stopped')}
+    </Banner>
   );
 }

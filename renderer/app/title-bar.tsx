@@ -96,7 +96,7 @@ function ProfileSwitcher() {
           isDisabled: id === trader?.id,
           onAction: () => switching.to(id),
         })),
-        ...(operated.length > 0 ? [operator] : []),
+        operated.length > 0 && operator,
         { id: 'add', label: t('profiles.add'), icon: <Plus />, onAction: () => navigate('/welcome') },
       ]}
     />

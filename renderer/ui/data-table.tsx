@@ -21,7 +21,8 @@ import { copyRow, type RowMenuProps, useRowMenu } from './row-menu.tsx';
 import { useRowSelection } from './row-selection.tsx';
 
 export interface DataColumn<Row, SortKey extends string = never> {
-  readonly id: string;
+  /** Needed only if the header can change, or can equal another column's. */
+  readonly id?: string;
   readonly header: string;
   readonly cell: (row: Row) => ReactNode;
   /** A CSS grid track size, such as `2fr` or `8rem`. */
@@ -224,7 +225,7 @@ function Cells<Row>({ line, columns }: { readonly line: Line<Row>; readonly colu
     );
   return columns.map((column) => (
     // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: virtualized grid whose rows take the focus.
-    <div key={column.id} role="gridcell" className={cellClass(column)}>
+    <div key={column.id ?? column.header} role="gridcell" className={cellClass(column)}>
       {column.cell(line.row)}
     </div>
   ));
@@ -251,7 +252,7 @@ function Head<Row, SortKey extends string>({
       {/* biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: the grid's header row is not interactive. */}
       <div role="row" aria-rowindex={1} className={classNames(styles.headRow, styles.tracks)}>
         {columns.map((column) => {
-          const { id, header, sort } = column;
+          const { header, id = header, sort } = column;
           const order = sort && sorting?.order?.by === sort.by ? sorting.order : undefined;
           return (
             // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: part of a virtualized grid.

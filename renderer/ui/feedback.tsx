@@ -13,7 +13,7 @@ import { Button, IconButton } from './button.tsx';
 import { classNames } from './class-names.ts';
 import { ErrorLink } from './error-link.tsx';
 import styles from './feedback.module.css';
-import { type ContainerProps, Stack, stacked, Text } from './layout.tsx';
+import { type ContainerProps, DetailPane, type DetailPaneProps, Stack, stacked, Text } from './layout.tsx';
 
 /**
  * Whether an unreachable network is shown as a plain notice instead of an error.
@@ -198,6 +198,15 @@ export function Query<T>({ result, children }: QueryProps<T>) {
     );
   }
   return <Skeleton lines={4} />;
+}
+
+/** The detail pane of an item that is still loading, or that failed to load. */
+export function LoadingPane({ result, ...pane }: Omit<DetailPaneProps, 'children'> & { readonly result: UseQueryResult }) {
+  return (
+    <DetailPane {...pane}>
+      <Query result={result}>{() => null}</Query>
+    </DetailPane>
+  );
 }
 
 export interface ProgressBarProps {

@@ -27,6 +27,7 @@ import { type NumberBounds, readBounded } from '../model/bounded-number.ts';
 import { decimalMark } from '../model/figures.ts';
 import { classNames } from './class-names.ts';
 import styles from './fields.module.css';
+import { type ContainerProps, stacked } from './layout.tsx';
 
 interface FieldProps {
   readonly label: string;
@@ -343,11 +344,19 @@ export function SearchField({ label, value, onChange, placeholder, autoFocus = f
   );
 }
 
+interface FormProps extends Omit<ComponentProps<'form'>, 'onSubmit'>, ContainerProps {
+  readonly onSubmit: () => void;
+}
+
 /** A form that stays on its page when the user submits it. It is not submitted while one of its buttons is busy. */
-export function Form({ onSubmit, ...form }: Omit<ComponentProps<'form'>, 'onSubmit'> & { readonly onSubmit: () => void }) {
+export function Form({ onSubmit, gap, children, ...form }: FormProps) {
   const submit = (event: SubmitEvent<HTMLFormElement>) => {
     event.preventDefault();
     if (event.currentTarget.querySelector('button[data-pending]') === null) onSubmit();
   };
-  return <form {...form} onSubmit={submit} />;
+  return (
+    <form {...form} onSubmit={submit}>
+      {stacked(children, gap)}
+    </form>
+  );
 }

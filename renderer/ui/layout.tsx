@@ -3,7 +3,7 @@ import { ArrowLeft, X } from 'lucide-react';
 import { type ReactNode, useId, useLayoutEffect, useRef } from 'react';
 import { Link } from 'wouter';
 import { useTexts } from '../app/texts.ts';
-import { IconButton } from './button.tsx';
+import { Button, type ButtonProps, IconButton } from './button.tsx';
 import { classNames } from './class-names.ts';
 import styles from './layout.module.css';
 
@@ -160,7 +160,7 @@ export function ListPane({ header, children }: { readonly header: ReactNode; rea
   );
 }
 
-export interface DetailPaneProps {
+export interface DetailPaneProps extends ContainerProps {
   readonly title: string;
   readonly badge?: ReactNode;
   readonly lead?: ReactNode;
@@ -184,7 +184,7 @@ const closeIcons = (
 );
 
 /** The right side of a SplitView. */
-export function DetailPane({ title, badge, lead, actions, onClose, children, fills = false, wide = false, summary }: DetailPaneProps) {
+export function DetailPane({ title, badge, lead, actions, onClose, children, fills = false, wide = false, summary, gap }: DetailPaneProps) {
   const t = useTexts('ui');
   return (
     <div className={classNames(styles.pane, fills && styles.filled, wide && styles.wide)}>
@@ -204,7 +204,7 @@ export function DetailPane({ title, badge, lead, actions, onClose, children, fil
         </div>
       </div>
       {summary !== undefined && <div className={styles.summary}>{summary}</div>}
-      <div className={classNames(styles.paneBody, !fills && styles.detailBody)}>{children}</div>
+      <div className={classNames(styles.paneBody, !fills && styles.detailBody)}>{stacked(children, gap)}</div>
     </div>
   );
 }
@@ -216,7 +216,7 @@ export function Stack({ children, gap = 4 }: { readonly children: ReactNode; rea
   return <div className={classNames(styles.stack, styles[`gap${gap}`])}>{children}</div>;
 }
 
-/** The properties that cards, sections, dialogs and notices share. */
+/** The properties that cards, sections, panes, forms, dialogs and notices share. */
 export interface ContainerProps {
   /** Arranges the children as a {@link Stack} with this gap. */
   readonly gap?: Gap;
@@ -240,6 +240,15 @@ export function Row({ children, gap = 2, align = 'center', justify = 'start', wr
     >
       {children}
     </div>
+  );
+}
+
+/** A button on a line of its own, where it keeps its natural width. */
+export function ButtonRow({ justify = 'start', ...button }: ButtonProps & Pick<RowProps, 'justify'>) {
+  return (
+    <Row justify={justify}>
+      <Button {...button} />
+    </Row>
   );
 }
 
@@ -271,11 +280,16 @@ export interface KeyValue {
   readonly help?: string;
 }
 
+/** A list of items that leaves out those written as `condition && item` whose condition fails. */
+export type OptionalItems<Item> = readonly (Item | false | null | undefined)[];
+
+export const present = <Item,>(items: OptionalItems<Item>) => items.filter((item): item is Item => Boolean(item));
+
 /** A list of labelled values. */
-export function KeyValueList({ items, columns = 1 }: { readonly items: readonly KeyValue[]; readonly columns?: 1 | 2 }) {
+export function KeyValueList({ items, columns = 1 }: { readonly items: OptionalItems<KeyValue>; readonly columns?: 1 | 2 }) {
   return (
     <dl className={classNames(styles.keyValues, columns === 2 && styles.twoColumns)}>
-      {items.map((item) => (
+      {present(items).map((item) => (
         <div key={item.label} className={styles.keyValue}>
           <dt className={styles.key}>{item.label}</dt>
           <dd className={styles.value}>

@@ -1,7 +1,7 @@
 /** The header of a ListPane: a title, an action, a search field and an optional filter. */
 import type { ReactNode } from 'react';
 import { SearchField, Select, type SelectOption } from './fields.tsx';
-import { Text } from './layout.tsx';
+import { Hint } from './layout.tsx';
 import styles from './list-header.module.css';
 
 export interface ListHeaderProps<Filter extends string> {
@@ -25,11 +25,7 @@ export function ListHeader<Filter extends string = never>({ title, lead, action,
         <h1 className={styles.title}>{title}</h1>
         {action}
       </div>
-      {lead !== undefined && (
-        <Text size="small" tone="quiet">
-          {lead}
-        </Text>
-      )}
+      {lead !== undefined && <Hint>{lead}</Hint>}
       <div className={styles.tools}>
         <SearchField label={search.label} value={search.value} onChange={search.onChange} placeholder={search.label} />
         {filter !== undefined && (

@@ -22,7 +22,7 @@ import { Button, type ButtonProps, IconButton } from './button.tsx';
 import { classNames } from './class-names.ts';
 import { ErrorLink } from './error-link.tsx';
 import { ErrorPanel } from './feedback.tsx';
-import { type ContainerProps, stacked } from './layout.tsx';
+import { type ContainerProps, type OptionalItems, present, stacked } from './layout.tsx';
 import styles from './overlays.module.css';
 import { isSecondClick } from './repeated-input.ts';
 
@@ -168,6 +168,30 @@ export function ConfirmDialog(props: ConfirmDialogProps) {
   );
 }
 
+export interface ConfirmButtonProps
+  extends Pick<ButtonProps, 'kind' | 'busy' | 'isDisabled'>,
+    Pick<ConfirmDialogProps, 'title' | 'onConfirm' | 'danger' | 'children'> {
+  readonly label: string;
+  /** The default is the button's label. */
+  readonly confirmLabel?: string;
+}
+
+/** A button that opens a {@link ConfirmDialog}. The dialog goes when the button goes. */
+export function ConfirmButton({ label, confirmLabel = label, title, onConfirm, danger = false, children, ...button }: ConfirmButtonProps) {
+  const [isOpen, setOpen] = useState(false);
+  const close = () => setOpen(false);
+  return (
+    <>
+      <Button {...button} onPress={() => setOpen(true)}>
+        {label}
+      </Button>
+      <ConfirmDialog isOpen={isOpen} onClose={close} title={title} confirmLabel={confirmLabel} onConfirm={onConfirm} danger={danger}>
+        {children}
+      </ConfirmDialog>
+    </>
+  );
+}
+
 export interface MenuEntry {
   readonly id: string;
   readonly label: string;
@@ -179,7 +203,7 @@ export interface MenuEntry {
 }
 export interface MenuProps {
   readonly label: string;
-  readonly items: readonly MenuEntry[];
+  readonly items: OptionalItems<MenuEntry>;
   /** The button that opens the menu. The default shows three dots. */
   readonly trigger?: ReactNode;
 }
@@ -233,7 +257,7 @@ export function ContextMenu({
 function MenuEntries({ label, items, ...menu }: Omit<MenuProps, 'trigger'> & Pick<AriaMenuProps<object>, 'autoFocus' | 'onClose'>) {
   return (
     <AriaMenu aria-label={label} className={styles.menu ?? ''} {...menu}>
-      {items.map((item) => (
+      {present(items).map((item) => (
         <MenuItem
           key={item.id}
           id={item.id}

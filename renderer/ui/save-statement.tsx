@@ -50,7 +50,7 @@ export function SaveStatement({
       items={[
         { id: 'pdf', label: t('statement.pdf'), icon: <FileText />, onAction: () => save('pdf') },
         { id: 'csv', label: t('statement.csv'), icon: <Sheet />, onAction: () => save('csv') },
-        ...(totals ? [{ id: 'totals', label: totals.label, icon: <Sheet />, onAction: () => save('csv', totals.statement) }] : []),
+        totals && { id: 'totals', label: totals.label, icon: <Sheet />, onAction: () => save('csv', totals.statement) },
         { id: 'html', label: t('statement.html'), icon: <Printer />, onAction: () => save('html') },
       ]}
     />

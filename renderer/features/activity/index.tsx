@@ -66,13 +66,7 @@ export default function Activity() {
         actions={
           <>
             {usesCoins && <OwnStatementButton />}
-            <Button
-              kind="secondary"
-              icon={<FileDown />}
-              busy={exporting.running}
-              isDisabled={(activity.data?.total ?? 0) === 0}
-              onPress={save}
-            >
+            <Button icon={<FileDown />} busy={exporting.running} isDisabled={(activity.data?.total ?? 0) === 0} onPress={save}>
               {t('export')}
             </Button>
           </>

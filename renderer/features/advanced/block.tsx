@@ -38,7 +38,7 @@ export function BlockPage({ networkId, number }: { readonly networkId: string; r
   const pathOf = (other: number) => `/advanced/blocks/${other}`;
   return (
     <Stack gap={6}>
-      <Row gap={2} wrap>
+      <Row wrap>
         <LinkButton to={`/advanced/blocks`} size="small">
           {t('toBlocks')}
         </LinkButton>
@@ -58,7 +58,7 @@ export function BlockPage({ networkId, number }: { readonly networkId: string; r
           <Stack gap={8}>
             <Header block={found} />
             <Transactions transactions={found.transactions} />
-            {number === 0 ? <Notice kind="info">{t('genesisBlock')}</Notice> : <Proof networkId={networkId} number={number} />}
+            {number === 0 ? <Notice>{t('genesisBlock')}</Notice> : <Proof networkId={networkId} number={number} />}
           </Stack>
         )}
       </Query>

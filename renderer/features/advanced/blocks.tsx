@@ -56,16 +56,16 @@ export function Blocks({ networkId }: { readonly networkId: string }) {
               onOpen={({ number }) => navigate(`/advanced/blocks/${number}`)}
               empty={<EmptyState icon={<Search />} title={t('noBlocks')} text={t('noBlocksText')} />}
               columns={[
-                { id: 'number', header: t('blockNumber'), width: '5rem', align: 'end', cell: ({ number }) => <Count value={number} /> },
-                { id: 'what', header: t('happened'), width: '2fr', cell: (block) => <Activities block={block} /> },
-                { id: 'trades', header: t('blockTrades'), width: '3fr', cell: (block) => <Trades block={block} /> },
-                { id: 'time', header: t('blockTime'), width: '1fr', secondary: true, cell: (block) => <Time seconds={block.atSeconds} /> },
+                { header: t('blockNumber'), width: '5rem', align: 'end', cell: ({ number }) => <Count value={number} /> },
+                { header: t('happened'), width: '2fr', cell: (block) => <Activities block={block} /> },
+                { header: t('blockTrades'), width: '3fr', cell: (block) => <Trades block={block} /> },
+                { header: t('blockTime'), width: '1fr', secondary: true, cell: (block) => <Time seconds={block.atSeconds} /> },
               ]}
             />
           </div>
         )}
       </Query>
-      <Row gap={2}>
+      <Row>
         <Button size="small" isDisabled={before === null} onPress={() => setPaging(null)}>
           {t('newest')}
         </Button>

@@ -5,13 +5,12 @@
 import { useState } from 'react';
 import { useAction, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, ConfirmDialog, ErrorPanel, Notice, Row, Section, Stack, Text } from '../../ui/index.ts';
+import { ConfirmButton, ErrorPanel, Notice, Row, Section, Text } from '../../ui/index.ts';
 
 export function Certificates({ networkId }: { readonly networkId: string }) {
   const t = useTexts('certificates');
   const reach = useCall('ownNetwork.file', { networkId }).data?.reach;
   const renewing = useAction('ownNetwork.renewCertificates');
-  const [isAsking, setAsking] = useState(false);
   const [unswitched, setUnswitched] = useState<readonly string[] | null>(null);
   if (!reach) return null;
   const renew = () => {
@@ -19,20 +18,15 @@ export function Certificates({ networkId }: { readonly networkId: string }) {
     renewing.start({ networkId }, (renewal) => setUnswitched(renewal.unswitched));
   };
   return (
-    <Section title={t('title')} lead={t('lead')}>
-      <Stack gap={3}>
-        <Row>
-          <Button busy={renewing.running} onPress={() => setAsking(true)}>
-            {t('renew')}
-          </Button>
-        </Row>
-        <ErrorPanel error={renewing.error} compact />
-        {unswitched !== null && <Notice kind={unswitched.length === 0 ? 'success' : 'info'}>{t('done')}</Notice>}
-        {unswitched !== null && unswitched.length > 0 && <Notice kind="warning">{t('unswitched', { urls: unswitched.join(', ') })}</Notice>}
-      </Stack>
-      <ConfirmDialog isOpen={isAsking} onClose={() => setAsking(false)} title={t('renew')} confirmLabel={t('renew')} onConfirm={renew}>
-        <Text>{t('lead')}</Text>
-      </ConfirmDialog>
+    <Section title={t('title')} lead={t('lead')} gap={3}>
+      <Row>
+        <ConfirmButton label={t('renew')} busy={renewing.running} title={t('renew')} onConfirm={renew}>
+          <Text>{t('lead')}</Text>
+        </ConfirmButton>
+      </Row>
+      <ErrorPanel error={renewing.error} compact />
+      {unswitched !== null && <Notice kind={unswitched.length === 0 ? 'success' : 'info'}>{t('done')}</Notice>}
+      {unswitched !== null && unswitched.length > 0 && <Notice kind="warning">{t('unswitched', { urls: unswitched.join(', ') })}</Notice>}
     </Section>
   );
 }

@@ -35,32 +35,30 @@ function FundingForm({ busy, onSubmit }: { readonly busy: boolean; readonly onSu
     if (to !== null && isAmount) onSubmit(to, String(amount));
   };
   return (
-    <Form onSubmit={submit}>
-      <Stack gap={4}>
-        <div className={styles.funding}>
-          <TextField
-            label={t('fundAddress')}
-            value={address}
-            onChange={setAddress}
-            mono
-            placeholder="0x…"
-            problem={address !== '' && to === null ? t('problem.address') : null}
-          />
-          <TextField
-            label={t('fundAmount')}
-            value={typed}
-            onChange={setTyped}
-            suffix={t('coins')}
-            problem={isAmount || typed === '' ? null : (advice ?? t('problem.amount'))}
-          />
-        </div>
-        <Row gap={2} wrap>
-          <Button kind="primary" type="submit" isDisabled={to === null || !isAmount} busy={busy}>
-            {t('fundSend')}
-          </Button>
-          {isAmount && <Text tone="quiet">{meaning}</Text>}
-        </Row>
-      </Stack>
+    <Form onSubmit={submit} gap={4}>
+      <div className={styles.funding}>
+        <TextField
+          label={t('fundAddress')}
+          value={address}
+          onChange={setAddress}
+          mono
+          placeholder="0x…"
+          problem={address !== '' && to === null ? t('problem.address') : null}
+        />
+        <TextField
+          label={t('fundAmount')}
+          value={typed}
+          onChange={setTyped}
+          suffix={t('coins')}
+          problem={isAmount || typed === '' ? null : (advice ?? t('problem.amount'))}
+        />
+      </div>
+      <Row wrap>
+        <Button kind="primary" type="submit" isDisabled={to === null || !isAmount} busy={busy}>
+          {t('fundSend')}
+        </Button>
+        {isAmount && <Text tone="quiet">{meaning}</Text>}
+      </Row>
     </Form>
   );
 }

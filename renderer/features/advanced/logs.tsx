@@ -29,7 +29,7 @@ export function Logs({ networkId }: { readonly networkId: string }) {
       title={t('logs')}
       lead={t('logsText', { count: linesMax })}
       actions={
-        <Row gap={2} wrap>
+        <Row wrap>
           <Select
             label={t('logsOf')}
             hideLabel

@@ -6,13 +6,12 @@ import { useState } from 'react';
 import { typedHex } from '../../../core/base/typed-text.ts';
 import { call } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, ConfirmDialog, Row, Stack, Text, TextField, toast } from '../../ui/index.ts';
+import { ConfirmButton, Row, Stack, Text, TextField, toast } from '../../ui/index.ts';
 
 export function Revocation({ networkId }: { readonly networkId: string }) {
   const t = useTexts('restore');
   const ofNetwork = useTexts('network');
   const [typed, setTyped] = useState('');
-  const [isAsking, setAsking] = useState(false);
   const address = typedHex(typed, 20);
   const revoke = async () => {
     if (address === null) return;
@@ -32,20 +31,17 @@ export function Revocation({ networkId }: { readonly networkId: string }) {
         problem={typed !== '' && address === null ? ofNetwork('problem.address') : null}
       />
       <Row>
-        <Button isDisabled={address === null} onPress={() => setAsking(true)}>
-          {t('revoke.ask')}
-        </Button>
+        <ConfirmButton
+          label={t('revoke.ask')}
+          isDisabled={address === null}
+          danger
+          title={t('revoke.title')}
+          confirmLabel={t('revoke')}
+          onConfirm={revoke}
+        >
+          <p>{t('revoke.text')}</p>
+        </ConfirmButton>
       </Row>
-      <ConfirmDialog
-        isOpen={isAsking}
-        danger
-        onClose={() => setAsking(false)}
-        title={t('revoke.title')}
-        confirmLabel={t('revoke')}
-        onConfirm={revoke}
-      >
-        <p>{t('revoke.text')}</p>
-      </ConfirmDialog>
     </Stack>
   );
 }

@@ -7,7 +7,7 @@ import { useState } from 'react';
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { call, useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, Notice, Row, Section, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
+import { Button, ErrorPanel, Notice, Row, Section, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 
 export function OwnNode({ network: { id: networkId, groups } }: { readonly network: OwnNetworkView }) {
@@ -29,26 +29,24 @@ export function OwnNode({ network: { id: networkId, groups } }: { readonly netwo
   if (seen === undefined || groups.length > 0) return null;
   const { ownNode } = seen;
   return (
-    <Section title={t('node')}>
-      <Stack gap={3}>
-        {ownNode === null ? (
-          <Notice kind="warning" title={t('node.none')}>
-            {t('node.none.text')}
-          </Notice>
-        ) : (
-          <Text>{t('node.own', { url: ownNode })}</Text>
+    <Section title={t('node')} gap={3}>
+      {ownNode === null ? (
+        <Notice kind="warning" title={t('node.none')}>
+          {t('node.none.text')}
+        </Notice>
+      ) : (
+        <Text>{t('node.own', { url: ownNode })}</Text>
+      )}
+      <Row wrap>
+        {ownNode === null && own && (
+          <Button busy={starting.isPending} onPress={() => starting.mutate(new URL(own.url).hostname)}>
+            {t('node.run')}
+          </Button>
         )}
-        <Row wrap>
-          {ownNode === null && own && (
-            <Button busy={starting.isPending} onPress={() => starting.mutate(new URL(own.url).hostname)}>
-              {t('node.run')}
-            </Button>
-          )}
-          <Button onPress={() => setTyped(ownNode ?? '')}>{t('node.choose')}</Button>
-        </Row>
-        {following.running && <TaskProgress task={following} />}
-        <ErrorPanel error={starting.error} compact />
-      </Stack>
+        <Button onPress={() => setTyped(ownNode ?? '')}>{t('node.choose')}</Button>
+      </Row>
+      {following.running && <TaskProgress task={following} />}
+      <ErrorPanel error={starting.error} compact />
       {typed !== null && (
         <DecisionDialog
           title={t('node.choose')}

@@ -67,32 +67,30 @@ function Proposal({ networkId, proposal }: { readonly networkId: string; readonl
     return deciding.run(reason.trim() === '' ? decision : { ...decision, reason: reason.trim() });
   };
   return (
-    <Card>
-      <Stack gap={3}>
-        <Row justify="between" wrap>
-          <Text as="h2" strong>
-            {t('proposal', { proposer })}
-          </Text>
-          <Badge tone={tones[state]}>{t(`proposal.${state}`)}</Badge>
+    <Card gap={3}>
+      <Row justify="between" wrap>
+        <Text as="h2" strong>
+          {t('proposal', { proposer })}
+        </Text>
+        <Badge tone={tones[state]}>{t(`proposal.${state}`)}</Badge>
+      </Row>
+      {description}
+      {remarks.length > 0 && <p className={styles.words}>{remarks.map((remark) => localize(remark)).join('\n')}</p>}
+      {awaited.length > 0 && <Text>{t('proposal.waitsFor', { names: awaited.join(', ') })}</Text>}
+      {isOpen && (
+        <Text tone="quiet">
+          {signed.length > 0 && t('proposal.signed', { names: signed.join(', ') })}{' '}
+          {t('proposal.needs', { count: needed, time: formatTime(untilMs, language) })}
+        </Text>
+      )}
+      <Row justify="between" wrap>
+        <Row wrap>
+          {(state === 'waiting' || state === 'refused') && askButton('approve')}
+          {state === 'waiting' && askButton('refuse')}
+          {state === 'approved' && askButton('explain')}
         </Row>
-        {description}
-        {remarks.length > 0 && <p className={styles.words}>{remarks.map((remark) => localize(remark)).join('\n')}</p>}
-        {awaited.length > 0 && <Text>{t('proposal.waitsFor', { names: awaited.join(', ') })}</Text>}
-        {isOpen && (
-          <Text tone="quiet">
-            {signed.length > 0 && t('proposal.signed', { names: signed.join(', ') })}{' '}
-            {t('proposal.needs', { count: needed, time: formatTime(untilMs, language) })}
-          </Text>
-        )}
-        <Row justify="between" wrap>
-          <Row wrap>
-            {(state === 'waiting' || state === 'refused') && askButton('approve')}
-            {state === 'waiting' && askButton('refuse')}
-            {state === 'approved' && askButton('explain')}
-          </Row>
-          <Copyable text={id} label={t('proposal.id')} />
-        </Row>
-      </Stack>
+        <Copyable text={id} label={t('proposal.id')} />
+      </Row>
       {asked !== null && (
         <ConfirmDialog isOpen onClose={close} title={t(`${asked}.title`)} confirmLabel={t(asked)} onConfirm={decide}>
           {description}

@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import { useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, ConfirmDialog, Query, Section, Stack, TaskProgress, Text } from '../../ui/index.ts';
+import { Button, ConfirmDialog, Query, Section, TaskProgress, Text } from '../../ui/index.ts';
 
 export function QualityKey({ networkId }: { readonly networkId: string }) {
   const t = useTexts('authorities');
@@ -15,11 +15,9 @@ export function QualityKey({ networkId }: { readonly networkId: string }) {
     </Button>
   );
   return (
-    <Section title={t('qualityKey')} actions={button}>
-      <Stack gap={3}>
-        <Query result={key}>{({ state }) => <Text>{t(`qualityKey.${state}`)}</Text>}</Query>
-        <TaskProgress task={adding} />
-      </Stack>
+    <Section title={t('qualityKey')} actions={button} gap={3}>
+      <Query result={key}>{({ state }) => <Text>{t(`qualityKey.${state}`)}</Text>}</Query>
+      <TaskProgress task={adding} />
       <ConfirmDialog
         isOpen={isAsking}
         onClose={() => setAsking(false)}

@@ -6,7 +6,7 @@ import { useState } from 'react';
 import type { ListedView } from '../../../core/trade/operations/catalogue.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, DetailPane, ErrorPanel, KeyValueList, LinkButton, Notice, Query, Skeleton, Stack, Text } from '../../ui/index.ts';
+import { Button, DetailPane, ErrorPanel, KeyValueList, LinkButton, LoadingPane, Notice, Skeleton, Stack, Text } from '../../ui/index.ts';
 import type { PricedEntry } from '../listings/accepted.ts';
 import { usePriceText } from '../listings/facts.tsx';
 import { OrderDialog, OrderState } from '../listings/orders.tsx';
@@ -33,12 +33,11 @@ export function EntryWithoutPrice({ entry, onClose }: Closable & { readonly entr
           {t('ask')}
         </LinkButton>
       }
+      gap={5}
     >
-      <Stack gap={5}>
-        <ListingFacts listing={entry} />
-        <KeyValueList items={ownerFacts} />
-        <Text tone="quiet">{t('unproved')}</Text>
-      </Stack>
+      <ListingFacts listing={entry} />
+      <KeyValueList items={ownerFacts} />
+      <Text tone="quiet">{t('unproved')}</Text>
     </DetailPane>
   );
 }
@@ -56,11 +55,7 @@ export function EntryWithPrice({
   const result = useCall('listing.get', { listing }, { enabled: known === undefined });
   const entry = known ?? result.data;
   if (entry !== undefined) return <Priced entry={entry} onClose={onClose} />;
-  return (
-    <DetailPane title={t('entry')} onClose={onClose}>
-      <Query result={result}>{() => null}</Query>
-    </DetailPane>
-  );
+  return <LoadingPane title={t('entry')} onClose={onClose} result={result} />;
 }
 
 function Priced({ entry, onClose }: Closable & { readonly entry: PricedEntry }) {

@@ -144,7 +144,6 @@ function Entries({ items, pager, isSearched, selected }: EntriesProps) {
   };
   const columns: DataColumn<EntryView>[] = [
     {
-      id: 'title',
       header: ofListings('data'),
       width: '2fr',
       cell: (entry) => (
@@ -157,15 +156,8 @@ function Entries({ items, pager, isSearched, selected }: EntriesProps) {
         </div>
       ),
     },
+    { header: t('owner'), width: '10rem', secondary: true, cell: ({ owner }) => <PersonName address={owner} side="owner" plain /> },
     {
-      id: 'owner',
-      header: t('owner'),
-      width: '10rem',
-      secondary: true,
-      cell: ({ owner }) => <PersonName address={owner} side="owner" plain />,
-    },
-    {
-      id: 'period',
       header: t('period'),
       width: '11rem',
       secondary: true,
@@ -177,7 +169,6 @@ function Entries({ items, pager, isSearched, selected }: EntriesProps) {
       ),
     },
     {
-      id: 'price',
       header: ofListings('price'),
       width: '7rem',
       align: 'end',

@@ -59,7 +59,7 @@ export function ListingFacts({ listing, feed = null }: { readonly listing: Catal
           ...(moreColumns === 0 ? {} : { help: t('moreColumns', { count: moreColumns }) }),
         },
         ...extent,
-        ...(keywords.length === 0 ? [] : [{ label: t('keywords'), value: keywords.join(', ') }]),
+        keywords.length !== 0 && { label: t('keywords'), value: keywords.join(', ') },
         { label: t('terms.title'), value: <TermsName terms={terms} /> },
       ]}
     />

@@ -86,9 +86,7 @@ function Days({ days }: Pick<TrackRecordView, 'days'>) {
       </ol>
       <Row justify="between">
         {[...days.slice(0, 1), ...days.slice(-1)].map(({ day }) => (
-          <Text key={day} size="small" tone="quiet">
-            {dates.format(new Date(day))}
-          </Text>
+          <Hint key={day}>{dates.format(new Date(day))}</Hint>
         ))}
       </Row>
     </div>

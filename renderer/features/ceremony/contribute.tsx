@@ -8,7 +8,7 @@ import { networkNameMax } from '../../../core/base/limits.ts';
 import type { CeremonyView, TrustView } from '../../../core/platform/operations/network.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, Card, ErrorPanel, formatTime, LinkButton, Notice, Row, Section, Text, TextField } from '../../ui/index.ts';
+import { ButtonRow, Card, ErrorPanel, formatTime, LinkButton, Notice, Section, Text, TextField } from '../../ui/index.ts';
 import { TaskRow } from '../tasks/index.tsx';
 import { CheckedKeys, Contributors, titleOf } from './contributors.tsx';
 
@@ -88,11 +88,9 @@ function Contribute({ ceremony: { busyUntilMs, isRehearsal } }: { readonly cerem
         maxLength={networkNameMax}
       />
       {busyUntilMs !== null && <Text tone="quiet">{t('busy', { time: formatTime(busyUntilMs, language) })}</Text>}
-      <Row>
-        <Button kind="primary" busy={contributing.running} onPress={() => contributing.start({ name: name.trim() || t('anonymous') })}>
-          {t('contribute')}
-        </Button>
-      </Row>
+      <ButtonRow kind="primary" busy={contributing.running} onPress={() => contributing.start({ name: name.trim() || t('anonymous') })}>
+        {t('contribute')}
+      </ButtonRow>
       <ErrorPanel error={contributing.error} compact />
     </>
   );

@@ -11,6 +11,7 @@ import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
   Button,
+  ButtonRow,
   Card,
   ConfirmDialog,
   Copyable,
@@ -56,11 +57,9 @@ export function HostCeremony({ network }: { readonly network: OwnNetworkView }) 
       <Stack gap={3}>
         {trust !== undefined && <Keys {...trust} />}
         {mayBegin && lacksQualityKey && (
-          <Row>
-            <Button busy={beginning.running || proposing.running} onPress={() => setAsked('quality')}>
-              {t('quality.begin')}
-            </Button>
-          </Row>
+          <ButtonRow busy={beginning.running || proposing.running} onPress={() => setAsked('quality')}>
+            {t('quality.begin')}
+          </ButtonRow>
         )}
         <TaskProgress task={beginning} />
         <TaskProgress task={proposing} />
@@ -141,26 +140,24 @@ function OpenCeremony({ networkId, ceremony }: { readonly networkId: string; rea
   const close = () => setAsked(null);
   const finish = t(`finish.${phase}`);
   return (
-    <Card title={t(titleOf(ceremony), { host })}>
-      <Stack gap={3}>
-        <Text>{t(isClosed ? 'closed' : 'hosted.text')}</Text>
-        <Contributors contributors={contributors} qualityContributors={ceremony.quality?.contributors} />
-        {isHost && (
-          <Row wrap>
-            <Button
-              busy={finishing.running}
-              isDisabled={!contributors.some((each) => each.phase === phase)}
-              onPress={() => setAsked('finish')}
-            >
-              {finish}
-            </Button>
-            <Button kind="quiet" isDisabled={finishing.running} onPress={() => setAsked('discard')}>
-              {t('discard')}
-            </Button>
-          </Row>
-        )}
-        <TaskProgress task={finishing} />
-      </Stack>
+    <Card title={t(titleOf(ceremony), { host })} gap={3}>
+      <Text>{t(isClosed ? 'closed' : 'hosted.text')}</Text>
+      <Contributors contributors={contributors} qualityContributors={ceremony.quality?.contributors} />
+      {isHost && (
+        <Row wrap>
+          <Button
+            busy={finishing.running}
+            isDisabled={!contributors.some((each) => each.phase === phase)}
+            onPress={() => setAsked('finish')}
+          >
+            {finish}
+          </Button>
+          <Button kind="quiet" isDisabled={finishing.running} onPress={() => setAsked('discard')}>
+            {t('discard')}
+          </Button>
+        </Row>
+      )}
+      <TaskProgress task={finishing} />
       <ConfirmDialog
         isOpen={asked === 'finish'}
         onClose={close}

@@ -69,7 +69,6 @@ export function CustomerList({ fleet, customers }: { readonly fleet: string; rea
   };
   const columns: DataColumn<CustomerView>[] = [
     {
-      id: 'customer',
       header: t('customer'),
       cell: ({ customer, machinesMax, versions }) => (
         <TitleCell title={customer}>
@@ -77,14 +76,13 @@ export function CustomerList({ fleet, customers }: { readonly fleet: string; rea
         </TitleCell>
       ),
     },
-    { id: 'state', header: t('state'), cell: (customer) => <CustomerState customer={customer} /> },
+    { header: t('state'), cell: (customer) => <CustomerState customer={customer} /> },
     {
-      id: 'machines',
       header: t('machines'),
       width: '2fr',
       cell: ({ machines }) => (machines.length === 0 ? '–' : machines.map((each) => <Machine key={each.name} machine={each} />)),
     },
-    { id: 'more', header: t('more.column'), width: '2.25rem', align: 'end', cell: menu },
+    { header: t('more.column'), width: '2.25rem', align: 'end', cell: menu },
   ];
   const rows = customers
     .filter(({ customer, machines }) => matches(search, customer, ...machines.map(({ name }) => name)))

@@ -8,7 +8,7 @@ import type { InvitedMemberView } from '../../../core/network/operations/admissi
 import { useCall, useTask } from '../../api/client.ts';
 import { useProfile } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Copyable, Dialog, ErrorPanel, Notice, Row, Stack, TaskProgress, Text } from '../../ui/index.ts';
+import { Button, ButtonRow, Copyable, Dialog, ErrorPanel, Notice, Row, Stack, TaskProgress, Text } from '../../ui/index.ts';
 
 export function MembershipDialog({ customer, onClose }: { readonly customer: CustomerView; readonly onClose: () => void }) {
   const t = useTexts('customers');
@@ -47,7 +47,7 @@ function Members({ networkId, customer: { admissionId, bound } }: { readonly net
   return (
     <>
       <ErrorPanel error={error} compact />
-      {members?.length === 0 && <Notice kind="info">{t('membership.none')}</Notice>}
+      {members?.length === 0 && <Notice>{t('membership.none')}</Notice>}
       {members?.length === 2 && <Notice kind="warning">{t('membership.two')}</Notice>}
       {members?.map((member) => (
         <Member key={member.applicationId} networkId={networkId} member={member} onChanged={refetch} />
@@ -72,11 +72,9 @@ function Member({ networkId, member: { applicationId, name, contact, isRevoked }
       <Text tone="quiet">{contact}</Text>
       <Text>{t(isRevoked ? 'revokedText' : 'ask.revoke.text')}</Text>
       {!isRevoked && (
-        <Row>
-          <Button kind="danger" busy={revoking.running} onPress={() => void revoke()}>
-            {t('revoke')}
-          </Button>
-        </Row>
+        <ButtonRow kind="danger" busy={revoking.running} onPress={() => void revoke()}>
+          {t('revoke')}
+        </ButtonRow>
       )}
       <TaskProgress task={revoking} />
     </Stack>

@@ -92,7 +92,7 @@ export const ColumnTable = memo(function ColumnTable({ inspection: { columns, la
       {lacksUnit && <Text tone="quiet">{t('unit.none-help')}</Text>}
       {found.length === 0 && <Text tone="quiet">{t('columns.not-found')}</Text>}
       {found.length > shown && (
-        <Button kind="secondary" repeats onPress={() => setShown(shown + 100)}>
+        <Button repeats onPress={() => setShown(shown + 100)}>
           {t('columns.more', { count: found.length - shown })}
         </Button>
       )}

@@ -13,6 +13,7 @@ import {
   DetailPane,
   ErrorPanel,
   LinesNotice,
+  LoadingPane,
   Notice,
   ProgressList,
   Query,
@@ -56,11 +57,7 @@ export function DatasetDetail({ datasetId }: { readonly datasetId: string }) {
   if (dataset.error && errorViewOf(dataset.error).code === 'DATASET_DELETED')
     return <DeletionDetail datasetId={datasetId} onClose={close} />;
   if (dataset.data === undefined) {
-    return (
-      <DetailPane wide title={t('detail')} onClose={close}>
-        <Query result={dataset}>{() => null}</Query>
-      </DetailPane>
-    );
+    return <LoadingPane wide title={t('detail')} onClose={close} result={dataset} />;
   }
   return <Dataset dataset={dataset.data} onClose={close} />;
 }
@@ -113,47 +110,46 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
           <DatasetMenu dataset={dataset} onUpload={() => publish.start({ datasetId })} />
         </>
       }
+      gap={5}
     >
-      <Stack gap={5}>
-        <EarlierVersionNotice dataset={dataset} />
-        {dataset.isZoneUnknown && <UnknownZone dataset={dataset} />}
-        {state === 'ready' ? <ErrorPanel error={dataset.obstacle} compact /> : <Progress dataset={dataset} publish={publish} />}
-        {sealed && <Notice>{t('sealed')}</Notice>}
-        {dataset.readableByOperator && (
-          <Notice kind="warning" title={t('readable')}>
-            {t('readable.text')}
-          </Notice>
-        )}
-        <LinesNotice kind="warning" title={t('original.uploaded')} lines={dataset.uploadedBeyond ?? []} />
-        <OldImport dataset={dataset} />
-        {tab !== 'holders' && <AskingBuyers buyers={listed?.buyers ?? []} onShow={showHolders} />}
-        {tab !== 'holders' && isNewest && onOffer.some(({ version }) => version < number) && (
-          <Notice
-            title={ofHolders('versions.on-offer')}
-            action={
-              <Button size="small" onPress={showHolders}>
-                {ofHolders('show')}
-              </Button>
-            }
-          >
-            {ofHolders('versions.stay')}
-          </Notice>
-        )}
-        <QueueCard of={(entry) => isSale(entry) && entry.subject === datasetId} />
-        <Partners of={(share) => share.datasetId === datasetId} />
-        <Tabs
-          label={t('detail')}
-          selected={tab}
-          onSelect={setTab}
-          tabs={[
-            { id: 'overview', label: t('tab.overview'), content: <DatasetReadings dataset={dataset} onPartialView={setView} /> },
-            { id: 'quality', label: t('tab.quality'), content: qualityTab },
-            { id: 'holders', label: t('tab.holders'), content: holdersTab },
-            ...(versions.length > 1 ? [versionsTab] : []),
-            { id: 'details', label: t('tab.details'), content: <DatasetFacts dataset={dataset} /> },
-          ]}
-        />
-      </Stack>
+      <EarlierVersionNotice dataset={dataset} />
+      {dataset.isZoneUnknown && <UnknownZone dataset={dataset} />}
+      {state === 'ready' ? <ErrorPanel error={dataset.obstacle} compact /> : <Progress dataset={dataset} publish={publish} />}
+      {sealed && <Notice>{t('sealed')}</Notice>}
+      {dataset.readableByOperator && (
+        <Notice kind="warning" title={t('readable')}>
+          {t('readable.text')}
+        </Notice>
+      )}
+      <LinesNotice kind="warning" title={t('original.uploaded')} lines={dataset.uploadedBeyond ?? []} />
+      <OldImport dataset={dataset} />
+      {tab !== 'holders' && <AskingBuyers buyers={listed?.buyers ?? []} onShow={showHolders} />}
+      {tab !== 'holders' && isNewest && onOffer.some(({ version }) => version < number) && (
+        <Notice
+          title={ofHolders('versions.on-offer')}
+          action={
+            <Button size="small" onPress={showHolders}>
+              {ofHolders('show')}
+            </Button>
+          }
+        >
+          {ofHolders('versions.stay')}
+        </Notice>
+      )}
+      <QueueCard of={(entry) => isSale(entry) && entry.subject === datasetId} />
+      <Partners of={(share) => share.datasetId === datasetId} />
+      <Tabs
+        label={t('detail')}
+        selected={tab}
+        onSelect={setTab}
+        tabs={[
+          { id: 'overview', label: t('tab.overview'), content: <DatasetReadings dataset={dataset} onPartialView={setView} /> },
+          { id: 'quality', label: t('tab.quality'), content: qualityTab },
+          { id: 'holders', label: t('tab.holders'), content: holdersTab },
+          ...(versions.length > 1 ? [versionsTab] : []),
+          { id: 'details', label: t('tab.details'), content: <DatasetFacts dataset={dataset} /> },
+        ]}
+      />
     </DetailPane>
   );
 }
@@ -179,12 +175,10 @@ interface Recording {
 function Sale({ dataset }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');
   return (
-    <Section title={t(dataset.versions.length > 1 ? 'sale.version' : 'sale')}>
-      <Stack gap={5}>
-        <DatasetPrice dataset={dataset} />
-        <DatasetTerms datasetId={dataset.datasetId} />
-        <DatasetListing dataset={dataset} />
-      </Stack>
+    <Section title={t(dataset.versions.length > 1 ? 'sale.version' : 'sale')} gap={5}>
+      <DatasetPrice dataset={dataset} />
+      <DatasetTerms datasetId={dataset.datasetId} />
+      <DatasetListing dataset={dataset} />
     </Section>
   );
 }
@@ -225,7 +219,7 @@ function Progress({ dataset, publish }: Recording) {
       )}
       {publish.running ? <TaskProgress task={publish} title={t('progress.running')} /> : null}
       {publish.running ? null : <Obstacle error={publish.error === null ? obstacle : errorViewOf(publish.error)} />}
-      {offline ? <Notice kind="info">{t(publishing ? 'offline.publishing' : 'offline.idle')}</Notice> : null}
+      {offline ? <Notice>{t(publishing ? 'offline.publishing' : 'offline.idle')}</Notice> : null}
       <ErrorPanel error={pause.error} />
       <Row wrap>
         {nextAction(dataset) === 'continue' && !dataset.sealed && (

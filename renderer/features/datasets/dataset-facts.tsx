@@ -4,7 +4,7 @@ import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { useIsStandalone } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Bytes, Copyable, Count, formatCount, KeyValueList, PersonName, Section, Stack, Text, Time } from '../../ui/index.ts';
+import { Bytes, Copyable, Count, formatCount, Hint, KeyValueList, PersonName, Section, Stack, Time } from '../../ui/index.ts';
 import styles from './dataset-facts.module.css';
 import { DatasetTimeline } from './dataset-timeline.tsx';
 import { WideTable } from './wide-table.tsx';
@@ -75,13 +75,11 @@ function Hashes({ dataset }: { readonly dataset: DatasetView }) {
   const shown = (value: string | null) => (value === null ? t('fact.not-yet') : <Copyable text={value} short />);
   return (
     <Stack gap={3}>
-      <Text tone="quiet" size="small">
-        {t('hash.lead')}
-      </Text>
+      <Hint>{t('hash.lead')}</Hint>
       <KeyValueList
         items={[
           { label: t('hash.id'), value: shown(datasetId), help: t('hash.id-help') },
-          ...(fileName === '' ? [] : [{ label: t('hash.file'), value: shown(fileSha256), help: t('hash.file-help') }]),
+          fileName !== '' && { label: t('hash.file'), value: shown(fileSha256), help: t('hash.file-help') },
           { label: t('hash.root'), value: shown(datasetRoot), help: t('hash.root-help') },
           { label: t('hash.header'), value: shown(headerHash), help: t('hash.header-help') },
           { label: t('hash.ciphertext'), value: shown(ciphertextHash), help: t('hash.ciphertext-help') },

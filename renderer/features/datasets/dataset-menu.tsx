@@ -51,13 +51,11 @@ export function DatasetMenu({ dataset, onUpload }: { readonly dataset: DatasetVi
       <Menu
         label={t('more')}
         items={[
-          ...(isNewest && dataset.part === null ? [link('update', <FileUp />, `/datasets/${datasetId}/update`)] : []),
-          ...(isNewest && (next === 'offer' || next === 'publish')
-            ? [link('offer', <Search />, `/open-requirements/for/${datasetId}`)]
-            : []),
-          ...(isTable(dataset) ? [{ id: 'part', label: ofParts('make'), icon: <Scissors />, onAction: () => setDialog('part') }] : []),
-          ...(next === 'publish' && !dataset.sealed && !dataset.isZoneUnknown ? [upload] : []),
-          ...(dataset.hasOriginal ? [original] : []),
+          isNewest && dataset.part === null && link('update', <FileUp />, `/datasets/${datasetId}/update`),
+          isNewest && (next === 'offer' || next === 'publish') && link('offer', <Search />, `/open-requirements/for/${datasetId}`),
+          isTable(dataset) && { id: 'part', label: ofParts('make'), icon: <Scissors />, onAction: () => setDialog('part') },
+          next === 'publish' && !dataset.sealed && !dataset.isZoneUnknown && upload,
+          dataset.hasOriginal && original,
           { id: 'rename', label: t('rename'), icon: <Pencil />, onAction: () => setDialog('rename') },
           archived
             ? { id: 'archive', label: t('unarchive'), icon: <ArchiveRestore />, onAction: toggle }

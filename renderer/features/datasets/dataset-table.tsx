@@ -91,7 +91,6 @@ function useColumns(datasets: Datasets) {
   const localDays = new Intl.DateTimeFormat(localeOf[language], { dateStyle: 'medium' });
   const columns: DataColumn<DatasetView, DatasetSortKey>[] = [
     {
-      id: 'name',
       header: ofDatasets('name'),
       width: '3.5fr',
       sort: { by: 'name', descending: false },
@@ -105,7 +104,6 @@ function useColumns(datasets: Datasets) {
       ),
     },
     {
-      id: 'period',
       header: t('period'),
       width: '8rem',
       secondary: true,
@@ -113,7 +111,6 @@ function useColumns(datasets: Datasets) {
       cell: (dataset) => periodText(dataset, language),
     },
     {
-      id: 'rows',
       header: ofDatasets('rows'),
       width: '5rem',
       align: 'end',
@@ -121,14 +118,13 @@ function useColumns(datasets: Datasets) {
       cell: ({ rows }) => <Count value={rows} />,
     },
     {
-      id: 'imported',
       header: t('imported'),
       width: '6.5rem',
       secondary: true,
       sort: { by: 'imported', descending: true },
       cell: ({ createdAtMs }) => <span title={formatTime(createdAtMs, language, true)}>{localDays.format(createdAtMs)}</span>,
     },
-    { id: 'reach', header: t('reach'), width: '3.5fr', sort: { by: 'reach', descending: true }, cell: reach.cellOf },
+    { header: t('reach'), width: '3.5fr', sort: { by: 'reach', descending: true }, cell: reach.cellOf },
   ];
   return { columns, error: reach.error ?? findings.error };
 }

@@ -18,7 +18,6 @@ import {
   KeyValueList,
   Notice,
   Query,
-  Stack,
   Text,
   Time,
   TitleCell,
@@ -47,9 +46,9 @@ export function DeletionTable({ search, selected }: { readonly search: string; r
           onOpen={({ datasetId }) => navigate(`/datasets/${datasetId}`)}
           empty={<EmptyState icon={<Trash2 />} title={t('none.deleted')} text={t('none.deleted-text')} />}
           columns={[
-            { id: 'name', header: t('name'), cell: (row: DeletionView) => <TitleCell title={row.name}>{confirmed(row)}</TitleCell> },
-            { id: 'state', header: t('state'), width: '8rem', cell: (row) => <DeletionBadge deletion={row} /> },
-            { id: 'when', header: t('when'), width: '12rem', secondary: true, cell: ({ askedAtMs }) => <Time ms={askedAtMs} /> },
+            { header: t('name'), cell: (row: DeletionView) => <TitleCell title={row.name}>{confirmed(row)}</TitleCell> },
+            { header: t('state'), width: '8rem', cell: (row) => <DeletionBadge deletion={row} /> },
+            { header: t('when'), width: '12rem', secondary: true, cell: ({ askedAtMs }) => <Time ms={askedAtMs} /> },
           ]}
         />
       )}
@@ -91,19 +90,18 @@ export function DeletionDetail({ datasetId, onClose }: { readonly datasetId: str
           </Button>
         )
       }
+      gap={5}
     >
-      <Stack gap={5}>
-        {obstacle !== null && isWaiting && <Notice kind="warning">{t('offers-open')}</Notice>}
-        <ErrorPanel error={again.error ?? obstacle} compact />
-        <KeyValueList
-          items={[
-            { label: t('when'), value: <Time ms={askedAtMs} /> },
-            ...(isWaiting ? [{ label: t('nodes'), value: t('node.unasked') }] : []),
-            ...nodes.map((node) => ({ label: labelOf(node), value: <NodeResponse node={node} /> })),
-          ]}
-        />
-        {state === 'deleting' && <Text tone="quiet">{t(isKeptForBuyer(deletion) ? 'kept-why' : 'goes-on')}</Text>}
-      </Stack>
+      {obstacle !== null && isWaiting && <Notice kind="warning">{t('offers-open')}</Notice>}
+      <ErrorPanel error={again.error ?? obstacle} compact />
+      <KeyValueList
+        items={[
+          { label: t('when'), value: <Time ms={askedAtMs} /> },
+          isWaiting && { label: t('nodes'), value: t('node.unasked') },
+          ...nodes.map((node) => ({ label: labelOf(node), value: <NodeResponse node={node} /> })),
+        ]}
+      />
+      {state === 'deleting' && <Text tone="quiet">{t(isKeptForBuyer(deletion) ? 'kept-why' : 'goes-on')}</Text>}
     </DetailPane>
   );
 }

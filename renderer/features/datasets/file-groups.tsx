@@ -4,20 +4,7 @@ import { Link } from 'wouter';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import {
-  Badge,
-  Button,
-  ErrorPanel,
-  formatCount,
-  Hint,
-  Notice,
-  ProgressBar,
-  Row,
-  Stack,
-  Text,
-  type Tone,
-  toastError,
-} from '../../ui/index.ts';
+import { Badge, Button, ErrorPanel, formatCount, Hint, Notice, ProgressBar, Row, Stack, type Tone, toastError } from '../../ui/index.ts';
 import { type Step, useGroupChecks, type useGroupImports } from './batch-work.ts';
 import type { CheckedGroup } from './group-checks.ts';
 import { ZoneSelect } from './how-it-was-read.tsx';
@@ -123,10 +110,10 @@ export function FileGroups({ responses, imports, onImported }: FileGroupsProps) 
             <Button kind={ready.length > 0 ? 'secondary' : 'primary'} isDisabled={!isCurrent} onPress={() => show(groupsOf(kept), false)}>
               {t('groups.review-all')}
             </Button>
-            <Text tone="quiet" size="small">
+            <Hint>
               {ready.length > 0 && kept.length > ready.length && t('groups.following', { count: kept.length - ready.length })}{' '}
               {checked.length > kept.length && t('groups.left-out', { count: checked.length - kept.length })}
-            </Text>
+            </Hint>
           </Row>
         </div>
       )}

@@ -128,9 +128,7 @@ export function ImportForm({ group, update, inspection, reading, known, isStale,
         {update === undefined && <Pseudonym value={pseudonym} onChange={(pseudonym) => enter({ pseudonym })} />}
       </div>
       <UnreadTimes decisions={inspection.decisions} />
-      {badValues > 0 && (
-        <Notice kind="info">{t('reading.bad-values', { count: badValues, values: formatCount(badValues, language) })}</Notice>
-      )}
+      {badValues > 0 && <Notice>{t('reading.bad-values', { count: badValues, values: formatCount(badValues, language) })}</Notice>}
       <Losses {...doubts} />
       <Tabs label={t('import.tabs')} selected={tab} onSelect={setTab} tabs={tabs} />
       <div className={styles.end}>
@@ -142,7 +140,7 @@ export function ImportForm({ group, update, inspection, reading, known, isStale,
             {changed?.removed ? t('update.accept-loss', { count: changed.removed }) : t('update.accept')}
           </Checkbox>
         )}
-        <Row align="center" gap={4} wrap>
+        <Row gap={4} wrap>
           <Button kind="primary" isDisabled={!isReady} busy={importing.running} onPress={start}>
             {update === undefined ? importLabel : t(plan.mode ? `update.${plan.mode}` : 'action.update')}
           </Button>

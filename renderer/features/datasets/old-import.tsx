@@ -13,7 +13,7 @@ export function OldImport({ dataset: { datasetId, name, hasOriginal, isOldImport
   return (
     <Notice kind="warning" title={t('old-import.title', { name })} gap={2}>
       <Text>{t('old-import.help')}</Text>
-      <Row wrap gap={2}>
+      <Row wrap>
         {hasOriginal && (
           <Button size="small" busy={saving.running} onPress={saving.save}>
             {t('original.save')}

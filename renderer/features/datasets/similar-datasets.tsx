@@ -39,7 +39,7 @@ export function SimilarDatasets({ group, onMoved }: { readonly group: FileGroup;
       )}
       {chosen !== undefined && (
         <Notice title={t(`similar.${chosen.reason}`, { name: chosen.name })}>
-          <Row align="center" justify="between" wrap>
+          <Row justify="between" wrap>
             {t('similar.help')}
             <Row wrap>
               {suggested.length > 1 && (

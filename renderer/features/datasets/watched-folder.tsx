@@ -12,9 +12,11 @@ import { localDuration } from '../../model/figures.ts';
 import {
   Badge,
   Button,
+  ButtonRow,
   Checkbox,
   EmptyState,
   ErrorPanel,
+  Hint,
   Notice,
   Page,
   PageHeader,
@@ -23,7 +25,6 @@ import {
   Section,
   Select,
   Stack,
-  Text,
   type Tone,
 } from '../../ui/index.ts';
 import { useBatch, withFiles } from './import-batch.ts';
@@ -164,16 +165,12 @@ function FileEntry({ file }: { readonly file: WatchedFolderView['files'][number]
         <Badge tone={tones[state]}>{t(error?.code === 'PRESET_MISSING' ? 'state.no-preset' : `state.${state}`)}</Badge>
       </Row>
       {remarks.map((remark) => (
-        <Text key={remark} size="small" tone="quiet">
-          {remark}
-        </Text>
+        <Hint key={remark}>{remark}</Hint>
       ))}
       {error !== null && (
-        <Row>
-          <Button size="small" label={t('by-hand-of', { name })} busy={choose.running} onPress={byHand}>
-            {t('by-hand')}
-          </Button>
-        </Row>
+        <ButtonRow size="small" label={t('by-hand-of', { name })} busy={choose.running} onPress={byHand}>
+          {t('by-hand')}
+        </ButtonRow>
       )}
       <ErrorPanel error={choose.error} compact />
     </li>

@@ -35,13 +35,8 @@ export default function Earnings() {
   const close = () => navigate('/earnings/all');
   const found = periods.filter(({ period, isFound }) => isFound || matches(search, periodName(period)));
   const columns: readonly DataColumn<PeriodSums>[] = [
+    { header: t('period'), cell: ({ period, count }) => <TitleCell title={periodName(period)}>{t('sales', { count })}</TitleCell> },
     {
-      id: 'period',
-      header: t('period'),
-      cell: ({ period, count }) => <TitleCell title={periodName(period)}>{t('sales', { count })}</TitleCell>,
-    },
-    {
-      id: 'earned',
       header: t('earned'),
       width: '7rem',
       align: 'end',

@@ -73,7 +73,6 @@ export function PeriodDetail({ sums: { period, count, wei }, all: periods, onClo
   const statement = async () => statementOf(await call('offer.payments', { side: 'owner', period }));
   const columns: readonly DataColumn<PaymentView>[] = [
     {
-      id: 'sale',
       header: t('sale'),
       cell: ({ offer, atSeconds }) => (
         <TitleCell title={offer.datasetName ?? titleOf(offer.words)}>
@@ -81,13 +80,7 @@ export function PeriodDetail({ sums: { period, count, wei }, all: periods, onClo
         </TitleCell>
       ),
     },
-    {
-      id: 'price',
-      header: t('price'),
-      width: '7rem',
-      align: 'end',
-      cell: ({ offer, atSeconds }) => <Price wei={offer.price} at={atSeconds} stacked />,
-    },
+    { header: t('price'), width: '7rem', align: 'end', cell: ({ offer, atSeconds }) => <Price wei={offer.price} at={atSeconds} stacked /> },
   ];
   return (
     <DetailPane

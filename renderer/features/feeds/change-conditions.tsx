@@ -11,7 +11,7 @@ import { call } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
-import { Button, Checkbox, ErrorPanel, Hint, LinesNotice, Row, Select, Skeleton, Stack, Text } from '../../ui/index.ts';
+import { ButtonRow, Checkbox, ErrorPanel, Hint, LinesNotice, Select, Skeleton, Stack, Text } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { WithoutTests } from '../listings/buyers.tsx';
 import { Fields } from '../listings/fields.tsx';
@@ -92,9 +92,7 @@ export function ChangeConditions({ feed, suggested, suggestedTests = [], onClose
         />
       )}
       {ranged.some((column, index) => column !== columns[index]) && (
-        <Row>
-          <Button onPress={() => change({ columns: ranged })}>{t('plan.suggest')}</Button>
-        </Row>
+        <ButtonRow onPress={() => change({ columns: ranged })}>{t('plan.suggest')}</ButtonRow>
       )}
       {read.columns.length > 0 && (
         <Stack gap={2}>

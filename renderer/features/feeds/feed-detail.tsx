@@ -83,28 +83,27 @@ export function FeedDetail({ feed, onClose }: Shown & { readonly onClose: () => 
       badge={<HealthBadge health={feed.health} />}
       onClose={onClose}
       actions={state !== 'ended' && <Actions feed={feed} />}
+      gap={4}
     >
-      <Stack gap={4}>
-        <HealthNotice health={feed.health} error={feed.obstacle} />
-        <LinesNotice kind="warning" lines={feed.warnings} />
-        {feed.template !== null && state !== 'ended' && !feed.partnersOnly && subscribers.length === 0 && (
-          <Notice action={<ListingLink link={feed.link} />}>{t('template.send')}</Notice>
-        )}
-        <SuggestedRanges feed={feed} />
-        <QueueCard of={({ subject }) => subject === feed.name} />
-        <Partners of={(share) => share.listingId === feed.listingId} />
-        {!feed.partnersOnly && tab !== 'subscribers' && <AskingBuyers buyers={subscribers} onShow={() => setTab('subscribers')} />}
-        <Tabs
-          label={t('feed')}
-          selected={tab}
-          onSelect={setTab}
-          tabs={[
-            { id: 'overview', label: ofListings('overview'), content: <Overview feed={feed} /> },
-            ...(feed.partnersOnly ? [] : [{ id: 'subscribers', label: t('subscribers'), content: buyers }]),
-            { id: 'periods', label: ofListings('periods'), content: <Periods feed={feed} /> },
-          ]}
-        />
-      </Stack>
+      <HealthNotice health={feed.health} error={feed.obstacle} />
+      <LinesNotice kind="warning" lines={feed.warnings} />
+      {feed.template !== null && state !== 'ended' && !feed.partnersOnly && subscribers.length === 0 && (
+        <Notice action={<ListingLink link={feed.link} />}>{t('template.send')}</Notice>
+      )}
+      <SuggestedRanges feed={feed} />
+      <QueueCard of={({ subject }) => subject === feed.name} />
+      <Partners of={(share) => share.listingId === feed.listingId} />
+      {!feed.partnersOnly && tab !== 'subscribers' && <AskingBuyers buyers={subscribers} onShow={() => setTab('subscribers')} />}
+      <Tabs
+        label={t('feed')}
+        selected={tab}
+        onSelect={setTab}
+        tabs={[
+          { id: 'overview', label: ofListings('overview'), content: <Overview feed={feed} /> },
+          ...(feed.partnersOnly ? [] : [{ id: 'subscribers', label: t('subscribers'), content: buyers }]),
+          { id: 'periods', label: ofListings('periods'), content: <Periods feed={feed} /> },
+        ]}
+      />
     </DetailPane>
   );
 }
@@ -134,11 +133,11 @@ function Actions({ feed }: Shown) {
         label={t('more')}
         items={[
           { id: 'change', label: t('change'), detail: t('change.help'), onAction: () => setOpen('change') },
-          ...(feed.gapWaitSeconds === null ? [conditions] : []),
+          feed.gapWaitSeconds === null && conditions,
           { id: 'hours', label: t('hours.change'), onAction: () => setOpen('hours') },
           { id: 'extend', label: t('extend'), onAction: () => setOpen('extend') },
-          ...(feed.columns.some(({ series }) => series === null) ? [supply] : []),
-          ...(state === 'running' ? [pause] : []),
+          feed.columns.some(({ series }) => series === null) && supply,
+          state === 'running' && pause,
           { id: 'end', label: t('end'), danger: true, onAction: () => setOpen('end') },
         ]}
       />
@@ -235,11 +234,11 @@ function Overview({ feed }: Shown) {
             label: usesCoins ? ofListings('admits') : t('recipients'),
             value: feed.partnersOnly ? t('partnersOnly') : ofListings(`admits.${admits}`),
           },
-          ...(feed.partnersOnly ? [{ label: t('sealed'), value: t(feed.sealed ? 'sealed.yes' : 'sealed.no') }] : []),
-          ...(state === 'ended' || feed.partnersOnly ? [] : [{ label: ofListings('link'), value: <ListingLink link={feed.link} /> }]),
+          feed.partnersOnly && { label: t('sealed'), value: t(feed.sealed ? 'sealed.yes' : 'sealed.no') },
+          state !== 'ended' && !feed.partnersOnly && { label: ofListings('link'), value: <ListingLink link={feed.link} /> },
           // The source of an ended feed may have been removed.
           { label: t('source'), value: state === 'ended' ? source : <Link to={sourceRoute(source)}>{source}</Link> },
-          ...(feed.template === null ? [] : [{ label: t('template'), value: feed.template }]),
+          feed.template !== null && { label: t('template'), value: feed.template },
           { label: ofCatalogue('columns'), value: columns.map(columnName).join(', '), ...(notes !== '' && { help: notes }) },
           ...facts.cadence(cadence),
           ...facts.deadline(feed),
@@ -248,8 +247,8 @@ function Overview({ feed }: Shown) {
           facts.check(feed),
           { label: ofCatalogue('terms.title'), value: <TermsName terms={feed.terms} /> },
           ...settings,
-          ...(feed.gapWaitSeconds === null ? [] : [{ label: t('gapWait'), value: localDuration(1000 * feed.gapWaitSeconds, language) }]),
-          ...(late === 0 ? [] : [{ label: t('late'), value: <Count value={late} />, help: t('late.help') }]),
+          feed.gapWaitSeconds !== null && { label: t('gapWait'), value: localDuration(1000 * feed.gapWaitSeconds, language) },
+          late !== 0 && { label: t('late'), value: <Count value={late} />, help: t('late.help') },
         ]}
       />
     </Stack>

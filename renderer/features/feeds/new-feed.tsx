@@ -15,6 +15,7 @@ import { localDuration } from '../../model/figures.ts';
 import { roughDuration } from '../../model/rough-duration.ts';
 import {
   Button,
+  ButtonRow,
   Card,
   Checkbox,
   ErrorPanel,
@@ -105,9 +106,7 @@ export function NewFeed({ sources, first, ticked }: NewFeedProps) {
             <Button busy={opening.isPending} onPress={() => (template === null ? opening.mutate() : change({ template: null }))}>
               {t(template === null ? 'template.use' : 'template.remove')}
             </Button>
-            <LinkButton to="/feeds/new-source" kind="secondary">
-              {t('source.add')}
-            </LinkButton>
+            <LinkButton to="/feeds/new-source">{t('source.add')}</LinkButton>
           </>
         }
       />
@@ -345,11 +344,9 @@ function SuggestedRows({ every, change }: Pick<Editing, 'change'> & { readonly e
   return (
     <Notice kind="warning" gap={2}>
       <p>{localize(every.why)}</p>
-      <Row>
-        <Button size="small" onPress={() => change({ everyMs: every.ms, take: every.take })}>
-          {t('plan.every', { every: localDuration(every.ms, language) })}
-        </Button>
-      </Row>
+      <ButtonRow size="small" onPress={() => change({ everyMs: every.ms, take: every.take })}>
+        {t('plan.every', { every: localDuration(every.ms, language) })}
+      </ButtonRow>
     </Notice>
   );
 }
@@ -391,7 +388,7 @@ function Plan({ plan, draft }: { readonly plan: FeedPlanView; readonly draft: Fe
           ...summary,
           ...consentFacts,
           facts.promises(conditions, { ...plan, everyReading: proofs > 0 }),
-          ...(proofs === 0 ? [] : [{ label: t('plan.proofs'), value: t('plan.proofs.time', { time }) }]),
+          proofs !== 0 && { label: t('plan.proofs'), value: t('plan.proofs.time', { time }) },
           { label: t('plan.public'), value: <Lines lines={becomesPublic.map(localize)} /> },
         ]}
       />

@@ -19,7 +19,6 @@ export function FeedTable({ feeds, search }: { readonly feeds: readonly FeedView
   const priceOf = usePriceText();
   const usesCoins = useUsesCoins();
   const earnings: DataColumn<FeedView> = {
-    id: 'earned',
     header: ofListings('earned'),
     width: '10rem',
     secondary: true,
@@ -32,18 +31,8 @@ export function FeedTable({ feeds, search }: { readonly feeds: readonly FeedView
       routeOf={routeOfFeed}
       empty={feeds.length === 0 ? t('empty.next') : ofListings('noMatch')}
       columns={[
-        {
-          id: 'name',
-          header: t('feed'),
-          cell: ({ name, price, cadence }) => <TitleCell title={name}>{priceOf(price, cadence)}</TitleCell>,
-        },
-        {
-          id: 'subscribers',
-          header: t('subscribers'),
-          width: '7rem',
-          secondary: true,
-          cell: (feed) => <Count value={activeSubscribers(feed)} />,
-        },
+        { header: t('feed'), cell: ({ name, price, cadence }) => <TitleCell title={name}>{priceOf(price, cadence)}</TitleCell> },
+        { header: t('subscribers'), width: '7rem', secondary: true, cell: (feed) => <Count value={activeSubscribers(feed)} /> },
         ...(usesCoins ? [earnings] : []),
       ]}
     />
@@ -62,10 +51,9 @@ export function SourceTable({ sources, search }: { readonly sources: readonly So
       routeOf={({ name }) => sourceRoute(name)}
       empty={sources.length === 0 ? t('sources.empty') : ofListings('noMatch')}
       columns={[
-        { id: 'name', header: t('source'), cell: (source) => <TitleCell title={source.name}>{describeLocation(source)}</TitleCell> },
-        { id: 'series', header: t('series'), width: '7rem', secondary: true, cell: ({ series }) => <Count value={series} /> },
+        { header: t('source'), cell: (source) => <TitleCell title={source.name}>{describeLocation(source)}</TitleCell> },
+        { header: t('series'), width: '7rem', secondary: true, cell: ({ series }) => <Count value={series} /> },
         {
-          id: 'last',
           header: t('lastReading'),
           width: '10rem',
           secondary: true,
@@ -92,7 +80,7 @@ function Table<Row extends FeedView | SourceView>({ title, rows, columns, routeO
       <h2 className={styles.heading}>{title}</h2>
       <DataTable
         label={title}
-        columns={[...columns, { id: 'state', header: t('state'), width: '7.5rem', cell: ({ health }) => <HealthBadge health={health} /> }]}
+        columns={[...columns, { header: t('state'), width: '7.5rem', cell: ({ health }) => <HealthBadge health={health} /> }]}
         rows={rows}
         rowKey={routeOf}
         selected={path}

@@ -90,8 +90,8 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
       <Menu
         label={t('source.more')}
         items={[
-          ...(machine === null ? [] : [{ id: 'change', label: t('source.change'), onAction: () => navigate(machineRoute(name)) }]),
-          ...(kind === 'influx' ? [{ id: 'move', label: t('source.move'), onAction: () => setOpen('move') }] : []),
+          machine !== null && { id: 'change', label: t('source.change'), onAction: () => navigate(machineRoute(name)) },
+          kind === 'influx' && { id: 'move', label: t('source.move'), onAction: () => setOpen('move') },
           { id: 'limits', label: ofRepairs('limits'), onAction: () => setOpen('limits') },
           ...offered.map((id) => ({ id, label: t(`source.${id}`), danger: id === 'remove', onAction: () => setOpen(id) })),
         ]}
@@ -210,8 +210,8 @@ function Facts({ source, onRepair }: { readonly source: SourceView; readonly onR
           { label: t(kind === 'folder' ? 'source.folder' : 'address'), value: address },
           { label: t('stored'), value: t('stored.of', { used: formatBytes(bytes, language), most: formatBytes(keepBytes, language) }) },
           { label: ofRepairs('kept'), value: keepDays === null ? ofRepairs('kept.always') : localDuration(keepDays * DAY_MS, language) },
-          ...(facts.length > 0 ? [{ label: ofRepairs(kind === 'folder' ? 'facts.folder' : 'facts'), value: <div>{facts}</div> }] : []),
-          ...(source.machine?.rebirth ? [{ label: 'Sparkplug', value: forbid }] : []),
+          facts.length > 0 && { label: ofRepairs(kind === 'folder' ? 'facts.folder' : 'facts'), value: <div>{facts}</div> },
+          source.machine?.rebirth && { label: 'Sparkplug', value: forbid },
         ]}
       />
     </>

@@ -23,13 +23,12 @@ import { call, useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import {
-  Button,
+  ButtonRow,
   Checkbox,
   type KeyValue,
   LocalizedLines,
   Notice,
   Query,
-  Row,
   SearchField,
   Select,
   Stack,
@@ -148,11 +147,9 @@ export function TemplateMatches({ source, template, fixed = [], matches, onChang
             ))}
           </Fields>
           {suggests && suggested.some((series) => series !== undefined) && (
-            <Row>
-              <Button size="small" onPress={suggest}>
-                {t('template.suggest')}
-              </Button>
-            </Row>
+            <ButtonRow size="small" onPress={suggest}>
+              {t('template.suggest')}
+            </ButtonRow>
           )}
         </Stack>
       )}

@@ -6,7 +6,7 @@ import { Check, Copy } from 'lucide-react';
 import type { ConnectionProblemView } from '../../../core/platform/operations/connection.ts';
 import { useAction } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, Notice, Row, Text } from '../../ui/index.ts';
+import { ButtonRow, ErrorPanel, Notice, Text } from '../../ui/index.ts';
 
 export function ConnectionProblem({ problem: { cause, why, remedy, forIt } }: { readonly problem: ConnectionProblemView }) {
   const t = useTexts('first-start');
@@ -24,11 +24,9 @@ export function ConnectionProblem({ problem: { cause, why, remedy, forIt } }: { 
           <>
             <Text strong>{t('test.it')}</Text>
             <Text>{localize(forIt)}</Text>
-            <Row>
-              <Button size="small" icon={isCopied ? <Check /> : <Copy />} onPress={() => copy.start({ text: localize(forIt) })}>
-                {t(isCopied ? 'test.copied' : 'test.copy')}
-              </Button>
-            </Row>
+            <ButtonRow size="small" icon={isCopied ? <Check /> : <Copy />} onPress={() => copy.start({ text: localize(forIt) })}>
+              {t(isCopied ? 'test.copied' : 'test.copy')}
+            </ButtonRow>
             <ErrorPanel error={copy.error} compact />
           </>
         )}

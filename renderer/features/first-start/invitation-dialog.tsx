@@ -8,7 +8,7 @@ import { useAction, useCall } from '../../api/client.ts';
 import { discardLink } from '../../app/links.tsx';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Dialog, ErrorPanel, KeyValueList, Stack, Text } from '../../ui/index.ts';
+import { Button, Dialog, ErrorPanel, KeyValueList, Text } from '../../ui/index.ts';
 import { useSenderFacts } from './sender-facts.ts';
 
 export function NetworkInvitationDialog({ invitation }: { readonly invitation: NetworkInvitationView }) {
@@ -35,12 +35,17 @@ export function NetworkInvitationDialog({ invitation }: { readonly invitation: N
     </>
   );
   return (
-    <Dialog isOpen isDismissable={false} onClose={() => discardLink(id)} title={t('invitation', { name: networkName })} footer={footer}>
-      <Stack gap={4}>
-        {sender.length > 0 && <KeyValueList items={sender} />}
-        <Text>{isWaiting ? t('invitation.waiting', { name: active.name }) : joiningText}</Text>
-        <ErrorPanel error={admit.error} compact />
-      </Stack>
+    <Dialog
+      isOpen
+      isDismissable={false}
+      onClose={() => discardLink(id)}
+      title={t('invitation', { name: networkName })}
+      footer={footer}
+      gap={4}
+    >
+      {sender.length > 0 && <KeyValueList items={sender} />}
+      <Text>{isWaiting ? t('invitation.waiting', { name: active.name }) : joiningText}</Text>
+      <ErrorPanel error={admit.error} compact />
     </Dialog>
   );
 }

@@ -4,8 +4,7 @@ import { useAction } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { keychainName } from '../../model/keychain.ts';
-import { Button, Card, Checkbox, ErrorPanel, Notice, Stack, Text } from '../../ui/index.ts';
-import styles from './first-start.module.css';
+import { ButtonRow, Card, Checkbox, ErrorPanel, Notice, Stack, Text } from '../../ui/index.ts';
 
 /** Whether to ask now, before the user's own data is stored. The sample starts with the keychain, and postpones the question. */
 export function useIsKeyChoiceDue(): boolean {
@@ -30,11 +29,9 @@ export function KeepKeys() {
       <KeysChoice withPassphrase={withPassphrase} onChange={setWithPassphrase} />
       <Text tone="quiet">{t('keys.files')}</Text>
       <ErrorPanel error={begin.error} />
-      <div className={styles.end}>
-        <Button kind="primary" busy={begin.running} onPress={() => begin.start({ withPassphrase })}>
-          {t(withPassphrase ? 'keys.choose' : 'continue')}
-        </Button>
-      </div>
+      <ButtonRow justify="end" kind="primary" busy={begin.running} onPress={() => begin.start({ withPassphrase })}>
+        {t(withPassphrase ? 'keys.choose' : 'continue')}
+      </ButtonRow>
     </Card>
   );
 }

@@ -11,7 +11,7 @@ import type { FileView, InvitationView } from '../../../electron/views.ts';
 import { errorViewOf, useAction, useCall } from '../../api/client.ts';
 import { useInvitation } from '../../app/links.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, Copyable, DropZone, ErrorPanel, KeyValueList, Notice, Query, Row, Stack, Text } from '../../ui/index.ts';
+import { Button, ButtonRow, Card, Copyable, DropZone, ErrorPanel, KeyValueList, Notice, Query, Row, Stack, Text } from '../../ui/index.ts';
 import { Judges } from '../authorities/trust.tsx';
 import { Keys } from '../ceremony/contributors.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
@@ -133,9 +133,9 @@ export function NetworkContents({ file, opened, isJoining = false, onAccept, onO
         )}
       </Query>
       {contents.error !== null && (
-        <Row justify="end">
-          <Button onPress={onOther}>{t('join.other')}</Button>
-        </Row>
+        <ButtonRow justify="end" onPress={onOther}>
+          {t('join.other')}
+        </ButtonRow>
       )}
     </Stack>
   );

@@ -9,7 +9,20 @@ import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { useAction } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, Checkbox, ErrorPanel, Form, Notice, RadioCards, Row, Text, TextField, toastError } from '../../ui/index.ts';
+import {
+  Button,
+  ButtonRow,
+  Card,
+  Checkbox,
+  ErrorPanel,
+  Form,
+  Notice,
+  RadioCards,
+  Row,
+  Text,
+  TextField,
+  toastError,
+} from '../../ui/index.ts';
 import { AddressesField, addressesIn } from '../authorities/addresses-field.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { HostWarning } from '../node/host-warning.tsx';
@@ -105,11 +118,9 @@ export function NetworkForm({ draft, onChange, restartField, error, onSubmit }: 
         <Notice title={t('network.development')}>{t('network.development.text')}</Notice>
       )}
       {pressed && typeof plan === 'string' && <Notice kind="danger">{t(`network.${plan}.problem`)}</Notice>}
-      <div className={styles.end}>
-        <Button kind="primary" type="submit">
-          {t('network.make')}
-        </Button>
-      </div>
+      <ButtonRow justify="end" kind="primary" type="submit">
+        {t('network.make')}
+      </ButtonRow>
     </Form>
   );
 }

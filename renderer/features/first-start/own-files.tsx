@@ -2,7 +2,7 @@
 import { useAction } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, ErrorPanel, Form, Notice, Text, TextField } from '../../ui/index.ts';
+import { ButtonRow, Card, ErrorPanel, Form, Notice, Text, TextField } from '../../ui/index.ts';
 import styles from './first-start.module.css';
 
 export function OwnFiles({ onDone }: { readonly onDone: (to: string) => void }) {
@@ -32,11 +32,9 @@ export function OwnFiles({ onDone }: { readonly onDone: (to: string) => void }) 
       </Card>
       <Notice title={ofStandalone('backup')}>{ofStandalone('backup.text')}</Notice>
       <ErrorPanel error={create.error} />
-      <div className={styles.end}>
-        <Button kind="primary" type="submit" busy={create.running}>
-          {t('profile.make')}
-        </Button>
-      </div>
+      <ButtonRow justify="end" kind="primary" type="submit" busy={create.running}>
+        {t('profile.make')}
+      </ButtonRow>
     </Form>
   );
 }

@@ -13,7 +13,20 @@ import { useField } from '../../app/drafts.tsx';
 import { usePendingLinks } from '../../app/links.tsx';
 import { useApp, useProfile } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, Checkbox, ErrorPanel, Form, Notice, Row, Stack, TaskProgress, Text, TextField, toastError } from '../../ui/index.ts';
+import {
+  ButtonRow,
+  Card,
+  Checkbox,
+  ErrorPanel,
+  Form,
+  Notice,
+  Row,
+  Stack,
+  TaskProgress,
+  Text,
+  TextField,
+  toastError,
+} from '../../ui/index.ts';
 import styles from './first-start.module.css';
 import { KeysChoice, useIsKeyChoiceDue } from './keep-keys.tsx';
 
@@ -159,11 +172,9 @@ export function ProfileForm({ network, restore, opened, onDone }: ProfileFormPro
         <Notice>{t('profile.joining')}</Notice>
       )}
       <ErrorPanel error={begin.error ?? task.error} />
-      <div className={styles.end}>
-        <Button kind="primary" type="submit" busy={begin.running}>
-          {t(restore ? 'profile.restore' : joining === null ? 'profile.make' : 'profile.join')}
-        </Button>
-      </div>
+      <ButtonRow justify="end" kind="primary" type="submit" busy={begin.running}>
+        {t(restore ? 'profile.restore' : joining === null ? 'profile.make' : 'profile.join')}
+      </ButtonRow>
     </Form>
   );
 }

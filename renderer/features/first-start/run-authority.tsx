@@ -8,7 +8,7 @@ import { networkNameMax } from '../../../core/base/limits.ts';
 import { useTask } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, Checkbox, Form, TaskProgress, TextField } from '../../ui/index.ts';
+import { ButtonRow, Card, Checkbox, Form, TaskProgress, TextField } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { chooseNetwork } from '../network/network-choice.tsx';
 import { freePorts, PortFields, parsePorts } from '../node/port-fields.tsx';
@@ -66,11 +66,15 @@ export function RunAuthority({ onDone }: { readonly onDone: (to: string) => void
         {restart.field}
       </Card>
       {isAuthorityOnly ? <TaskProgress task={authority} /> : <TaskProgress task={node} />}
-      <div className={styles.end}>
-        <Button kind="primary" type="submit" busy={isRunning} isDisabled={name.trim() === '' || host.trim() === '' || ports === null}>
-          {t('authority.start')}
-        </Button>
-      </div>
+      <ButtonRow
+        justify="end"
+        kind="primary"
+        type="submit"
+        busy={isRunning}
+        isDisabled={name.trim() === '' || host.trim() === '' || ports === null}
+      >
+        {t('authority.start')}
+      </ButtonRow>
     </Form>
   );
 }

@@ -1,8 +1,7 @@
 /** "Try with sample data": sets up a network, profiles and a dataset with one click. */
 import { useAction, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, ErrorPanel, Stack, TaskProgress, Text } from '../../ui/index.ts';
-import styles from './first-start.module.css';
+import { ButtonRow, Card, ErrorPanel, Stack, TaskProgress, Text } from '../../ui/index.ts';
 
 export function TrySample({ onDone }: { readonly onDone: () => void }) {
   const t = useTexts('first-start');
@@ -24,11 +23,9 @@ export function TrySample({ onDone }: { readonly onDone: () => void }) {
         <Text tone="quiet">{t('sample.note')}</Text>
       </Card>
       <ErrorPanel error={createKey.error ?? task.error} />
-      <div className={styles.end}>
-        <Button kind="primary" busy={createKey.running} onPress={submit} autoFocus>
-          {t('sample.begin')}
-        </Button>
-      </div>
+      <ButtonRow justify="end" kind="primary" busy={createKey.running} onPress={submit} autoFocus>
+        {t('sample.begin')}
+      </ButtonRow>
     </Stack>
   );
 }

@@ -75,14 +75,9 @@ export function AlarmTable(scope: { readonly fleet: string; readonly machine: st
   const ofListings = useTexts('listings');
   const { title, facts } = useAlarmText();
   const columns: DataColumn<AlarmView>[] = [
-    { id: 'alarm', header: t('alarm'), cell: (alarm) => <TitleCell title={title(alarm)}>{facts(alarm)}</TitleCell> },
-    { id: 'state', header: ofListings('state'), width: '7rem', cell: (alarm) => <AlarmBadge alarm={alarm} /> },
-    {
-      id: 'seen',
-      header: t('alarm.acknowledged'),
-      width: '8rem',
-      cell: (alarm) => (alarm.isWithdrawn ? '–' : <AcknowledgeButton alarms={[alarm]} />),
-    },
+    { header: t('alarm'), cell: (alarm) => <TitleCell title={title(alarm)}>{facts(alarm)}</TitleCell> },
+    { header: ofListings('state'), width: '7rem', cell: (alarm) => <AlarmBadge alarm={alarm} /> },
+    { header: t('alarm.acknowledged'), width: '8rem', cell: (alarm) => (alarm.isWithdrawn ? '–' : <AcknowledgeButton alarms={[alarm]} />) },
   ];
   const empty = <EmptyState icon={<BellOff />} title={t('alarms.empty')} text={t('alarms.empty.text')} />;
   return (

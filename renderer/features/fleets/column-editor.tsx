@@ -6,7 +6,7 @@ import { columnsOfExample } from '../../../core/features/feeds/operations/templa
 import { type ColumnKind, columnKinds, hasExtremes } from '../../../core/features/feeds/rules/template-draft.ts';
 import { call, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, Checkbox, ErrorPanel, IconButton, Row, Select, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
+import { ButtonRow, Checkbox, ErrorPanel, IconButton, Row, Select, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { useProblem } from '../listings/fields.tsx';
 import { decimalMarkOf } from '../my-requests/decimal-input.ts';
 import styles from './column-editor.module.css';
@@ -39,11 +39,9 @@ export function ColumnEditor({ columns, onChange, ...form }: EditorProps) {
   return (
     <Stack gap={3}>
       <Text tone="quiet">{t('columns.text')}</Text>
-      <Row>
-        <Button icon={<FileUp />} busy={reading.isPending} onPress={() => reading.mutate()}>
-          {t('example')}
-        </Button>
-      </Row>
+      <ButtonRow icon={<FileUp />} busy={reading.isPending} onPress={() => reading.mutate()}>
+        {t('example')}
+      </ButtonRow>
       {inspecting.running && <TaskProgress task={inspecting} />}
       <ErrorPanel error={reading.error} compact />
       {columns.map((column, index) => (

@@ -205,7 +205,7 @@ function TemplateSection({ fleet }: { readonly fleet: FleetView }) {
           items={[
             { label: t('template.columns'), value: <Lines lines={lines} /> },
             ...factsOf(template),
-            ...(checkColumns ? [{ label: t('checks'), value: 'template_check, template_reason' }] : []),
+            checkColumns && { label: t('checks'), value: 'template_check, template_reason' },
           ]}
         />
         <Row wrap>

@@ -43,15 +43,9 @@ export function FleetList({ selected }: { readonly selected: string | undefined 
   const opening = useMutation({ mutationFn: openInvitation });
   const { rows, error, isLoading } = useFleetRows();
   const columns: readonly DataColumn<FleetRow>[] = [
-    { id: 'fleet', header: t('fleet'), cell: ({ name, maker }) => <TitleCell title={name}>{maker}</TitleCell> },
-    {
-      id: 'machines',
-      header: t('machines'),
-      width: '9rem',
-      secondary: true,
-      cell: (row) => t('machines.count', { count: row.machineCount }),
-    },
-    { id: 'state', header: ofShares('state'), width: '10rem', cell: ({ badge }) => badge },
+    { header: t('fleet'), cell: ({ name, maker }) => <TitleCell title={name}>{maker}</TitleCell> },
+    { header: t('machines'), width: '9rem', secondary: true, cell: (row) => t('machines.count', { count: row.machineCount }) },
+    { header: ofShares('state'), width: '10rem', cell: ({ badge }) => badge },
   ];
   const actions = (
     <Row wrap>

@@ -10,8 +10,7 @@ import { DraftForm } from '../../app/drafts.tsx';
 import { fleetRoute, newFleetRoute, supplyRoute } from '../../app/item-routes.ts';
 import { UsesCoins, useTexts } from '../../app/texts.ts';
 import { textOfPart } from '../../model/route-part.ts';
-import { SplitView } from '../../ui/index.ts';
-import { LoadingPane } from '../received/loading-pane.tsx';
+import { LoadingPane, SplitView } from '../../ui/index.ts';
 import { REFRESH_MS, useSupplies } from '../shares/use-shares.ts';
 import { SuppliedMachinePage } from '../supplies/machine-page.tsx';
 import { SupplyDetail } from '../supplies/supply-detail.tsx';
@@ -58,7 +57,7 @@ interface OwnFleetProps {
 function OwnFleet({ name, machineName, onClose }: OwnFleetProps) {
   const result = useCall('fleet.get', { name }, { everyMs: REFRESH_MS });
   const fleet = result.data;
-  if (fleet === undefined) return <LoadingPane title={name} result={result} onClose={onClose} />;
+  if (fleet === undefined) return <LoadingPane wide title={name} result={result} onClose={onClose} />;
   const machine = fleet.machines.find((each) => each.name === machineName);
   // A machine that has just joined can be missing from the cached fleet, so wait for the reload.
   if (machineName !== null && machine === undefined && !result.isFetching) return <Redirect to={fleetRoute(name)} replace />;

@@ -7,7 +7,7 @@ import type { FleetMachineView, FleetView } from '../../../core/features/fleets/
 import { call } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, Row, Stack, Text, TextField } from '../../ui/index.ts';
+import { ButtonRow, Stack, Text, TextField } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { Fields, useProblem } from '../listings/fields.tsx';
 import { decimalMarkOf } from '../my-requests/decimal-input.ts';
@@ -50,11 +50,9 @@ export function LimitsDialog({ fleet, machine, onClose }: LimitsProps) {
           <Stack key={column} gap={2}>
             <BoundFields limit={limit} typed={typed} onChange={(changed) => edit(column, changed)} />
             {isOwn && (
-              <Row>
-                <Button size="small" onPress={() => edit(column, null)}>
-                  {t(`limits.${scope}.reset`, { column })}
-                </Button>
-              </Row>
+              <ButtonRow size="small" onPress={() => edit(column, null)}>
+                {t(`limits.${scope}.reset`, { column })}
+              </ButtonRow>
             )}
           </Stack>
         );

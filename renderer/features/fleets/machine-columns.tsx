@@ -34,20 +34,13 @@ export function useMachineColumns(fleet: FleetView): DataColumn<MachineRow>[] {
       const readers = readersOf(machine);
       return readers === null ? '–' : <Readers level={readers.level} />;
     };
-    terms.push({ id: 'readers', header: ofShares('readers'), secondary: true, cell });
+    terms.push({ header: ofShares('readers'), secondary: true, cell });
   }
   if (usesCoins)
-    terms.push({
-      id: 'cost',
-      header: t('cost'),
-      width: '6rem',
-      align: 'end',
-      secondary: true,
-      cell: ({ spent }) => <Amount wei={spent} />,
-    });
+    terms.push({ header: t('cost'), width: '6rem', align: 'end', secondary: true, cell: ({ spent }) => <Amount wei={spent} /> });
   return [
-    { id: 'machine', header: t('machine'), cell: (machine) => <NameCell machine={machine} /> },
-    { id: 'state', header: ofListings('state'), cell: (machine) => <StateCell machine={machine} /> },
+    { header: t('machine'), cell: (machine) => <NameCell machine={machine} /> },
+    { header: ofListings('state'), cell: (machine) => <StateCell machine={machine} /> },
     ...valueColumns(fleet, FURTHER_COLUMNS_MAX - terms.length),
     ...terms,
   ];

@@ -51,7 +51,6 @@ export function MachineList({ fleet, dialogs }: { readonly fleet: FleetView; rea
     await call('fleet.remove', { name: fleet.name, machine: name });
   };
   const menu: DataColumn<MachineRow> = {
-    id: 'more',
     header: t('more.column'),
     width: '2.25rem',
     align: 'end',

@@ -14,7 +14,7 @@ import { fleetRoute } from '../../app/item-routes.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { useTrader } from '../../app/trader.ts';
-import { Button, Card, ErrorPanel, Notice, Page, PageHeader, Row, TaskProgress, Text, TextField } from '../../ui/index.ts';
+import { Button, ButtonRow, Card, ErrorPanel, Notice, Page, PageHeader, Row, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { reveal } from '../catalogue/decision-dialog.tsx';
 import { feedRowsMs, PeriodField, RowIntervalField } from '../feeds/feed-settings.tsx';
 import { useTemplateFile } from '../feeds/template-fields.tsx';
@@ -95,11 +95,9 @@ function FleetForm() {
           <ErrorPanel error={creating.error} compact />
         </div>
       )}
-      <Row justify="end">
-        <Button kind="primary" busy={creating.isPending} onPress={submit}>
-          {destination.confirmLabel}
-        </Button>
-      </Row>
+      <ButtonRow justify="end" kind="primary" busy={creating.isPending} onPress={submit}>
+        {destination.confirmLabel}
+      </ButtonRow>
     </>
   );
 }

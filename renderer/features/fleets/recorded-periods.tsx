@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import { type FleetView, recordedPeriodsNote } from '../../../core/features/fleets/operations/fleets.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, Row, TaskProgress, Text } from '../../ui/index.ts';
+import { ButtonRow, TaskProgress, Text } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { useSaving } from '../subscriptions/table-holder.ts';
 
@@ -17,11 +17,9 @@ export function RecordedPeriods({ fleet }: { readonly fleet: FleetView }) {
   return (
     <>
       {recordsPeriods && <Text>{localize(recordedPeriodsNote)}</Text>}
-      <Row wrap>
-        <Button size="small" onPress={() => setOpen(true)}>
-          {label}
-        </Button>
-      </Row>
+      <ButtonRow size="small" onPress={() => setOpen(true)}>
+        {label}
+      </ButtonRow>
       {isOpen && (
         <DecisionDialog title={label} confirmLabel={t('records.confirm')} onConfirm={change} onClose={() => setOpen(false)}>
           {saving.running && <TaskProgress task={saving} />}

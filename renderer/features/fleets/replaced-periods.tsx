@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import { type FleetView, replacedPeriodsNote } from '../../../core/features/fleets/operations/fleets.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, Row, Section, Stack, TaskProgress, Text } from '../../ui/index.ts';
+import { ButtonRow, Section, TaskProgress, Text } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { useSaving } from '../subscriptions/table-holder.ts';
 
@@ -15,15 +15,11 @@ export function ReplacedPeriods({ fleet }: { readonly fleet: FleetView }) {
   const label = t(replacesPeriods ? 'replaces.stop' : 'replaces.start');
   const change = () => saving.run({ name, replacesPeriods: !replacesPeriods });
   return (
-    <Section title={t('replaces')}>
-      <Stack gap={3}>
-        <Text>{t(replacesPeriods ? 'replaces.on' : 'replaces.off')}</Text>
-        <Row wrap>
-          <Button size="small" onPress={() => setOpen(true)}>
-            {label}
-          </Button>
-        </Row>
-      </Stack>
+    <Section title={t('replaces')} gap={3}>
+      <Text>{t(replacesPeriods ? 'replaces.on' : 'replaces.off')}</Text>
+      <ButtonRow size="small" onPress={() => setOpen(true)}>
+        {label}
+      </ButtonRow>
       {isOpen && (
         <DecisionDialog title={label} confirmLabel={t('records.confirm')} onConfirm={change} onClose={() => setOpen(false)}>
           {saving.running && <TaskProgress task={saving} />}

@@ -6,7 +6,7 @@ import { useState } from 'react';
 import type { DelegateView } from '../../../core/features/delegates/operations/delegates.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Hint, PersonName, Price, Query, Row, Stack, Text, Time } from '../../ui/index.ts';
+import { ButtonRow, Hint, PersonName, Price, Query, Row, Stack, Text, Time } from '../../ui/index.ts';
 import { ProtectionButton } from '../protection/protection-button.tsx';
 import { GatewayNameDialog } from './gateway-name-dialog.tsx';
 
@@ -26,7 +26,7 @@ export function GatewayDetails({ delegate: { number, state } }: { readonly deleg
             <Hint>{t(latest.length === 0 ? 'deliveries.none' : 'deliveries')}</Hint>
             {latest.map(({ offerId, side, partner, price, atSeconds }) => (
               <Row key={offerId} justify="between" wrap>
-                <Row gap={2} wrap>
+                <Row wrap>
                   <Time seconds={atSeconds} />
                   <Text tone="quiet">{t(`side.${side}`)}</Text>
                   <PersonName address={partner} />
@@ -42,11 +42,9 @@ export function GatewayDetails({ delegate: { number, state } }: { readonly deleg
       </Query>
       <Hint>{t('deliveries.invited')}</Hint>
       {canName && (
-        <Row>
-          <Button size="small" onPress={() => setNaming(true)}>
-            {t('naming')}
-          </Button>
-        </Row>
+        <ButtonRow size="small" onPress={() => setNaming(true)}>
+          {t('naming')}
+        </ButtonRow>
       )}
       {isNaming && <GatewayNameDialog number={number} suggestion={names?.at(-1)?.name ?? ''} onClose={() => setNaming(false)} />}
     </Stack>

@@ -10,7 +10,7 @@ import { useApp, useProfile } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
   Button,
-  ConfirmDialog,
+  ConfirmButton,
   ErrorPanel,
   formatCoins,
   KeyValueList,
@@ -70,20 +70,10 @@ export function DatasetPrice({ dataset }: { readonly dataset: DatasetView }) {
 
 export function StopSelling({ listingId }: { readonly listingId: string }) {
   const t = useTexts('listings');
-  const [isEnding, setEnding] = useState(false);
   return (
-    <>
-      <Button onPress={() => setEnding(true)}>{t('end')}</Button>
-      <ConfirmDialog
-        isOpen={isEnding}
-        onClose={() => setEnding(false)}
-        title={t('end.title')}
-        confirmLabel={t('end')}
-        onConfirm={() => call('listing.end', { listingId })}
-      >
-        {t('end.text')}
-      </ConfirmDialog>
-    </>
+    <ConfirmButton label={t('end')} title={t('end.title')} onConfirm={() => call('listing.end', { listingId })}>
+      {t('end.text')}
+    </ConfirmButton>
   );
 }
 

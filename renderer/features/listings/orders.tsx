@@ -5,7 +5,7 @@ import type { OrderView } from '../../../core/features/listings/operations/listi
 import { useCall, useTask } from '../../api/client.ts';
 import { UsesCoins, useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
-  Button,
+  ButtonRow,
   Count,
   DetailPane,
   ErrorPanel,
@@ -103,11 +103,9 @@ export function OrderState({ order }: { readonly order: OrderView }) {
           {state === 'waiting' && (
             <>
               <p>{t('order.until', { time: formatTime(deadline * 1000, language) })}</p>
-              <Row>
-                <Button size="small" busy={cancelling.running} onPress={() => cancelling.start({ requestId })}>
-                  {t('order.cancel')}
-                </Button>
-              </Row>
+              <ButtonRow size="small" busy={cancelling.running} onPress={() => cancelling.start({ requestId })}>
+                {t('order.cancel')}
+              </ButtonRow>
             </>
           )}
           {hasData(order) && <Link to={`/received/${offerId}`}>{t('order.open')}</Link>}

@@ -1,6 +1,6 @@
 /** The page on which an owner sells a dataset. Beside the form, it shows the listing as a buyer will see it. */
 
-import { type ReactNode, useState } from 'react';
+import { type ReactNode } from 'react';
 import { previewLevels } from '../../../core/dataset/table/preview-shape.ts';
 import type { OwnListingView, PricedView } from '../../../core/features/listings/operations/listings.ts';
 import { orderedConditions, splitTests } from '../../../core/features/listings/rules/listed-tests.ts';
@@ -13,20 +13,7 @@ import { useNextScreen } from '../../app/next-screen.ts';
 import { useProfile } from '../../app/state.tsx';
 import { UsesCoins, useLanguage, useTexts } from '../../app/texts.ts';
 import { keywordsOf } from '../../model/keywords.ts';
-import {
-  Button,
-  Checkbox,
-  ConfirmDialog,
-  Notice,
-  Page,
-  PageHeader,
-  Query,
-  Select,
-  Stack,
-  TaskProgress,
-  Text,
-  TextField,
-} from '../../ui/index.ts';
+import { Checkbox, ConfirmButton, Notice, Page, PageHeader, Query, Select, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { useConsentFacts } from '../authorities/trust.tsx';
 import { DatasetTerms } from '../catalogue/dataset-terms.tsx';
 import { ListingBody } from '../catalogue/listing-body.tsx';
@@ -276,7 +263,6 @@ function Publish({
 }: Drafted & { readonly keepsSelling: boolean; readonly adding: Task<'listing.add' | 'queue.listing'> }) {
   const t = useTexts('listings');
   const ofHolders = useTexts('holders');
-  const [isAsking, setAsking] = useState(false);
   const openNext = useNextScreen();
   const discard = useDiscardForm();
   const planned = usePlannedPreview(dataset, draft);
@@ -298,23 +284,21 @@ function Publish({
       {isQueuing && <Notice kind="neutral">{t('sell.offline')}</Notice>}
       <div className={styles.decision}>
         <Text tone="quiet">{t(missing === null ? 'price.consequence' : `sell.missing.${missing}`)}</Text>
-        <Button kind="primary" busy={adding.running} isDisabled={missing !== null} onPress={() => setAsking(true)}>
-          {t('publish')}
-        </Button>
+        <ConfirmButton
+          label={t('publish')}
+          kind="primary"
+          busy={adding.running}
+          isDisabled={missing !== null}
+          title={ofHolders('publish.title', { title: draft.title })}
+          onConfirm={() => void publish()}
+        >
+          <Text strong>{ofHolders(`publish.${audienceOf({ step: 'listing', admits: draft.admits })}`)}</Text>
+          {factsDisclosedBy('listing', draft.preview).map((fact) => (
+            <p key={fact}>{ofHolders(`fact.${fact}`)}</p>
+          ))}
+          <Text tone="quiet">{ofHolders('publish.after')}</Text>
+        </ConfirmButton>
       </div>
-      <ConfirmDialog
-        isOpen={isAsking}
-        onClose={() => setAsking(false)}
-        title={ofHolders('publish.title', { title: draft.title })}
-        confirmLabel={t('publish')}
-        onConfirm={() => void publish()}
-      >
-        <Text strong>{ofHolders(`publish.${audienceOf({ step: 'listing', admits: draft.admits })}`)}</Text>
-        {factsDisclosedBy('listing', draft.preview).map((fact) => (
-          <p key={fact}>{ofHolders(`fact.${fact}`)}</p>
-        ))}
-        <Text tone="quiet">{ofHolders('publish.after')}</Text>
-      </ConfirmDialog>
     </div>
   );
 }

@@ -9,19 +9,7 @@ import type { FileView } from '../../../electron/views.ts';
 import { errorViewOf } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
-import {
-  Button,
-  Checkbox,
-  ErrorPanel,
-  FileChoice,
-  Form,
-  KeyValueList,
-  ProgressBar,
-  Row,
-  Select,
-  Stack,
-  TextField,
-} from '../../ui/index.ts';
+import { ButtonRow, Checkbox, ErrorPanel, FileChoice, Form, KeyValueList, ProgressBar, Select, Stack, TextField } from '../../ui/index.ts';
 import { Fields } from '../listings/fields.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { TestResult } from './test-result.tsx';
@@ -149,24 +137,27 @@ export function AddressStep(props: StepProps) {
           setSent(true);
           if (isComplete && hasScheme && !isRunning) test();
         }}
+        gap={4}
       >
-        <Stack gap={4}>
-          <TextField
-            label={t('address')}
-            value={form.address}
-            onChange={(address) => change({ address })}
-            help={t(source === undefined ? 'address.help' : 'address.change')}
-            problem={isSent && !hasScheme ? t('address.scheme') : null}
-            maxLength={4096}
-            autoFocus
-          />
-          <Login form={form} change={change} hasStored={formOf(source).login === 'stored'} />
-          <Row justify="end">
-            <Button type="submit" kind={failure && result?.toConfirm ? 'secondary' : 'primary'} busy={isRunning} isDisabled={!isComplete}>
-              {t(failure?.step === 'password' && form.login === 'password' ? 'test.password' : 'test')}
-            </Button>
-          </Row>
-        </Stack>
+        <TextField
+          label={t('address')}
+          value={form.address}
+          onChange={(address) => change({ address })}
+          help={t(source === undefined ? 'address.help' : 'address.change')}
+          problem={isSent && !hasScheme ? t('address.scheme') : null}
+          maxLength={4096}
+          autoFocus
+        />
+        <Login form={form} change={change} hasStored={formOf(source).login === 'stored'} />
+        <ButtonRow
+          justify="end"
+          type="submit"
+          kind={failure && result?.toConfirm ? 'secondary' : 'primary'}
+          busy={isRunning}
+          isDisabled={!isComplete}
+        >
+          {t(failure?.step === 'password' && form.login === 'password' ? 'test.password' : 'test')}
+        </ButtonRow>
       </Form>
       {isRunning && <ProgressBar label={t('testing')} value={null} />}
       <ErrorPanel error={error} compact />

@@ -6,14 +6,13 @@ import { type CertificateView, type ConnectionView, connectionSteps } from '../.
 import { useAction } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
-  Button,
+  ButtonRow,
   Card,
   ErrorPanel,
   KeyValueList,
   Notice,
   ProgressList,
   type ProgressStep,
-  Row,
   Stack,
   Text,
   Time,
@@ -61,11 +60,9 @@ export function TestResult({ connection: { address, toConfirm, own }, failure: {
                 </Notice>
               </div>
               <Certificate certificate={toConfirm} />
-              <Row justify="end">
-                <Button kind="primary" onPress={() => onTrust(toConfirm.fingerprint)}>
-                  {t('trust')}
-                </Button>
-              </Row>
+              <ButtonRow justify="end" kind="primary" onPress={() => onTrust(toConfirm.fingerprint)}>
+                {t('trust')}
+              </ButtonRow>
             </Stack>
           )}
         </div>
@@ -102,11 +99,9 @@ function OwnCertificate({ own }: { readonly own: CertificateView }) {
     <Stack gap={2}>
       <Text>{t('own')}</Text>
       <KeyValueList items={[{ label: t('fingerprint'), value: <Fingerprint fingerprint={own.fingerprint} /> }]} />
-      <Row>
-        <Button busy={saving.running} onPress={() => void save()}>
-          {t('own.save')}
-        </Button>
-      </Row>
+      <ButtonRow busy={saving.running} onPress={() => void save()}>
+        {t('own.save')}
+      </ButtonRow>
     </Stack>
   );
 }

@@ -45,7 +45,7 @@ export function ApplicationDetail({ networkId, application, invitations, onClose
     <Menu
       label={t('actions')}
       items={[
-        ...(state === 'approved' ? [{ id: 'limit', label: t('limit.change'), onAction: () => setLimitOpen(true) }] : []),
+        state === 'approved' && { id: 'limit', label: t('limit.change'), onAction: () => setLimitOpen(true) },
         { id: ending, label: t(ending), icon: <Ban />, danger: true, isDisabled: deciding.running, onAction: () => setAsked(ending) },
       ]}
     />

@@ -4,7 +4,7 @@
  */
 import { useState } from 'react';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Form, Row, Stack, Text, TextField } from '../../ui/index.ts';
+import { Button, Form, Row, Text, TextField } from '../../ui/index.ts';
 import { useTypedCoins, weiMax } from './typed-coins.ts';
 
 export function CoinsForm({
@@ -27,22 +27,20 @@ export function CoinsForm({
     if (isValid && recipients > 0) onSubmit(String(wei));
   };
   return (
-    <Form onSubmit={submit}>
-      <Stack gap={3}>
-        <TextField
-          label={t(`${step}.coins`)}
-          value={typed}
-          onChange={setTyped}
-          help={t(`${step}.help`)}
-          problem={isValid || (typed === '' && step === 'send') ? null : (advice ?? t('noAmount'))}
-        />
-        <Row>
-          <Button kind="primary" type="submit" isDisabled={recipients === 0 || !isValid} busy={busy}>
-            {t(step)}
-          </Button>
-          {isValid && <Text tone="quiet">{meaning}</Text>}
-        </Row>
-      </Stack>
+    <Form onSubmit={submit} gap={3}>
+      <TextField
+        label={t(`${step}.coins`)}
+        value={typed}
+        onChange={setTyped}
+        help={t(`${step}.help`)}
+        problem={isValid || (typed === '' && step === 'send') ? null : (advice ?? t('noAmount'))}
+      />
+      <Row>
+        <Button kind="primary" type="submit" isDisabled={recipients === 0 || !isValid} busy={busy}>
+          {t(step)}
+        </Button>
+        {isValid && <Text tone="quiet">{meaning}</Text>}
+      </Row>
     </Form>
   );
 }

@@ -128,28 +128,15 @@ function MemberTable({ all, filter, query, selected, onOpen }: TableProps) {
       onOpen={({ applicationId }) => onOpen(applicationId)}
       empty={<EmptyState icon={<UserCheck />} title={t('noMatchTitle')} text={t('noMatchText')} />}
       columns={[
+        { header: t('name'), width: '3fr', cell: ({ name, contact }: ApplicationView) => <TitleCell title={name}>{contact}</TitleCell> },
+        { header: t('roles'), width: '2fr', secondary: true, cell: ({ roles }: ApplicationView) => <Roles roles={roles} /> },
         {
-          id: 'name',
-          header: t('name'),
-          width: '3fr',
-          cell: ({ name, contact }: ApplicationView) => <TitleCell title={name}>{contact}</TitleCell>,
-        },
-        {
-          id: 'roles',
-          header: t('roles'),
-          width: '2fr',
-          secondary: true,
-          cell: ({ roles }: ApplicationView) => <Roles roles={roles} />,
-        },
-        {
-          id: 'submitted',
           header: t('submitted'),
           width: '9rem',
           secondary: true,
           cell: ({ submittedAtMs }: ApplicationView) => <Time ms={submittedAtMs} relative />,
         },
         {
-          id: 'state',
           header: t('state'),
           width: '8rem',
           cell: ({ state, publicNameState, requestedRoleState }: ApplicationView) => {

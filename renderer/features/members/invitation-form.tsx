@@ -9,7 +9,7 @@ import { ADMISSION_DAYS_MAX, INVITEE_LENGTH_MAX, statedName } from '../../../cor
 import { type Action, useCall } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, Form, Hint, NumberField, Row, Stack, TextField } from '../../ui/index.ts';
+import { ButtonRow, ErrorPanel, Form, Hint, NumberField, TextField } from '../../ui/index.ts';
 import { useTypedCoins, weiMax } from './typed-coins.ts';
 
 export function InvitationForm({ networkId, inviting }: { readonly networkId: string; readonly inviting: Action<'ownNetwork.invite'> }) {
@@ -26,36 +26,32 @@ export function InvitationForm({ networkId, inviting }: { readonly networkId: st
     if (isValid && !inviting.running) inviting.start({ networkId, invitee, startingCoins: String(wei), days });
   };
   return (
-    <Form onSubmit={submit}>
-      <Stack gap={3}>
+    <Form onSubmit={submit} gap={3}>
+      <TextField
+        label={t('invite.company')}
+        value={name}
+        onChange={setName}
+        maxLength={INVITEE_LENGTH_MAX}
+        autoFocus
+        help={t('invite.companyHelp')}
+        problem={invitee === undefined && name.trim() !== '' ? t('invite.companyInvalid') : null}
+      />
+      {paysCoins.data === false ? (
+        <Hint>{t('invite.noCoins')}</Hint>
+      ) : (
         <TextField
-          label={t('invite.company')}
-          value={name}
-          onChange={setName}
-          maxLength={INVITEE_LENGTH_MAX}
-          autoFocus
-          help={t('invite.companyHelp')}
-          problem={invitee === undefined && name.trim() !== '' ? t('invite.companyInvalid') : null}
+          label={t('approve.coins')}
+          value={typedCoins}
+          onChange={setTypedCoins}
+          help={meaning ?? t('invite.coinsHelp')}
+          problem={hasAmount ? null : (advice ?? t('noAmount'))}
         />
-        {paysCoins.data === false ? (
-          <Hint>{t('invite.noCoins')}</Hint>
-        ) : (
-          <TextField
-            label={t('approve.coins')}
-            value={typedCoins}
-            onChange={setTypedCoins}
-            help={meaning ?? t('invite.coinsHelp')}
-            problem={hasAmount ? null : (advice ?? t('noAmount'))}
-          />
-        )}
-        <NumberField label={t('invite.days')} initial={invitationDefaults.days} min={1} max={ADMISSION_DAYS_MAX} onChange={setDays} />
-        <Row>
-          <Button kind="primary" type="submit" icon={<FileDown />} isDisabled={!isValid} busy={inviting.running}>
-            {t('invite.saveInvitation')}
-          </Button>
-        </Row>
-        <ErrorPanel error={inviting.error} compact />
-      </Stack>
+      )}
+      <NumberField label={t('invite.days')} initial={invitationDefaults.days} min={1} max={ADMISSION_DAYS_MAX} onChange={setDays} />
+      <ButtonRow kind="primary" type="submit" icon={<FileDown />} isDisabled={!isValid} busy={inviting.running}>
+        {t('invite.saveInvitation')}
+      </ButtonRow>
+      <ErrorPanel error={inviting.error} compact />
     </Form>
   );
 }

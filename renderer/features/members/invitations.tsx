@@ -8,7 +8,7 @@ import { useAction } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
   Badge,
-  Button,
+  ButtonRow,
   DataTable,
   DetailPane,
   EmptyState,
@@ -17,7 +17,6 @@ import {
   KeyValueList,
   matches,
   Notice,
-  Row,
   Stack,
   Time,
   TitleCell,
@@ -49,7 +48,6 @@ export function InvitationTable({ all, query, selected, onOpen }: TableProps) {
       empty={<EmptyState icon={<MailPlus />} title={t('noMatchTitle')} text={t('noMatchText')} />}
       columns={[
         {
-          id: 'invitee',
           header: t('invitation.for'),
           width: '3fr',
           cell: ({ invitee, usedBy }: IssuedAdmissionView) => (
@@ -57,20 +55,18 @@ export function InvitationTable({ all, query, selected, onOpen }: TableProps) {
           ),
         },
         {
-          id: 'created',
           header: t('invitation.created'),
           width: '9rem',
           secondary: true,
           cell: ({ createdAtMs }: IssuedAdmissionView) => <Time ms={createdAtMs} relative />,
         },
         {
-          id: 'used',
           header: t('invitation.used'),
           width: '9rem',
           secondary: true,
           cell: ({ usedBy }: IssuedAdmissionView) => usedBy && <Time ms={usedBy.atMs} relative />,
         },
-        { id: 'state', header: t('state'), width: '9rem', cell: (row: IssuedAdmissionView) => <InvitationState invitation={row} /> },
+        { header: t('state'), width: '9rem', cell: (row: IssuedAdmissionView) => <InvitationState invitation={row} /> },
       ]}
     />
   );
@@ -104,19 +100,15 @@ export function InvitationDetail({ networkId, invitation, onClose }: DetailProps
     { label: t('invitation.refused'), value: refused.length > 0 && <Stack gap={2}>{refused.map(applicant)}</Stack> },
   ];
   return (
-    <DetailPane title={invitee} badge={<InvitationState invitation={invitation} />} onClose={onClose}>
-      <Stack gap={6}>
-        <Notice kind={isDisputed ? 'warning' : 'info'}>{t(isDisputed ? 'invitation.triedAgainText' : `invitation.text.${state}`)}</Notice>
-        <KeyValueList items={facts.filter(({ value }) => value !== false)} />
-        {state === 'open' && (
-          <Row>
-            <Button kind="danger" busy={withdrawing.running} onPress={() => withdrawing.start({ networkId, admissionId })}>
-              {t('invitation.withdraw')}
-            </Button>
-          </Row>
-        )}
-        <ErrorPanel error={withdrawing.error} compact />
-      </Stack>
+    <DetailPane title={invitee} badge={<InvitationState invitation={invitation} />} onClose={onClose} gap={6}>
+      <Notice kind={isDisputed ? 'warning' : 'info'}>{t(isDisputed ? 'invitation.triedAgainText' : `invitation.text.${state}`)}</Notice>
+      <KeyValueList items={facts.filter(({ value }) => value !== false)} />
+      {state === 'open' && (
+        <ButtonRow kind="danger" busy={withdrawing.running} onPress={() => withdrawing.start({ networkId, admissionId })}>
+          {t('invitation.withdraw')}
+        </ButtonRow>
+      )}
+      <ErrorPanel error={withdrawing.error} compact />
     </DetailPane>
   );
 }

@@ -23,8 +23,8 @@ export function MemberCoins({ networkId, applicationId }: { readonly networkId: 
               rows={payments}
               rowKey={(payment) => String(payments.indexOf(payment))}
               columns={[
-                { id: 'time', header: t('coins.time'), cell: ({ atSeconds }) => <Time seconds={atSeconds} /> },
-                { id: 'amount', header: t('ask.send.amount'), align: 'end', cell: ({ wei }) => <Amount wei={wei} /> },
+                { header: t('coins.time'), cell: ({ atSeconds }) => <Time seconds={atSeconds} /> },
+                { header: t('ask.send.amount'), align: 'end', cell: ({ wei }) => <Amount wei={wei} /> },
               ]}
             />
           )}

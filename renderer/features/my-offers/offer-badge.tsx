@@ -10,7 +10,7 @@ export function OfferBadge({ offer: { chainState, sale, isInProgress, isQueued, 
   if (isQueued) return <StateBadge state="queued" />;
   if (isInProgress && chainState === 'none') return <StateBadge state="proving" />;
   if (chainState === 'paid' && isFree(price)) return <Badge tone="success">{t('delivered')}</Badge>;
-  if (sale?.isTakenBack) return <Badge tone="neutral">{t('state.revoked')}</Badge>;
+  if (sale?.isTakenBack) return <Badge>{t('state.revoked')}</Badge>;
   return (
     <UsesCoins value={!isFree(price)}>
       <StateBadge state={chainState} />

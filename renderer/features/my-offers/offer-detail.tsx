@@ -16,6 +16,7 @@ import {
   Due,
   KeyValueList,
   LinkButton,
+  LoadingPane,
   Menu,
   Notice,
   Price,
@@ -23,7 +24,6 @@ import {
   Query,
   Row,
   Section,
-  Stack,
   TaskProgress,
   toast,
 } from '../../ui/index.ts';
@@ -43,11 +43,7 @@ export function OfferDetail({ offerId }: { readonly offerId: string }) {
   const offer = useCall('offer.get', { offerId });
   const close = () => navigate('/grants');
   if (offer.data === undefined) {
-    return (
-      <DetailPane title={t('detail')} onClose={close}>
-        <Query result={offer}>{() => null}</Query>
-      </DetailPane>
-    );
+    return <LoadingPane title={t('detail')} onClose={close} result={offer} />;
   }
   return (
     <UsesCoins value={!isFree(offer.data.price)}>
@@ -84,47 +80,42 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
           {offer.possibleSteps.includes('revoke') && <TakeBack offerId={offer.offerId} />}
         </>
       }
+      gap={6}
     >
-      <Stack gap={6}>
-        {offer.isQueued ? (
-          <QueuedNotice subject={offerId} error={obstacle} onCancelled={onClose} />
-        ) : (
-          <Notice kind={turnTone(offer, myTurn)} title={t(offer.sale?.isTakenBack ? 'state.revoked' : `state.${chainState}`)} gap={1}>
-            <span>{t(`turn.${turnKey(offer)}`)}</span>
-            {dueAt === null || isOver(offer) ? null : (
-              <Row gap={2} align="center" wrap>
-                <span>{t('due')}</span>
-                <Due seconds={dueAt} />
-              </Row>
-            )}
-          </Notice>
-        )}
-        {resume.running || resume.error !== null ? (
-          <TaskProgress task={resume} title={t('continuing')} />
-        ) : (
-          !offer.isQueued && !offer.isInProgress && <Obstacle error={obstacle} />
-        )}
-        <ProgressList label={t('progress')} steps={stagesOf(offer).map(({ id, state, text }) => ({ id, state, label: t(text) }))} />
-        <KeyTradeNotice trade={offer} />
-        <Row>
-          <ProtectionButton trade={{ offerId, side: 'owner' }} />
+      {offer.isQueued ? (
+        <QueuedNotice subject={offerId} error={obstacle} onCancelled={onClose} />
+      ) : (
+        <Notice kind={turnTone(offer, myTurn)} title={t(offer.sale?.isTakenBack ? 'state.revoked' : `state.${chainState}`)} gap={1}>
+          <span>{t(`turn.${turnKey(offer)}`)}</span>
+          {dueAt === null || isOver(offer) ? null : (
+            <Row wrap>
+              <span>{t('due')}</span>
+              <Due seconds={dueAt} />
+            </Row>
+          )}
+        </Notice>
+      )}
+      {resume.running || resume.error !== null ? (
+        <TaskProgress task={resume} title={t('continuing')} />
+      ) : (
+        !offer.isQueued && !offer.isInProgress && <Obstacle error={obstacle} />
+      )}
+      <ProgressList label={t('progress')} steps={stagesOf(offer).map(({ id, state, text }) => ({ id, state, label: t(text) }))} />
+      <KeyTradeNotice trade={offer} />
+      <Row>
+        <ProtectionButton trade={{ offerId, side: 'owner' }} />
+      </Row>
+      <Section title={words?.title || t('asked')} gap={4}>
+        {words === null ? null : <ConditionRows words={words} />}
+        <KeyValueList items={[{ label: t('consumer'), value: <Party address={consumer} side="consumer" /> }]} />
+        <Row wrap>
+          <LinkButton to={`/open-requirements/${offer.requestId}`}>{t('open-requirement')}</LinkButton>
+          <LinkButton to={`/datasets/${datasetId}`}>{t('open-dataset')}</LinkButton>
+          <LinkButton to={`/people/${consumer}`}>{t(isNamed ? 'rename-buyer' : 'name-buyer')}</LinkButton>
         </Row>
-        <Section title={words?.title || t('asked')} gap={4}>
-          {words === null ? null : <ConditionRows words={words} />}
-          <KeyValueList items={[{ label: t('consumer'), value: <Party address={consumer} side="consumer" /> }]} />
-          <Row gap={2} wrap>
-            <LinkButton to={`/open-requirements/${offer.requestId}`} kind="secondary">
-              {t('open-requirement')}
-            </LinkButton>
-            <LinkButton to={`/datasets/${datasetId}`} kind="secondary">
-              {t('open-dataset')}
-            </LinkButton>
-            <LinkButton to={`/people/${consumer}`}>{t(isNamed ? 'rename-buyer' : 'name-buyer')}</LinkButton>
-          </Row>
-        </Section>
-        <PriceAndDeposit offer={offer} />
-        <OfferHistory offerId={offerId} />
-      </Stack>
+      </Section>
+      <PriceAndDeposit offer={offer} />
+      <OfferHistory offerId={offerId} />
     </DetailPane>
   );
 }

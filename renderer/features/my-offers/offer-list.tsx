@@ -107,26 +107,19 @@ function OfferTable({
   const noteOf = ({ consumer, words }: OfferView) =>
     [nameOf(consumer, 'consumer'), titleOf(words)].filter((text) => text !== titleOf(null)).join(' · ');
   const columns: readonly DataColumn<OfferView>[] = [
+    { header: t('detail'), cell: (offer) => <TitleCell title={offer.datasetName ?? t('unnamed')}>{noteOf(offer)}</TitleCell> },
     {
-      id: 'dataset',
-      header: t('detail'),
-      cell: (offer) => <TitleCell title={offer.datasetName ?? t('unnamed')}>{noteOf(offer)}</TitleCell>,
-    },
-    {
-      id: 'state',
       header: t('column.state'),
       width: '7rem',
       cell: (offer) => (isMyTurn(offer) ? <Badge tone="warning">{t('waits.me')}</Badge> : <OfferBadge offer={offer} />),
     },
     {
-      id: 'due',
       header: t('column.due'),
       width: '8rem',
       secondary: true,
       cell: (offer) => (offer.dueAt === null || isOver(offer) ? '–' : <Due seconds={offer.dueAt} />),
     },
     {
-      id: 'price',
       header: t('money.price'),
       width: '7rem',
       align: 'end',

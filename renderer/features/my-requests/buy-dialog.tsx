@@ -92,7 +92,7 @@ export function BuyDialog({ offer, onBuy, onClose }: BuyProps) {
           items={[
             { label: ofOffer('provedOn'), value: <ProvedColumns offer={offer} /> },
             { label: t('check'), value: t(`check.${checkName(offer, words)}.says`) },
-            ...(notes?.isCoarse === false ? [{ label: ofData('rounding'), value: <LocalizedLines lines={notes.rounding} /> }] : []),
+            notes?.isCoarse === false && { label: ofData('rounding'), value: <LocalizedLines lines={notes.rounding} /> },
           ]}
         />
       </Disclosure>

@@ -4,7 +4,7 @@ import { useLocation, useRoute } from 'wouter';
 import { useCall } from '../../api/client.ts';
 import { DraftForm } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { DetailPane, Query, SplitView } from '../../ui/index.ts';
+import { LoadingPane, SplitView } from '../../ui/index.ts';
 import { NewRequest } from './new-request.tsx';
 import { RequestDetail } from './request-detail.tsx';
 import { RequestList } from './request-list.tsx';
@@ -36,9 +36,7 @@ export default function MyRequests() {
         requestId !== null ? (
           <RequestDetail key={requestId} requestId={requestId} offerId={offerId} onClose={close} />
         ) : offerId !== null ? (
-          <DetailPane title={t('request')} onClose={close}>
-            <Query result={offer}>{() => null}</Query>
-          </DetailPane>
+          <LoadingPane title={t('request')} onClose={close} result={offer} />
         ) : null
       }
       detailLabel={t('request')}

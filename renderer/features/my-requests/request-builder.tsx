@@ -236,11 +236,7 @@ function Cost({
       {!isEnrolled && <Notice kind="warning">{t('notEnrolled')}</Notice>}
       {wasTried && problems.size > 0 && <Notice kind="danger">{t('problems', { count: problems.size })}</Notice>}
       <TaskProgress task={task} title={t('publishing')} />
-      {task.error !== null && (
-        <LinkButton to="/requirements" kind="secondary">
-          {t('seeDraft')}
-        </LinkButton>
-      )}
+      {task.error !== null && <LinkButton to="/requirements">{t('seeDraft')}</LinkButton>}
       {!task.running && (
         <Button kind="primary" isDisabled={!isEnrolled} onPress={onPublish}>
           {t('publish')}

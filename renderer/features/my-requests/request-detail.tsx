@@ -17,6 +17,7 @@ import {
   Due,
   KeyValueList,
   LinkButton,
+  LoadingPane,
   Menu,
   Notice,
   PersonName,
@@ -53,9 +54,7 @@ export function RequestDetail({
   const requirement = useCall('requirement.get', { requestId });
   const t = useTexts('my-requests');
   return requirement.data === undefined ? (
-    <DetailPane title={t('request')} onClose={onClose}>
-      <Query result={requirement}>{() => null}</Query>
-    </DetailPane>
+    <LoadingPane title={t('request')} onClose={onClose} result={requirement} />
   ) : (
     <Loaded requirement={requirement.data} offerId={offerId} onClose={onClose} />
   );
@@ -95,24 +94,23 @@ function Loaded({
           <CloseRequest requirement={requirement} />
         </>
       }
+      gap={6}
     >
-      <Stack gap={6}>
-        {saving.status}
-        {marketClosed && !isOver && (
-          <Notice kind="warning" title={t('marketClosed')}>
-            {t('marketClosedText', { button: t('duplicate') })}
-          </Notice>
-        )}
-        {words === null && <Notice kind="warning">{t('wordsMisleading')}</Notice>}
-        {words !== null && isDraft && <ConditionRows words={words} checks={checksOf(words, requirement.terms)} />}
-        {!isOver && <MisreadRequest words={words} />}
-        {isQueued ? <QueuedNotice subject={requirement.requestId} error={obstacle} /> : <Obstacle error={obstacle} />}
-        {isDraft && !isQueued && <Draft requirement={requirement} onDiscarded={onClose} />}
-        {!isDraft && <Offers requirement={requirement} offerId={offerId} isOpen={state === 'open' && !isOver && !marketClosed} />}
-        <Terms requirement={requirement} />
-        {words !== null && <SimilarPrices words={words} />}
-        <OnChain requirement={requirement} />
-      </Stack>
+      {saving.status}
+      {marketClosed && !isOver && (
+        <Notice kind="warning" title={t('marketClosed')}>
+          {t('marketClosedText', { button: t('duplicate') })}
+        </Notice>
+      )}
+      {words === null && <Notice kind="warning">{t('wordsMisleading')}</Notice>}
+      {words !== null && isDraft && <ConditionRows words={words} checks={checksOf(words, requirement.terms)} />}
+      {!isOver && <MisreadRequest words={words} />}
+      {isQueued ? <QueuedNotice subject={requirement.requestId} error={obstacle} /> : <Obstacle error={obstacle} />}
+      {isDraft && !isQueued && <Draft requirement={requirement} onDiscarded={onClose} />}
+      {!isDraft && <Offers requirement={requirement} offerId={offerId} isOpen={state === 'open' && !isOver && !marketClosed} />}
+      <Terms requirement={requirement} />
+      {words !== null && <SimilarPrices words={words} />}
+      <OnChain requirement={requirement} />
     </DetailPane>
   );
 }
@@ -140,7 +138,6 @@ function Draft({
   return (
     <Stack gap={3}>
       <Notice
-        kind="info"
         title={t(state === 'drafted' ? 'draftTitle' : 'provedTitle')}
         action={
           publication.running ? null : (
@@ -212,13 +209,17 @@ function Terms({ requirement: { terms, words } }: { readonly requirement: Requir
               </span>
             ),
           },
-          ...(terms.exclusiveUntil === 0
-            ? []
-            : [{ label: t('exclusiveUntil'), value: <Time seconds={terms.exclusiveUntil} />, help: t('exclusiveUntilHelp') }]),
-          ...(terms.checkOnDelivery === undefined
-            ? []
-            : [{ label: t('check'), value: t(`check.${checkName(terms, words)}`), help: t(`check.${checkName(terms, words)}.says`) }]),
-          ...(words?.named ? [{ label: t('named.title'), value: t('named') }] : []),
+          terms.exclusiveUntil !== 0 && {
+            label: t('exclusiveUntil'),
+            value: <Time seconds={terms.exclusiveUntil} />,
+            help: t('exclusiveUntilHelp'),
+          },
+          terms.checkOnDelivery !== undefined && {
+            label: t('check'),
+            value: t(`check.${checkName(terms, words)}`),
+            help: t(`check.${checkName(terms, words)}.says`),
+          },
+          words?.named && { label: t('named.title'), value: t('named') },
           ...(words?.keywords.length ? [{ label: t('keywords'), value: words.keywords.join(', ') }] : []),
         ]}
       />
@@ -234,8 +235,8 @@ function OnChain({ requirement: { requestId, publisher, requirementHash, publish
         items={[
           { label: t('requestId'), value: <Copyable text={requestId} short /> },
           { label: t('publisher'), value: <PersonName address={publisher} side="consumer" /> },
-          ...(requirementHash === null ? [] : [{ label: t('requirementHash'), value: <Copyable text={requirementHash} short /> }]),
-          ...(publishedInBlock === null ? [] : [{ label: t('publishedInBlock'), value: <Count value={publishedInBlock} /> }]),
+          requirementHash !== null && { label: t('requirementHash'), value: <Copyable text={requirementHash} short /> },
+          publishedInBlock !== null && { label: t('publishedInBlock'), value: <Count value={publishedInBlock} /> },
         ]}
       />
     </Disclosure>

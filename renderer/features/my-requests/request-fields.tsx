@@ -10,7 +10,7 @@ import { PROVING_BUDGET_SECONDS, type ProofPlan } from '../../../core/proofs/con
 import { KEYWORDS_MAX, REQUEST_SLOTS_MAX } from '../../../core/proofs/conditions/requirement.ts';
 import { useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, Card, IconButton, Section, Select, Stack, Switch, TextField } from '../../ui/index.ts';
+import { Button, Card, IconButton, Section, Select, Switch, TextField } from '../../ui/index.ts';
 import { useOwnLabel } from '../names/own-label.ts';
 import { AddedConditions, type NamedColumn, type TestFieldsProps } from './added-conditions.tsx';
 import { CheckChoice } from './check-choice.tsx';
@@ -75,7 +75,7 @@ export function Columns({ draft, checkAt, invalidPaths, problemAt, onChange }: C
         />
       ))}
       <div className={styles.start}>
-        <Button kind="secondary" icon={<Plus />} isDisabled={draft.columns.length >= REQUEST_SLOTS_MAX} repeats onPress={add}>
+        <Button icon={<Plus />} isDisabled={draft.columns.length >= REQUEST_SLOTS_MAX} repeats onPress={add}>
           {t('addColumn')}
         </Button>
       </div>
@@ -120,17 +120,16 @@ function Column({ title, isFolded, needsInput, onRemove, ...props }: CardProps) 
     <Card
       title={title}
       actions={onRemove === null ? null : <IconButton label={t('removeColumn', { name: title })} icon={<Trash2 />} onPress={onRemove} />}
+      gap={isFolded ? 2 : 4}
     >
-      <Stack gap={isFolded ? 2 : 4}>
-        {column.type === 'number' && <HealthyField {...testFieldsOf({ ...props, column })} isBrief={isFolded} />}
-        {isFolded ? (
-          <Disclosure title={t('columnDetails')} isOpen={needsInput}>
-            {fields}
-          </Disclosure>
-        ) : (
-          fields
-        )}
-      </Stack>
+      {column.type === 'number' && <HealthyField {...testFieldsOf({ ...props, column })} isBrief={isFolded} />}
+      {isFolded ? (
+        <Disclosure title={t('columnDetails')} isOpen={needsInput}>
+          {fields}
+        </Disclosure>
+      ) : (
+        fields
+      )}
     </Card>
   );
 }

@@ -65,19 +65,16 @@ export function RequestList({ selected }: { readonly selected: string | null }) 
               empty={<EmptyState icon={<FileSearch />} title={t('noMatchTitle')} text={t('noMatchText')} />}
               columns={[
                 {
-                  id: 'words',
                   header: t('request'),
                   width: '3fr',
                   cell: (request) => <TitleCell title={titleOf(request.words)}>{renderSubtitle(request)}</TitleCell>,
                 },
                 {
-                  id: 'state',
                   header: t('columnState'),
                   width: '7rem',
                   cell: ({ state, isQueued }) => <StateBadge state={isQueued ? 'queued' : state} />,
                 },
                 {
-                  id: 'offers',
                   header: t('columnOffers'),
                   width: '5rem',
                   align: 'end',
@@ -85,7 +82,6 @@ export function RequestList({ selected }: { readonly selected: string | null }) 
                   cell: ({ offers }: RequirementView) => <Count value={offers} />,
                 },
                 {
-                  id: 'price',
                   header: t('price'),
                   width: '6rem',
                   align: 'end',
@@ -93,7 +89,6 @@ export function RequestList({ selected }: { readonly selected: string | null }) 
                   cell: ({ terms }: RequirementView) => <Price wei={terms.price} at="now" stacked />,
                 },
                 {
-                  id: 'deadline',
                   header: t('columnDeadline'),
                   width: '9rem',
                   secondary: true,

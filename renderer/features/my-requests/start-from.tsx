@@ -107,18 +107,8 @@ function PublishedRequests({ onStart }: { readonly onStart: (start: Start) => vo
               onOpen={({ words, price }) => onStart(startFromRequest(words, { price }, mark))}
               empty={<Text tone="quiet">{t(query === '' ? 'start.none' : 'noMatchTitle')}</Text>}
               columns={[
-                {
-                  id: 'words',
-                  header: t('request'),
-                  cell: ({ words }) => <TitleCell title={titleOf(words)}>{sentence(words)}</TitleCell>,
-                },
-                {
-                  id: 'price',
-                  header: t('price'),
-                  width: '7rem',
-                  align: 'end',
-                  cell: ({ price }) => <Price wei={price} at="now" stacked />,
-                },
+                { header: t('request'), cell: ({ words }) => <TitleCell title={titleOf(words)}>{sentence(words)}</TitleCell> },
+                { header: t('price'), width: '7rem', align: 'end', cell: ({ price }) => <Price wei={price} at="now" stacked /> },
               ]}
             />
           )}

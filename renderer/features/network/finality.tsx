@@ -35,14 +35,9 @@ export function Finality({ proof, checkedAtMs, nameOf = shortHex }: FinalityProp
         rows={proof.signers}
         rowKey={({ group }) => String(group)}
         columns={[
-          { id: 'group', header: t('group'), width: '1fr', cell: ({ group }) => t('groupName', { group: group + 1 }) },
-          {
-            id: 'count',
-            header: t('signed'),
-            width: '1fr',
-            cell: ({ keys, members }) => t('ofMembers', { signed: keys.length, members }),
-          },
-          { id: 'keys', header: t('validators'), width: '2fr', cell: ({ keys }) => keys.map(nameOf).join(', ') },
+          { header: t('group'), width: '1fr', cell: ({ group }) => t('groupName', { group: group + 1 }) },
+          { header: t('signed'), width: '1fr', cell: ({ keys, members }) => t('ofMembers', { signed: keys.length, members }) },
+          { header: t('validators'), width: '2fr', cell: ({ keys }) => keys.map(nameOf).join(', ') },
         ]}
       />
       <Hint>{t('certificateOf', { epoch: proof.epoch, view: proof.view })}</Hint>

@@ -131,15 +131,10 @@ function Unpaid({ rows }: { readonly rows: readonly UnpaidView[] }) {
         rows={rows}
         rowKey={({ offerId }) => offerId}
         columns={[
-          { id: 'title', header: t('unpaid.data'), width: '3fr', cell: ({ title, datasetId }) => title || datasetId.slice(0, 10) },
-          { id: 'start', header: t('unpaid.start'), width: '3fr', cell: ({ startMs }) => (startMs === null ? '–' : <Time ms={startMs} />) },
-          {
-            id: 'owner',
-            header: t('unpaid.owner'),
-            width: '3fr',
-            cell: ({ owner }) => owner && <PersonName address={owner} side="owner" plain />,
-          },
-          { id: 'price', header: t('unpaid.price'), width: '2fr', align: 'end', cell: ({ price }) => price && <Price wei={price} /> },
+          { header: t('unpaid.data'), width: '3fr', cell: ({ title, datasetId }) => title || datasetId.slice(0, 10) },
+          { header: t('unpaid.start'), width: '3fr', cell: ({ startMs }) => (startMs === null ? '–' : <Time ms={startMs} />) },
+          { header: t('unpaid.owner'), width: '3fr', cell: ({ owner }) => owner && <PersonName address={owner} side="owner" plain /> },
+          { header: t('unpaid.price'), width: '2fr', align: 'end', cell: ({ price }) => price && <Price wei={price} /> },
         ]}
       />
     </Section>

@@ -39,7 +39,7 @@ export function WebhookSection({ networkId = '' }: { readonly networkId?: string
     <Section title={t('webhook')} lead={t(isProfile ? 'webhook.profile' : 'webhook.network')} gap={3}>
       {data?.host && <Text>{t('webhook.host', { host: data.host, count: data.waiting })}</Text>}
       <ErrorPanel error={change.error ?? values.error ?? error ?? data?.failure ?? null} compact />
-      <Row gap={2} wrap>
+      <Row wrap>
         {button('set', t(data?.host ? 'webhook.change' : 'webhook.set'))}
         {data?.host && button('test', t('webhook.test'))}
         {data?.host && button('remove', t('webhook.remove'))}

@@ -12,9 +12,5 @@ export function ChainReaders({ network }: { readonly network: OwnNetworkView }) 
   const { data, error } = useNodeStatus(network);
   // Show nothing on an error, because `CompanyTable` uses the same query and displays the error.
   if (error !== null || !data?.chain) return null;
-  return (
-    <Notice kind="info" title={t(`chain.${data.chain}`)}>
-      {t(`chain.${data.chain}.text`)}
-    </Notice>
-  );
+  return <Notice title={t(`chain.${data.chain}`)}>{t(`chain.${data.chain}.text`)}</Notice>;
 }

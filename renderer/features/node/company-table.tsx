@@ -22,13 +22,13 @@ export function CompanyTable({ network }: { readonly network: OwnNetworkView }) 
   const part = (value: CompanyStatus['storage']) => (value === null ? unknown : t('of', value));
   const badge = (state: keyof typeof tones) => <Badge tone={tones[state]}>{t(`state.${state}`)}</Badge>;
   const columns: DataColumn<CompanyStatus>[] = [
-    { id: 'company', header: t('company'), width: '1.3fr', cell: ({ name, isOwn }) => (isOwn ? t('own', { name }) : name) },
-    { id: 'state', header: t('state'), width: '1.2fr', cell: (company) => badge(shownState(company)) },
-    { id: 'release', header: t('release'), width: '0.8fr', cell: ({ release }) => release ?? unknown },
-    { id: 'height', header: t('height'), align: 'end', cell: ({ height }) => count(height) },
-    { id: 'validators', header: t('validators'), align: 'end', secondary: true, cell: ({ validators }) => part(validators) },
-    { id: 'storage', header: t('storage'), align: 'end', secondary: true, cell: ({ storage }) => part(storage) },
-    { id: 'copies', header: t('copies'), width: '1.5fr', align: 'end', cell: ({ missingCopies }) => count(missingCopies) },
+    { header: t('company'), width: '1.3fr', cell: ({ name, isOwn }) => (isOwn ? t('own', { name }) : name) },
+    { header: t('state'), width: '1.2fr', cell: (company) => badge(shownState(company)) },
+    { header: t('release'), width: '0.8fr', cell: ({ release }) => release ?? unknown },
+    { header: t('height'), align: 'end', cell: ({ height }) => count(height) },
+    { header: t('validators'), align: 'end', secondary: true, cell: ({ validators }) => part(validators) },
+    { header: t('storage'), align: 'end', secondary: true, cell: ({ storage }) => part(storage) },
+    { header: t('copies'), width: '1.5fr', align: 'end', cell: ({ missingCopies }) => count(missingCopies) },
   ];
   return (
     <Section title={t('companies')} gap={3}>

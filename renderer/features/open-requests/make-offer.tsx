@@ -20,12 +20,12 @@ import {
   Card,
   Checkbox,
   formatBytes,
+  Hint,
   LinkButton,
   Notice,
   Query,
   Row,
   TaskProgress,
-  Text,
   toast,
   usePerson,
 } from '../../ui/index.ts';
@@ -102,7 +102,7 @@ export function MakeOffer({ requirement: { requestId, terms, words }, dataset, c
               )}
               {isOffline && <Notice kind="neutral">{t('make.offline')}</Notice>}
               <TaskProgress task={make} title={t('make.running')} />
-              <Row align="center" gap={4}>
+              <Row gap={4}>
                 <Button
                   kind="primary"
                   icon={<ShieldCheck />}
@@ -112,9 +112,7 @@ export function MakeOffer({ requirement: { requestId, terms, words }, dataset, c
                 >
                   {t('make.start')}
                 </Button>
-                <Text tone="quiet" size="small">
-                  {make.running ? t('make.cancel-note') : workAhead(contents)}
-                </Text>
+                <Hint>{make.running ? t('make.cancel-note') : workAhead(contents)}</Hint>
               </Row>
             </div>
           </div>

@@ -45,7 +45,7 @@ function OpenRequest({ requirement, datasetId }: { readonly requirement: Require
     <>
       {words === null && <Notice kind="warning">{t('no-words-long')}</Notice>}
       {closed === null && <MisreadRequest words={words} />}
-      {closed !== null && <Notice kind="info">{t(`closed.${closed}`)}</Notice>}
+      {closed !== null && <Notice>{t(`closed.${closed}`)}</Notice>}
       {closed !== null && words !== null && <UntriedConditions words={words} />}
       {closed === null && words !== null && <DatasetMatch key={datasetId} requirement={requirement} words={words} datasetId={datasetId} />}
       <Terms requirement={requirement} />
@@ -63,18 +63,16 @@ function Terms({ requirement: { terms, publisher, words } }: { readonly requirem
           { label: t('price'), value: <Price wei={terms.price} at="now" />, help: t('price-help') },
           { label: t('deposit'), value: <Amount wei={terms.deposit} at="now" />, help: t('deposit-help') },
           { label: t('deadline'), value: <Due seconds={terms.deadline} />, help: t('deadline-help') },
-          ...(terms.exclusiveUntil === 0
-            ? []
-            : [{ label: t('exclusive'), value: <Time seconds={terms.exclusiveUntil} />, help: t('exclusive-help') }]),
-          ...(terms.checkOnDelivery === undefined
-            ? []
-            : [
-                {
-                  label: ofBuyer('check'),
-                  value: ofBuyer(`check.${checkName(terms, words)}`),
-                  help: t(`check-help.${checkName(terms, words)}`),
-                },
-              ]),
+          terms.exclusiveUntil !== 0 && {
+            label: t('exclusive'),
+            value: <Time seconds={terms.exclusiveUntil} />,
+            help: t('exclusive-help'),
+          },
+          terms.checkOnDelivery !== undefined && {
+            label: ofBuyer('check'),
+            value: ofBuyer(`check.${checkName(terms, words)}`),
+            help: t(`check-help.${checkName(terms, words)}`),
+          },
           { label: t('publisher'), value: <Party address={publisher} side="consumer" /> },
         ]}
       />

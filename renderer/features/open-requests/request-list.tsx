@@ -57,7 +57,7 @@ export function RequestList({ selected, datasetId }: { readonly selected: string
         }}
       />
       {datasetId !== null && <OnlyFor datasetId={datasetId} />}
-      {needsUpdate > 0 && <Notice kind="info">{t('needs-update', { count: needsUpdate })}</Notice>}
+      {needsUpdate > 0 && <Notice>{t('needs-update', { count: needsUpdate })}</Notice>}
     </>
   );
   return (
@@ -121,27 +121,14 @@ function useColumns(isWide: boolean): readonly DataColumn<OpenRequestView>[] {
   const titleOf = useRequestTitle();
   return [
     {
-      id: 'words',
       header: t('detail'),
       cell: ({ requirement: { words, terms } }) => (
         <TitleCell title={titleOf(words)}>{isWide ? text(words) : <Price wei={terms.price} at="now" />}</TitleCell>
       ),
     },
+    { header: t('column.fit'), width: '6rem', cell: ({ fit }) => <Badge tone={tones[fit]}>{t(`fit.${fit}`)}</Badge> },
+    { header: t('deadline'), width: '7rem', secondary: true, cell: ({ requirement }) => <Due seconds={requirement.terms.deadline} /> },
     {
-      id: 'fit',
-      header: t('column.fit'),
-      width: '6rem',
-      cell: ({ fit }) => <Badge tone={tones[fit]}>{t(`fit.${fit}`)}</Badge>,
-    },
-    {
-      id: 'deadline',
-      header: t('deadline'),
-      width: '7rem',
-      secondary: true,
-      cell: ({ requirement }) => <Due seconds={requirement.terms.deadline} />,
-    },
-    {
-      id: 'price',
       header: t('price'),
       width: '7rem',
       align: 'end',

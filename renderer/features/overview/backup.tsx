@@ -47,7 +47,7 @@ export function Backup({
         </Notice>
       )}
       {schedule && <ScheduleFacts schedule={schedule} isRunning={state !== 'stopped'} isBackingUp={isBackingUp} />}
-      <Row gap={2} wrap>
+      <Row wrap>
         {button}
         <ScheduleButtons networkId={networkId} />
       </Row>

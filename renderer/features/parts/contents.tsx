@@ -43,7 +43,7 @@ export function Contents({
       <KeyValueList
         items={[
           { label: t('columns'), value: `${share(columns.length, source.columns.length)}: ${listed}` },
-          ...(period === null ? [] : [{ label: t('period'), value: `${times.formatRange(period.firstMs, period.lastMs)} (${zoneLabel})` }]),
+          period !== null && { label: t('period'), value: `${times.formatRange(period.firstMs, period.lastMs)} (${zoneLabel})` },
           { label: t('rows'), value: share(rows, source.rows) },
           ...more,
         ]}

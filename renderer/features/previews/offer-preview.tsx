@@ -8,7 +8,7 @@ import type { ResponseOf } from '../../../core/platform/operations/table.ts';
 import type { OfferView } from '../../../core/trade/operations/offers.ts';
 import { errorViewOf, useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Badge, Button, Dialog, Notice, Row, Skeleton, Stack, Text } from '../../ui/index.ts';
+import { Badge, Button, ButtonRow, Dialog, Notice, Row, Skeleton, Stack, Text } from '../../ui/index.ts';
 import { hasChart, PreviewChart, PreviewContent } from './preview-content.tsx';
 
 type Fetched = ResponseOf<'offer.preview'>;
@@ -79,11 +79,9 @@ function LoadingOrError({ result: { error, refetch } }: { readonly result: Retur
   return (
     <Notice kind="warning" title={localize(what)} gap={2}>
       <p>{localize(consequence)}</p>
-      <Row>
-        <Button size="small" onPress={() => void refetch()}>
-          {t('error.retry')}
-        </Button>
-      </Row>
+      <ButtonRow size="small" onPress={() => void refetch()}>
+        {t('error.retry')}
+      </ButtonRow>
     </Notice>
   );
 }

@@ -83,7 +83,7 @@ export function PreviewContent({ preview }: { readonly preview: PreviewView }) {
       <KeyValueList
         items={[
           { label: t('rows'), value: <Count value={rows} /> },
-          ...(period ? [{ label: t('period'), value: period }] : []),
+          period && { label: t('period'), value: period },
           { label: t('columns'), value: columns.map(described).join('; '), ...(shown < width && { help: t('tooWide', { shown, width }) }) },
         ]}
       />

@@ -5,5 +5,5 @@ import { Notice } from '../../ui/index.ts';
 
 export function KeyTradeNotice({ trade }: { readonly trade: { readonly isKeyTrade?: true } }) {
   const localize = useLocalizedText();
-  return trade.isKeyTrade ? <Notice kind="info">{localize(keyTradeNote)}</Notice> : null;
+  return trade.isKeyTrade ? <Notice>{localize(keyTradeNote)}</Notice> : null;
 }

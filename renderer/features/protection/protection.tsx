@@ -43,12 +43,12 @@ function Explanation({ trade, view }: { readonly trade: TradeRef; readonly view:
   return (
     <Section title={t(view.isOnlySigned ? 'titleOfPeriod' : 'title')} actions={actions} gap={4}>
       <KeyTradeNotice trade={view} />
-      {view.isOffline && <Notice kind="info">{t('offline')}</Notice>}
+      {view.isOffline && <Notice>{t('offline')}</Notice>}
       <TaskProgress task={checking} title={t('checking')} />
       {checking.value !== undefined && <CheckResults {...checking.value} />}
       {!view.isOnlySigned && <PartyDiagram view={view} />}
       <Steps view={view} />
-      <Notice kind="info" title={t('limits')}>
+      <Notice title={t('limits')}>
         <SentenceList sentences={view.limits} />
       </Notice>
     </Section>

@@ -61,8 +61,8 @@ function Report({ report, outline, dataset, ...named }: ReportProps) {
     </Text>
   );
   const columns: DataColumn<ReportEntry>[] = [
-    { id: 'column', header: t('column'), cell: nameOf },
-    { id: 'result', header: t('result'), cell: describe },
+    { header: t('column'), cell: nameOf },
+    { header: t('result'), cell: describe },
   ];
   const title = faulty === 0 ? t('found.holes') : t(hasSharedHoles ? 'found.both' : 'found', { count: faulty, all: report.columns.length });
   return (

@@ -43,11 +43,7 @@ export function QueueRow({ entry }: { readonly entry: QueueEntryView }) {
       <div className={styles.foot}>
         <p>{state === 'queued' || (state === 'sending' && error !== null) ? <WhenSent error={error} /> : t(`state.${state}`)}</p>
         {cancellable && <CancelButton entry={entry} />}
-        {share !== null && (
-          <LinkButton to={shareRoute(share.shareId, 'owner')} kind="secondary">
-            {t('open')}
-          </LinkButton>
-        )}
+        {share !== null && <LinkButton to={shareRoute(share.shareId, 'owner')}>{t('open')}</LinkButton>}
       </div>
     </li>
   );

@@ -10,12 +10,11 @@ import { offerIdText } from '../../../core/platform/operations/shapes.ts';
 import { useCall } from '../../api/client.ts';
 import { fleetMachineRoute } from '../../app/item-routes.ts';
 import { UsesCoins, useTexts } from '../../app/texts.ts';
-import { DetailPane, SplitView } from '../../ui/index.ts';
+import { DetailPane, LoadingPane, SplitView } from '../../ui/index.ts';
 import { OrderDetail } from '../listings/orders.tsx';
 import { Protection } from '../protection/protection.tsx';
 import { FoundDetail } from '../subscriptions/found-detail.tsx';
 import { SubscriptionDetail } from '../subscriptions/subscription-detail.tsx';
-import { LoadingPane } from './loading-pane.tsx';
 import { PurchaseList } from './purchase-list.tsx';
 import { ReceivedDetail } from './received-detail.tsx';
 
@@ -79,5 +78,5 @@ function useDetail(
     return { label, detail };
   }
   if (found) return { label, detail: <FoundDetail key={subscriptionId} found={found} onClose={onClose} /> };
-  return { label, detail: subscriptionId && <LoadingPane title={label} result={alone} onClose={onClose} /> };
+  return { label, detail: subscriptionId && <LoadingPane wide title={label} result={alone} onClose={onClose} /> };
 }

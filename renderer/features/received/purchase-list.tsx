@@ -116,7 +116,6 @@ function useColumns(): DataColumn<PurchaseRow, SortKey>[] {
   const ofListings = useTexts('listings');
   return [
     {
-      id: 'data',
       header: ofListings('data'),
       sort: { by: 'title', descending: false },
       cell: ({ title, origin, received }) => (
@@ -127,7 +126,6 @@ function useColumns(): DataColumn<PurchaseRow, SortKey>[] {
       ),
     },
     {
-      id: 'owner',
       header: t('owner'),
       sort: { by: 'owner', descending: false },
       width: '10rem',
@@ -135,7 +133,6 @@ function useColumns(): DataColumn<PurchaseRow, SortKey>[] {
       cell: ({ owner }) => (owner === null ? '–' : <PersonName address={owner} side="owner" plain />),
     },
     {
-      id: 'size',
       header: t('extent'),
       sort: { by: 'count', descending: true },
       width: '8rem',
@@ -143,7 +140,7 @@ function useColumns(): DataColumn<PurchaseRow, SortKey>[] {
       secondary: true,
       cell: ({ size }) => size ?? '–',
     },
-    { id: 'state', header: ofListings('state'), sort: { by: 'stateName', descending: false }, width: '9rem', cell: ({ state }) => state },
+    { header: ofListings('state'), sort: { by: 'stateName', descending: false }, width: '9rem', cell: ({ state }) => state },
   ];
 }
 

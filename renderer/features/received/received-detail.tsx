@@ -9,7 +9,7 @@ import type { ReceivedView } from '../../../core/trade/operations/purchases.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localInteger } from '../../model/figures.ts';
-import { Button, ConfirmDialog, DetailPane, formatTime, Notice, Stack, Tabs, TaskProgress, toast, usePriceText } from '../../ui/index.ts';
+import { Button, ConfirmDialog, DetailPane, formatTime, Notice, Tabs, TaskProgress, toast, usePriceText } from '../../ui/index.ts';
 import { TagBadges } from '../datasets/dataset-tags.tsx';
 import { buyerTurn, isDone } from '../my-requests/buyer-turn.ts';
 import { useNowSeconds } from '../my-requests/now.ts';
@@ -51,23 +51,22 @@ export function ReceivedDetail({ received, onClose }: { readonly received: Recei
           <ReceivedMenu received={received} onDeleted={onClose} />
         </>
       }
+      gap={3}
     >
-      <Stack gap={3}>
-        {saving.status}
-        <OriginWarnings offerId={offerId} />
-        <Payment offerId={offerId} />
-        <Tabs
-          label={receivedName(received)}
-          selected={tab}
-          onSelect={(id) => navigate(`/received/${offerId}/${id}`, { replace: true })}
-          tabs={[
-            { id: 'overview', label: t('overview'), content: <Readings received={received} /> },
-            { id: 'quality', label: t('quality'), content: qualityTab },
-            { id: 'protection', label: ofProtection('tab'), content: <Protection trade={{ offerId, side: 'consumer' }} /> },
-            { id: 'about', label: t('about'), content: <ReceivedOrigin received={received} /> },
-          ]}
-        />
-      </Stack>
+      {saving.status}
+      <OriginWarnings offerId={offerId} />
+      <Payment offerId={offerId} />
+      <Tabs
+        label={receivedName(received)}
+        selected={tab}
+        onSelect={(id) => navigate(`/received/${offerId}/${id}`, { replace: true })}
+        tabs={[
+          { id: 'overview', label: t('overview'), content: <Readings received={received} /> },
+          { id: 'quality', label: t('quality'), content: qualityTab },
+          { id: 'protection', label: ofProtection('tab'), content: <Protection trade={{ offerId, side: 'consumer' }} /> },
+          { id: 'about', label: t('about'), content: <ReceivedOrigin received={received} /> },
+        ]}
+      />
     </DetailPane>
   );
 }

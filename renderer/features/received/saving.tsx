@@ -45,16 +45,12 @@ export function useSaving({ offerId, fileName, state }: ReceivedView): { readonl
       }
       items={[
         ...formatItems((format) => save(() => exporting.run({ offerId, format, asRequested, note }))),
-        ...(fileName === ''
-          ? []
-          : [
-              {
-                id: 'original',
-                label: t('saveOriginal'),
-                detail: t('saveOriginalDetail', { name: fileName }),
-                onAction: save(() => saving.run({ offerId, note })),
-              },
-            ]),
+        fileName !== '' && {
+          id: 'original',
+          label: t('saveOriginal'),
+          detail: t('saveOriginalDetail', { name: fileName }),
+          onAction: save(() => saving.run({ offerId, note })),
+        },
       ]}
     />
   );

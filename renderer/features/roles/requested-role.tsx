@@ -6,7 +6,7 @@ import { useState } from 'react';
 import type { ApplicationView } from '../../../core/network/operations/operator-views.ts';
 import { call, useAction } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, ConfirmDialog, ErrorPanel, Row, Stack, Text, TextField } from '../../ui/index.ts';
+import { Button, Card, ConfirmDialog, ErrorPanel, Row, Text, TextField } from '../../ui/index.ts';
 
 export function RequestedRole({ networkId, application }: { readonly networkId: string; readonly application: ApplicationView }) {
   const t = useTexts('roles');
@@ -18,21 +18,19 @@ export function RequestedRole({ networkId, application }: { readonly networkId: 
   if (role === null || state === 'approved') return null;
   const subject = { networkId, applicationId, role };
   return (
-    <Card title={t(`asks.${role}`)}>
-      <Stack gap={3}>
-        <Text tone="quiet">{t(`decide.${state}`)}</Text>
-        <ErrorPanel error={approving.error} compact />
-        <Row wrap>
-          <Button
-            kind={state === 'pending' ? 'primary' : 'secondary'}
-            busy={approving.running}
-            onPress={() => approving.start({ ...subject, outcome: 'approve', reason: '' })}
-          >
-            {t('approve')}
-          </Button>
-          {state === 'pending' && <Button onPress={() => setRefusing(true)}>{t('refuse')}</Button>}
-        </Row>
-      </Stack>
+    <Card title={t(`asks.${role}`)} gap={3}>
+      <Text tone="quiet">{t(`decide.${state}`)}</Text>
+      <ErrorPanel error={approving.error} compact />
+      <Row wrap>
+        <Button
+          kind={state === 'pending' ? 'primary' : 'secondary'}
+          busy={approving.running}
+          onPress={() => approving.start({ ...subject, outcome: 'approve', reason: '' })}
+        >
+          {t('approve')}
+        </Button>
+        {state === 'pending' && <Button onPress={() => setRefusing(true)}>{t('refuse')}</Button>}
+      </Row>
       <ConfirmDialog
         isOpen={isRefusing}
         onClose={() => setRefusing(false)}

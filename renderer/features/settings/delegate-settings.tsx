@@ -9,7 +9,7 @@ import type { DelegateView } from '../../../core/features/delegates/operations/d
 import { useAction, useCall } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Amount, Button, ConfirmDialog, ErrorPanel, formatCoins, Stack, Text } from '../../ui/index.ts';
+import { Amount, Button, ConfirmButton, ErrorPanel, formatCoins, Stack, Text } from '../../ui/index.ts';
 import { AddGateway } from '../gateways/add-gateway.tsx';
 import { GatewayDetails } from '../gateways/gateway-details.tsx';
 import { Rows, SettingRow } from './rows.tsx';
@@ -51,23 +51,17 @@ function EndedRow() {
   const t = useTexts('settings');
   const queries = useQueryClient();
   const replace = useAction('profile.replaceDelegate');
-  const [isAsking, setAsking] = useState(false);
   return (
-    <>
-      <SettingRow title={t('aside.ended')} help={t('aside.ended.help')}>
-        <Button onPress={() => setAsking(true)}>{t('aside.again')}</Button>
-      </SettingRow>
-      <ConfirmDialog
-        isOpen={isAsking}
-        onClose={() => setAsking(false)}
+    <SettingRow title={t('aside.ended')} help={t('aside.ended.help')}>
+      <ConfirmButton
+        label={t('aside.again')}
         title={t('aside.again.title')}
-        confirmLabel={t('aside.again')}
         onConfirm={() => replace.run({}).then(() => queries.invalidateQueries())}
         danger
       >
         <p>{t('aside.again.text')}</p>
-      </ConfirmDialog>
-    </>
+      </ConfirmButton>
+    </SettingRow>
   );
 }
 
@@ -83,7 +77,6 @@ function DelegateRow({ delegate, isHere, onChanged }: RowProps) {
   const language = useLanguage();
   const fill = useAction('delegate.change');
   const end = useAction('delegate.end');
-  const [isEnding, setEnding] = useState(false);
   // A failure is in `fill.error`, which the panel below shows.
   const fillUp = () => void fill.run({ number, workingBalance }).then(onChanged, () => undefined);
   return (
@@ -98,20 +91,17 @@ function DelegateRow({ delegate, isHere, onChanged }: RowProps) {
             {t('aside.fill', { amount: formatCoins(workingBalance, language) })}
           </Button>
         )}
-        <Button onPress={() => setEnding(true)}>{t('aside.end')}</Button>
+        <ConfirmButton
+          label={t('aside.end')}
+          title={isHere ? t('aside.end.here.title') : t('aside.end.title', { name })}
+          onConfirm={() => end.run({ number }).then(onChanged)}
+          danger
+        >
+          <p>{t(isHere ? 'aside.end.here.text' : 'aside.end.text')}</p>
+        </ConfirmButton>
       </SettingRow>
       {!isHere && <GatewayDetails delegate={delegate} />}
       <ErrorPanel error={fill.error ?? obstacle} compact />
-      <ConfirmDialog
-        isOpen={isEnding}
-        onClose={() => setEnding(false)}
-        title={isHere ? t('aside.end.here.title') : t('aside.end.title', { name })}
-        confirmLabel={t('aside.end')}
-        onConfirm={() => end.run({ number }).then(onChanged)}
-        danger
-      >
-        <p>{t(isHere ? 'aside.end.here.text' : 'aside.end.text')}</p>
-      </ConfirmDialog>
     </Stack>
   );
 }

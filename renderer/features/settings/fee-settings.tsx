@@ -5,7 +5,7 @@
 import { useState } from 'react';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, Dialog, ErrorPanel, Form, formatCoins, Row, Stack, Text, TextField } from '../../ui/index.ts';
+import { Button, ButtonRow, Dialog, ErrorPanel, Form, formatCoins, Text, TextField } from '../../ui/index.ts';
 import { useTypedCoins } from '../members/typed-coins.ts';
 import { Rows, SettingRow } from './rows.tsx';
 
@@ -40,23 +40,19 @@ function LimitForm({ onSaved }: { readonly onSaved: () => void }) {
     if (wei !== null) save.run({ limit: String(wei) }).then(onSaved, () => undefined);
   };
   return (
-    <Form onSubmit={submit}>
-      <Stack gap={3}>
-        <TextField
-          label={t('new')}
-          value={typed}
-          onChange={setTyped}
-          help={wei === null ? t('new.help') : t('new.meaning', { amount: formatCoins(String(wei), language) })}
-          problem={wei === null && typed !== '' ? (advice ?? t('new.invalid')) : null}
-          autoFocus
-        />
-        <ErrorPanel error={save.error} />
-        <Row>
-          <Button kind="primary" type="submit" isDisabled={wei === null} busy={save.running}>
-            {t('save')}
-          </Button>
-        </Row>
-      </Stack>
+    <Form onSubmit={submit} gap={3}>
+      <TextField
+        label={t('new')}
+        value={typed}
+        onChange={setTyped}
+        help={wei === null ? t('new.help') : t('new.meaning', { amount: formatCoins(String(wei), language) })}
+        problem={wei === null && typed !== '' ? (advice ?? t('new.invalid')) : null}
+        autoFocus
+      />
+      <ErrorPanel error={save.error} />
+      <ButtonRow kind="primary" type="submit" isDisabled={wei === null} busy={save.running}>
+        {t('save')}
+      </ButtonRow>
     </Form>
   );
 }

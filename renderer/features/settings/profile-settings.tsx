@@ -39,7 +39,7 @@ export function ProfileSettings() {
         </Notice>
       )}
       <Rows>
-        <Row gap={2} align="end">
+        <Row align="end">
           <TextField label={t('profile.name')} value={name} onChange={setName} maxLength={80} />
           <Button isDisabled={name.trim() === '' || name.trim() === profile.name} busy={rename.running} onPress={save}>
             {t('profile.rename')}

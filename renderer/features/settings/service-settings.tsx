@@ -56,7 +56,7 @@ function ServiceRow({ service }: { readonly service: ServiceView }) {
             {[owner, service.restarts > 0 ? t('service.restarts', { count: service.restarts }) : null].filter(Boolean).join(' · ') || what}
           </p>
         </div>
-        <Row gap={2}>
+        <Row>
           <StateBadge state={service.state} />
           {failing ? (
             <Button size="small" icon={<RotateCw />} busy={restart.running} onPress={() => restart.start({ id: service.id })}>
@@ -93,7 +93,7 @@ function Logs({ chosen, onChoose, options }: LogsProps) {
     <Section
       title={t('logs')}
       actions={
-        <Row gap={2}>
+        <Row>
           <Select label={t('logs.of')} hideLabel value={chosen} onChange={onChoose} options={options} />
           <IconButton label={t('logs.again')} icon={<RotateCw />} onPress={() => void logs.refetch()} />
         </Row>

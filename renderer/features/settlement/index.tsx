@@ -149,7 +149,6 @@ function useColumns({ currency, isOver }: Month): DataColumn<SettlementLineView>
   });
   return [
     {
-      id: 'member',
       header: t('member'),
       width: '2fr',
       cell: (line) => (
@@ -160,6 +159,6 @@ function useColumns({ currency, isOver }: Month): DataColumn<SettlementLineView>
     },
     figure('bought'),
     figure('sold'),
-    { id: 'state', header: t('state'), width: '8rem', cell: (line) => <LineState line={line} isDue={isOver} /> },
+    { header: t('state'), width: '8rem', cell: (line) => <LineState line={line} isDue={isOver} /> },
   ];
 }

@@ -14,7 +14,7 @@ import {
 import { useAction, useCall } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Dialog, ErrorPanel, Query, Row, Stack, TextField } from '../../ui/index.ts';
+import { Button, ButtonRow, Dialog, ErrorPanel, Query, Stack, TextField } from '../../ui/index.ts';
 
 interface LetterheadProps {
   readonly networkId: string;
@@ -86,11 +86,9 @@ function LetterheadForm({ networkId, member, stored, onSaved }: FormProps) {
         multiline
       />
       <ErrorPanel error={saving.error} compact />
-      <Row>
-        <Button kind="primary" busy={saving.running} onPress={save}>
-          {t('letterhead.save')}
-        </Button>
-      </Row>
+      <ButtonRow kind="primary" busy={saving.running} onPress={save}>
+        {t('letterhead.save')}
+      </ButtonRow>
     </Stack>
   );
 }

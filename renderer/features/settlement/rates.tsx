@@ -15,6 +15,7 @@ import { typedDate } from '../../model/figures.ts';
 import {
   Badge,
   Button,
+  ButtonRow,
   ConfirmDialog,
   Dialog,
   ErrorPanel,
@@ -147,35 +148,31 @@ function RateForm({ networkId, rates, onSaved }: RatesProps & { readonly onSaved
   const names = new Intl.DisplayNames(language, { type: 'currency' });
   const currencies = Intl.supportedValuesOf('currency').map((id) => ({ id, label: `${id} · ${names.of(id)}` }));
   return (
-    <Form onSubmit={submit}>
-      <Stack gap={4}>
-        <TextField
-          label={t('rate.value')}
-          value={typed}
-          onChange={setTyped}
-          suffix={currency}
-          problem={value === null && typed !== '' ? t('rate.valueInvalid') : null}
-          autoFocus
-        />
-        {rates === null && <Select label={t('rate.currency')} value={currency} onChange={setCurrency} options={currencies} />}
-        <TextField
-          label={t('rate.from')}
-          value={typedDay}
-          onChange={setDay}
-          help={t('rate.fromHelp')}
-          problem={from === null ? t('rate.fromInvalid', { today: typedDate(today, language) }) : null}
-        />
-        {value !== null && from !== null && (
-          <Text strong>{t('rate.meaning', { day: dayName(from, language), worth: formatMoney(value, currency, language) })}</Text>
-        )}
-        {rates !== null && from !== null && from <= today && <Notice kind="warning">{t('rate.past')}</Notice>}
-        <ErrorPanel error={saving instanceof Error ? saving : null} />
-        <Row>
-          <Button kind="primary" type="submit" isDisabled={value === null || from === null} busy={saving === true}>
-            {t('rate.save')}
-          </Button>
-        </Row>
-      </Stack>
+    <Form onSubmit={submit} gap={4}>
+      <TextField
+        label={t('rate.value')}
+        value={typed}
+        onChange={setTyped}
+        suffix={currency}
+        problem={value === null && typed !== '' ? t('rate.valueInvalid') : null}
+        autoFocus
+      />
+      {rates === null && <Select label={t('rate.currency')} value={currency} onChange={setCurrency} options={currencies} />}
+      <TextField
+        label={t('rate.from')}
+        value={typedDay}
+        onChange={setDay}
+        help={t('rate.fromHelp')}
+        problem={from === null ? t('rate.fromInvalid', { today: typedDate(today, language) }) : null}
+      />
+      {value !== null && from !== null && (
+        <Text strong>{t('rate.meaning', { day: dayName(from, language), worth: formatMoney(value, currency, language) })}</Text>
+      )}
+      {rates !== null && from !== null && from <= today && <Notice kind="warning">{t('rate.past')}</Notice>}
+      <ErrorPanel error={saving instanceof Error ? saving : null} />
+      <ButtonRow kind="primary" type="submit" isDisabled={value === null || from === null} busy={saving === true}>
+        {t('rate.save')}
+      </ButtonRow>
     </Form>
   );
 }

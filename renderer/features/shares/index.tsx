@@ -102,10 +102,10 @@ function ShareTable({ shares, search }: { readonly shares: readonly AnyShare[]; 
     badge: <ShareBadge share={share} />,
   }));
   const columns: readonly DataColumn<(typeof rows)[number]>[] = [
-    { id: 'data', header: t('data'), width: '2fr', cell: ({ title, party }) => <TitleCell title={title}>{party}</TitleCell> },
-    { id: 'readers', header: t('readers'), secondary: true, cell: ({ level }) => <Readers level={level} /> },
-    { id: 'price', header: t('price'), secondary: true, cell: ({ price }) => price },
-    { id: 'state', header: t('state'), width: '10rem', cell: ({ badge }) => badge },
+    { header: t('data'), width: '2fr', cell: ({ title, party }) => <TitleCell title={title}>{party}</TitleCell> },
+    { header: t('readers'), secondary: true, cell: ({ level }) => <Readers level={level} /> },
+    { header: t('price'), secondary: true, cell: ({ price }) => price },
+    { header: t('state'), width: '10rem', cell: ({ badge }) => badge },
   ];
   return (
     <DataTable

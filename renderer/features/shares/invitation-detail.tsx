@@ -8,7 +8,7 @@ import type { InvitationView } from '../../../core/features/shares/operations/sh
 import { call, useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
-  Button,
+  ButtonRow,
   Card,
   ConfirmDialog,
   DetailPane,
@@ -19,7 +19,6 @@ import {
   Menu,
   Notice,
   Row,
-  Stack,
   TaskProgress,
   Text,
   usePerson,
@@ -57,22 +56,16 @@ export function InvitationDetail({ invitation, onClose }: InvitationProps & { re
   const received = receivedOf(invitation);
   const actions = (
     <>
-      {received && (
-        <LinkButton to={received.route} kind="secondary">
-          {t('received')}
-        </LinkButton>
-      )}
+      {received && <LinkButton to={received.route}>{t('received')}</LinkButton>}
       <Menu label={t('more')} items={[{ id: 'remove', label: t('remove'), danger: true, onAction: () => setRemoving(true) }]} />
     </>
   );
   return (
-    <DetailPane wide title={title} badge={<ShareBadge share={invitation} />} actions={actions} onClose={onClose}>
-      <Stack gap={5}>
-        <InvitationStep invitation={invitation} />
-        {received && <Viewer subject={received.subject} name={title} />}
-        <InvitationFacts invitation={invitation} />
-        {kind === 'feed' && (state === 'waiting' || state === 'receiving') && !isTaken(invitation) && <KeepRunning />}
-      </Stack>
+    <DetailPane wide title={title} badge={<ShareBadge share={invitation} />} actions={actions} onClose={onClose} gap={5}>
+      <InvitationStep invitation={invitation} />
+      {received && <Viewer subject={received.subject} name={title} />}
+      <InvitationFacts invitation={invitation} />
+      {kind === 'feed' && (state === 'waiting' || state === 'receiving') && !isTaken(invitation) && <KeepRunning />}
       <ConfirmDialog
         isOpen={isRemoving}
         onClose={() => setRemoving(false)}
@@ -101,10 +94,10 @@ export function InvitationFacts({ invitation }: InvitationProps) {
       items={[
         { label: t('owner'), value: <Owner invitation={invitation} /> },
         seal.folded(invitation),
-        ...(keepsCode ? [{ label: t('code.own'), value: code }] : []),
+        keepsCode && { label: t('code.own'), value: code },
         { label: t('time'), value: format.time(invitation) },
         { label: t('price'), value: format.price(invitation) },
-        ...(terms === null ? [] : [{ label: ofCatalogue('terms.title'), value: <TermsName terms={terms} /> }]),
+        terms !== null && { label: ofCatalogue('terms.title'), value: <TermsName terms={terms} /> },
       ]}
     />
   );
@@ -208,11 +201,9 @@ function Consent({ invitation }: InvitationProps) {
       {needsBudget && <CoinsField label={t('budget')} value={typed} onChange={setTyped} help={t('budget.help')} autoFocus />}
       {needsBudget && <BudgetSum budget={budget} />}
       <TaskProgress task={consenting} />
-      <Row>
-        <Button kind="primary" busy={consenting.running} isDisabled={!isAgreed || !isCovered} onPress={() => consenting.start(consent)}>
-          {t(price === '0' ? 'accept' : 'consent')}
-        </Button>
-      </Row>
+      <ButtonRow kind="primary" busy={consenting.running} isDisabled={!isAgreed || !isCovered} onPress={() => consenting.start(consent)}>
+        {t(price === '0' ? 'accept' : 'consent')}
+      </ButtonRow>
     </Card>
   );
 }

@@ -11,7 +11,7 @@ import { shareRoute, supplyRoute } from '../../app/item-routes.ts';
 import { discardLink } from '../../app/links.tsx';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Dialog, ErrorPanel, Select, Stack, Text } from '../../ui/index.ts';
+import { Button, Dialog, ErrorPanel, Select, Text } from '../../ui/index.ts';
 import { useSenderFacts } from '../first-start/sender-facts.ts';
 import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import { useShareFormat } from './facts.tsx';
@@ -77,22 +77,28 @@ export function InvitationDialog({ invitation }: { readonly invitation: PendingI
     </>
   );
   return (
-    <Dialog isOpen size="large" isDismissable={false} onClose={() => discardLink(id)} title={t('invitation', { title })} footer={footer}>
-      <Stack gap={4}>
-        <InvitedSeal
-          share={invitation}
-          facts={[
-            ...sender,
-            { label: t('network'), value: networkName },
-            { label: t('time'), value: format.time(invitation) },
-            { label: t('price'), value: price === '0' ? format.price({ price, periodSeconds: null }) : t('price.next') },
-          ]}
-        />
-        {field}
-        {member !== undefined && kind === 'feed' && keep.field}
-        <Text tone="quiet">{t(member === undefined ? 'invitation.join' : 'accept.text')}</Text>
-        <ErrorPanel error={accepting.error} compact />
-      </Stack>
+    <Dialog
+      isOpen
+      size="large"
+      isDismissable={false}
+      onClose={() => discardLink(id)}
+      title={t('invitation', { title })}
+      footer={footer}
+      gap={4}
+    >
+      <InvitedSeal
+        share={invitation}
+        facts={[
+          ...sender,
+          { label: t('network'), value: networkName },
+          { label: t('time'), value: format.time(invitation) },
+          { label: t('price'), value: price === '0' ? format.price({ price, periodSeconds: null }) : t('price.next') },
+        ]}
+      />
+      {field}
+      {member !== undefined && kind === 'feed' && keep.field}
+      <Text tone="quiet">{t(member === undefined ? 'invitation.join' : 'accept.text')}</Text>
+      <ErrorPanel error={accepting.error} compact />
     </Dialog>
   );
 }

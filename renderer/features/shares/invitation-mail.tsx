@@ -9,7 +9,7 @@ import type { ShareView } from '../../../core/features/shares/operations/shares.
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { call, useAction } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, Row, Section, Stack, toastError } from '../../ui/index.ts';
+import { Button, ButtonRow, ErrorPanel, Row, Section, Stack, toastError } from '../../ui/index.ts';
 import styles from '../members/members.module.css';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { useQueue } from '../queue/use-queue.ts';
@@ -47,11 +47,9 @@ export function InvitationMail({ share }: { readonly share: ShareView }) {
   return (
     <Stack gap={2}>
       {sender.field}
-      <Row>
-        <Button kind={isFirst ? 'primary' : 'secondary'} icon={<FileDown />} busy={saving.running} onPress={() => void save()}>
-          {t(isFirst ? 'save' : 'save.again')}
-        </Button>
-      </Row>
+      <ButtonRow kind={isFirst ? 'primary' : 'secondary'} icon={<FileDown />} busy={saving.running} onPress={() => void save()}>
+        {t(isFirst ? 'save' : 'save.again')}
+      </ButtonRow>
       <ErrorPanel error={saving.error} compact />
     </Stack>
   );

@@ -12,6 +12,8 @@ import { feedRoute } from '../../app/item-routes.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
   Button,
+  ButtonRow,
+  ConfirmButton,
   ConfirmDialog,
   ConfirmedName,
   DetailPane,
@@ -23,7 +25,6 @@ import {
   LinkButton,
   Notice,
   PersonName,
-  Row,
   Section,
   Stack,
   Text,
@@ -54,23 +55,12 @@ interface Confirming extends ShareProps {
 export function EndShare({ share }: ShareProps) {
   const t = useTexts('shares');
   const name = useShareFormat().party(share);
-  const [isEnding, setEnding] = useState(false);
   return (
-    <>
-      <Button onPress={() => setEnding(true)}>{t('end')}</Button>
-      <ConfirmDialog
-        isOpen={isEnding}
-        onClose={() => setEnding(false)}
-        title={t('end.title', { name })}
-        confirmLabel={t('end')}
-        danger
-        onConfirm={() => call('share.end', refOf(share))}
-      >
-        <p>{t('end.text')}</p>
-        <p>{t('end.stays')}</p>
-        <KeyValueList items={[{ label: t('delivered'), value: <Delivered share={share} /> }]} />
-      </ConfirmDialog>
-    </>
+    <ConfirmButton label={t('end')} title={t('end.title', { name })} danger onConfirm={() => call('share.end', refOf(share))}>
+      <p>{t('end.text')}</p>
+      <p>{t('end.stays')}</p>
+      <KeyValueList items={[{ label: t('delivered'), value: <Delivered share={share} /> }]} />
+    </ConfirmButton>
   );
 }
 
@@ -93,31 +83,30 @@ export function ShareDetail({ share, onClose }: ShareProps & { readonly onClose:
       badge={<ShareBadge share={share} />}
       actions={!isOver(share) && <EndShare share={share} />}
       onClose={onClose}
+      gap={5}
     >
-      <Stack gap={5}>
-        <DeliveryNotice share={share} />
-        {share.kind === 'feed' && !isOver(share) && <PausedFeed share={share} />}
-        {state === 'restored' && (
-          <Notice kind="warning" action={again}>
-            {t('restored')}
-          </Notice>
-        )}
-        {field}
-        {isOver(share) && <Notice kind={state === 'ending' ? 'warning' : 'info'}>{`${t(state, { name })} ${t('end.stays')}`}</Notice>}
-        {state === 'invited' && <InvitationMail share={share} />}
-        {needsPartner && <PhoneCall share={share} confirming={confirming} sinceBackup={sinceBackup} />}
-        {share.isVouched && state === 'active' && (
-          <Section title={t('vouched')} lead={t('vouched.text', { name })}>
-            <CodeForm share={share} confirming={confirming} sinceBackup={sinceBackup} />
-          </Section>
-        )}
-        <ErrorPanel error={confirming.error} compact />
-        {share.attempts.length > 0 && (
-          <Attempts share={share} confirming={confirming} sinceBackup={sinceBackup} needsPartner={needsPartner} />
-        )}
-        <Facts share={share} />
-        {needsPartner && state !== 'invited' && <InvitationMail share={share} />}
-      </Stack>
+      <DeliveryNotice share={share} />
+      {share.kind === 'feed' && !isOver(share) && <PausedFeed share={share} />}
+      {state === 'restored' && (
+        <Notice kind="warning" action={again}>
+          {t('restored')}
+        </Notice>
+      )}
+      {field}
+      {isOver(share) && <Notice kind={state === 'ending' ? 'warning' : 'info'}>{`${t(state, { name })} ${t('end.stays')}`}</Notice>}
+      {state === 'invited' && <InvitationMail share={share} />}
+      {needsPartner && <PhoneCall share={share} confirming={confirming} sinceBackup={sinceBackup} />}
+      {share.isVouched && state === 'active' && (
+        <Section title={t('vouched')} lead={t('vouched.text', { name })}>
+          <CodeForm share={share} confirming={confirming} sinceBackup={sinceBackup} />
+        </Section>
+      )}
+      <ErrorPanel error={confirming.error} compact />
+      {share.attempts.length > 0 && (
+        <Attempts share={share} confirming={confirming} sinceBackup={sinceBackup} needsPartner={needsPartner} />
+      )}
+      <Facts share={share} />
+      {needsPartner && state !== 'invited' && <InvitationMail share={share} />}
     </DetailPane>
   );
 }
@@ -126,11 +115,7 @@ function PausedFeed({ share }: ShareProps) {
   const t = useTexts('shares');
   const feed = useCall('feed.list', {}).data?.find(({ listingId }) => listingId === share.listingId);
   if (feed?.state !== 'paused') return null;
-  const action = (
-    <LinkButton to={feedRoute(feed.name)} kind="secondary">
-      {t('show')}
-    </LinkButton>
-  );
+  const action = <LinkButton to={feedRoute(feed.name)}>{t('show')}</LinkButton>;
   return (
     <Notice kind="warning" action={action}>
       {t('paused')}
@@ -182,22 +167,18 @@ function CodeForm({ share, confirming, sinceBackup }: Confirming) {
   };
   if (share.state === 'invited') return <Notice>{t('invited', { name })}</Notice>;
   return (
-    <Form onSubmit={submit}>
-      <Stack gap={3}>
-        <TextField
-          label={t('code')}
-          value={code}
-          onChange={setCode}
-          help={t('code.help', { name })}
-          maxLength={100}
-          autoFocus={share.partner === null}
-        />
-        <Row>
-          <Button kind="primary" type="submit" busy={confirming.running} isDisabled={code.trim() === ''}>
-            {t('confirm')}
-          </Button>
-        </Row>
-      </Stack>
+    <Form onSubmit={submit} gap={3}>
+      <TextField
+        label={t('code')}
+        value={code}
+        onChange={setCode}
+        help={t('code.help', { name })}
+        maxLength={100}
+        autoFocus={share.partner === null}
+      />
+      <ButtonRow kind="primary" type="submit" busy={confirming.running} isDisabled={code.trim() === ''}>
+        {t('confirm')}
+      </ButtonRow>
     </Form>
   );
 }
@@ -263,7 +244,7 @@ function Facts({ share }: ShareProps) {
   return (
     <KeyValueList
       items={[
-        ...(partner === null ? [] : [{ label: t('partner'), value: <Party address={partner.address} side="consumer" /> }]),
+        partner !== null && { label: t('partner'), value: <Party address={partner.address} side="consumer" /> },
         seal.folded(share),
         { label: t('data'), value: route === null ? title : <Link to={route}>{feed ?? title}</Link> },
         { label: t('time'), value: format.time(share) },

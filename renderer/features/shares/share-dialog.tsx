@@ -352,7 +352,7 @@ function Plan({ plan }: { readonly plan: SharePlanView }) {
       <LinesNotice kind="warning" lines={warnings} />
       <KeyValueList
         items={[
-          ...(plan.kind === 'dataset' ? [{ label: t('partnerTitle'), value: plan.title }] : []),
+          plan.kind === 'dataset' && { label: t('partnerTitle'), value: plan.title },
           { label: t('gets'), value: columns.length > COLUMNS_SHOWN ? folded : titles },
           { label: t('time'), value: format.time(plan), ...(plan.kind === 'feed' && { help: t('time.feed') }) },
           { label: t('price'), value: format.price(plan) },

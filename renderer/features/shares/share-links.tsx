@@ -31,11 +31,7 @@ export function ShareNotices() {
   const due = useSharesDue();
   const [first] = due;
   if (first === undefined) return null;
-  const action = (
-    <LinkButton to={due.length === 1 ? first.route : '/shares'} kind="secondary">
-      {t('show')}
-    </LinkButton>
-  );
+  const action = <LinkButton to={due.length === 1 ? first.route : '/shares'}>{t('show')}</LinkButton>;
   return (
     <Notice kind="warning" action={action}>
       {t('due', { count: due.length, title: first.title })}

@@ -10,7 +10,7 @@ import type { ProxyStorageView } from '../../../core/network/operations/operator
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, Card, Count, ErrorPanel, formatBytes, KeyValueList, Notice, Page, PageHeader, Row, Stack, Text } from '../../ui/index.ts';
+import { ButtonRow, Card, Count, ErrorPanel, formatBytes, KeyValueList, Notice, Page, PageHeader, Stack, Text } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { Health } from '../network/health.tsx';
 import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
@@ -81,11 +81,9 @@ function UnreachableNode({ network, index }: { readonly network: OwnNetworkView;
   return (
     <Stack gap={3}>
       <Text>{t('unreachableText')}</Text>
-      <Row>
-        <Button icon={<RotateCw />} busy={restarting.running} onPress={() => restarting.start({ id: `proxy-${network.id}-${index}` })}>
-          {t('restart')}
-        </Button>
-      </Row>
+      <ButtonRow icon={<RotateCw />} busy={restarting.running} onPress={() => restarting.start({ id: `proxy-${network.id}-${index}` })}>
+        {t('restart')}
+      </ButtonRow>
       <ErrorPanel error={restarting.error} compact />
     </Stack>
   );
@@ -113,11 +111,9 @@ function Storage(props: { readonly networkId: string; readonly index: number; re
           ...(storage[name] > capacity && { help: t('room.byDisk') }),
         }))}
       />
-      <Row>
-        <Button size="small" onPress={() => setChanging(true)}>
-          {t('quota.change')}
-        </Button>
-      </Row>
+      <ButtonRow size="small" onPress={() => setChanging(true)}>
+        {t('quota.change')}
+      </ButtonRow>
       {isChanging && <QuotaDialog {...props} onClose={() => setChanging(false)} />}
       <Disclosure title={t('details')}>
         <KeyValueList

@@ -33,15 +33,14 @@ export function MemberUsage({ networkId }: { readonly networkId: string }) {
             empty={<Text tone="quiet">{t('usage.empty')}</Text>}
             columns={[
               {
-                id: 'member',
                 header: t('usage.member'),
                 width: '3fr',
                 cell: ({ name, isRevoked, isFreed }) => (
                   <TitleCell title={name}>{isRevoked && t(isFreed ? 'usage.freed' : 'usage.revoked')}</TitleCell>
                 ),
               },
-              { id: 'pseudonyms', header: t('usage.pseudonyms'), align: 'end', secondary: true, cell: ({ pseudonyms }) => pseudonyms },
-              { id: 'bytes', header: t('usage.bytes'), width: '8rem', align: 'end', cell: ({ bytes }) => formatBytes(bytes, language) },
+              { header: t('usage.pseudonyms'), align: 'end', secondary: true, cell: ({ pseudonyms }) => pseudonyms },
+              { header: t('usage.bytes'), width: '8rem', align: 'end', cell: ({ bytes }) => formatBytes(bytes, language) },
             ]}
           />
         </div>

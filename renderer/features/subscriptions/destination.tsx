@@ -12,10 +12,10 @@ import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
 import {
   Button,
+  ButtonRow,
   Checkbox,
   KeyValueList,
   Notice,
-  Row,
   Section,
   Select,
   Switch,
@@ -78,11 +78,9 @@ export function Destination({ holder, saving }: HolderProps & { readonly saving:
     <Section title={t('table')} gap={3}>
       <KeyValueList items={items} />
       {into !== null && (
-        <Row>
-          <Button size="small" onPress={() => setChanging(true)}>
-            {t('keep.change')}
-          </Button>
-        </Row>
+        <ButtonRow size="small" onPress={() => setChanging(true)}>
+          {t('keep.change')}
+        </ButtonRow>
       )}
       {isChanging && <RetentionDialog holder={holder} onClose={() => setChanging(false)} />}
       {into !== null && !isCsvPath(into) && (

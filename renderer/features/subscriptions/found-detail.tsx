@@ -57,7 +57,7 @@ export function FoundDetail({ found: listed, onClose }: FoundProps) {
             { label: t('deliveries'), value: <Count value={paid} /> },
             { label: t('spent'), value: <Total wei={spent} side="consumer" of={listed.subscriptionId} /> },
             { label: t('found.left'), value: <Amount wei={budgetLeft} at="now" /> },
-            ...(nextMs === null ? [] : [{ label: t('found.next'), value: <Time ms={nextMs} /> }]),
+            nextMs !== null && { label: t('found.next'), value: <Time ms={nextMs} /> },
           ]}
         />
       </Stack>

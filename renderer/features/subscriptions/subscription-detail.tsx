@@ -15,6 +15,7 @@ import { localDuration } from '../../model/figures.ts';
 import {
   Amount,
   Button,
+  ButtonRow,
   ConfirmDialog,
   Count,
   DetailPane,
@@ -25,7 +26,6 @@ import {
   Menu,
   Notice,
   Query,
-  Row,
   Section,
   Stack,
   Tabs,
@@ -93,20 +93,19 @@ export function SubscriptionDetail({ subscription, onClose }: SubscriptionProps 
       badge={<HealthBadge health={health} />}
       onClose={onClose}
       actions={<SubscriptionActions subscription={subscription} saving={saving} exporting={exporting} />}
+      gap={4}
     >
-      <Stack gap={4}>
-        <HealthNotice health={health} error={obstacle} />
-        <SubscriptionNotices subscription={subscription} saving={saving} exporting={exporting} />
-        <Tabs
-          label={t('detail')}
-          selected={tab}
-          onSelect={setTab}
-          tabs={[
-            { id: 'overview', label: ofListings('overview'), content: overview },
-            { id: 'periods', label: ofListings('periods'), content: <SubscriptionPeriods subscription={subscription} /> },
-          ]}
-        />
-      </Stack>
+      <HealthNotice health={health} error={obstacle} />
+      <SubscriptionNotices subscription={subscription} saving={saving} exporting={exporting} />
+      <Tabs
+        label={t('detail')}
+        selected={tab}
+        onSelect={setTab}
+        tabs={[
+          { id: 'overview', label: ofListings('overview'), content: overview },
+          { id: 'periods', label: ofListings('periods'), content: <SubscriptionPeriods subscription={subscription} /> },
+        ]}
+      />
     </DetailPane>
   );
 }
@@ -144,11 +143,9 @@ function NewVersion({ subscription }: SubscriptionProps) {
       {subscription.newVersion !== null && (
         <Notice title={t('accept.notice')} gap={2}>
           <p>{t('accept.notice.text')}</p>
-          <Row>
-            <Button size="small" onPress={() => setOffered(subscription.newVersion)}>
-              {t('accept.review')}
-            </Button>
-          </Row>
+          <ButtonRow size="small" onPress={() => setOffered(subscription.newVersion)}>
+            {t('accept.review')}
+          </ButtonRow>
         </Notice>
       )}
       {offered !== null && <AcceptDialog subscription={subscription} offered={offered} onClose={() => setOffered(null)} />}
@@ -184,9 +181,7 @@ export function SubscriptionActions({ subscription, saving, exporting }: WithTas
         label={t('more')}
         items={[
           { id: 'export', label: t('export'), detail: t('export.help'), isDisabled: exporting.running, onAction: () => setOpen('export') },
-          ...(fleet === null
-            ? [{ id: 'into', label: t('into.other'), detail: t('into.other.help'), onAction: () => setOpen('into') }]
-            : []),
+          fleet === null && { id: 'into', label: t('into.other'), detail: t('into.other.help'), onAction: () => setOpen('into') },
           ...(isOver(subscription) ? [] : running),
         ]}
       />
@@ -236,7 +231,7 @@ export function SubscriptionFacts({ subscription, saving }: WithSaving) {
           { label: t('from'), value: <Time ms={subscription.fromMs} /> },
           { label: t('until'), value: <Time ms={subscription.untilMs - 1} /> },
           { label: ofCatalogue('recordedBy'), value: <Party address={subscription.owner} side="owner" /> },
-          ...(readers === null ? [] : [seal.folded({ readers })]),
+          readers !== null && seal.folded({ readers }),
           ...facts.cadence(cadence),
           facts.promises(subscription.conditions, subscription),
           facts.check(subscription),

@@ -12,7 +12,7 @@ import { call, useAction } from '../../api/client.ts';
 import { discardLink } from '../../app/links.tsx';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, Dialog, ErrorPanel, Form, KeyValueList, Row, Stack, Text, TextField } from '../../ui/index.ts';
+import { Button, Card, Dialog, ErrorPanel, Form, KeyValueList, Row, Text, TextField } from '../../ui/index.ts';
 import { reveal } from '../catalogue/decision-dialog.tsx';
 import { useSenderFacts } from '../first-start/sender-facts.ts';
 import { useAccepting, useMemberChoice } from '../shares/invitation-dialog.tsx';
@@ -46,24 +46,22 @@ export function NewcomerCode({ invitation }: Opened) {
     if (code.trim() !== '') comparing.start({ id, code });
   };
   return (
-    <Form onSubmit={submit}>
-      <Stack gap={4}>
-        <Card gap={4}>
-          <Facts invitation={invitation} />
-          <CodeField value={code} onChange={setCode} />
-        </Card>
-        {comparing.error !== null && (
-          <div ref={reveal}>
-            <ErrorPanel error={comparing.error} compact />
-          </div>
-        )}
-        <Row justify="end" wrap>
-          <Button onPress={() => discardLink(id)}>{ofStart('join.other')}</Button>
-          <Button kind="primary" type="submit" busy={comparing.running} isDisabled={code.trim() === ''}>
-            {t('code.compare')}
-          </Button>
-        </Row>
-      </Stack>
+    <Form onSubmit={submit} gap={4}>
+      <Card gap={4}>
+        <Facts invitation={invitation} />
+        <CodeField value={code} onChange={setCode} />
+      </Card>
+      {comparing.error !== null && (
+        <div ref={reveal}>
+          <ErrorPanel error={comparing.error} compact />
+        </div>
+      )}
+      <Row justify="end" wrap>
+        <Button onPress={() => discardLink(id)}>{ofStart('join.other')}</Button>
+        <Button kind="primary" type="submit" busy={comparing.running} isDisabled={code.trim() === ''}>
+          {t('code.compare')}
+        </Button>
+      </Row>
     </Form>
   );
 }

@@ -7,14 +7,13 @@ import { useCall } from '../../api/client.ts';
 import { sourceRoute } from '../../app/item-routes.ts';
 import { UsesCoins, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
-import { Count, DetailPane, Figures, KeyValueList, LinesNotice, Menu, Stack, Tabs } from '../../ui/index.ts';
+import { Count, DetailPane, Figures, KeyValueList, LinesNotice, LoadingPane, Menu, Stack, Tabs } from '../../ui/index.ts';
 import { ChangeFeed } from '../feeds/change-feed.tsx';
 import { Periods } from '../feeds/feed-detail.tsx';
 import { useSettingFacts } from '../feeds/feed-settings.tsx';
 import { ChangeHours } from '../feeds/working-hours.tsx';
 import { MachineBadge, MachineNotice } from '../fleets/machine-state.tsx';
 import { useFacts } from '../listings/facts.tsx';
-import { LoadingPane } from '../received/loading-pane.tsx';
 import { ShareFeed } from '../shares/share-dialog.tsx';
 import { Partners } from '../shares/share-links.tsx';
 import { REFRESH_MS, takesMachines } from '../shares/use-shares.ts';
@@ -41,7 +40,7 @@ export function SuppliedMachinePage({ supply, machine, onClose }: SuppliedMachin
   const { name, listingId, machineState } = machine;
   const result = useCall('feed.get', { name: listingId }, { everyMs: REFRESH_MS });
   const feed = result.data;
-  if (feed === undefined) return <LoadingPane title={name} result={result} onClose={onClose} />;
+  if (feed === undefined) return <LoadingPane wide title={name} result={result} onClose={onClose} />;
 
   const closeDialog = () => setDialog(null);
   const feedEntries = [

@@ -82,15 +82,14 @@ export function SentPeriods({ selection }: { readonly selection: Selection }) {
   const ofFleets = useTexts('fleets');
   const { result, pager } = usePage('supply.sent', selection, { limit: 48 });
   const columns: DataColumn<SentPeriodView>[] = [
-    { id: 'period', header: t('sent.period'), cell: ({ startMs }) => <Time ms={startMs} /> },
+    { header: t('sent.period'), cell: ({ startMs }) => <Time ms={startMs} /> },
     {
-      id: 'machine',
       header: ofFleets('machine'),
       cell: ({ machine, revision }) => <TitleCell title={machine}>{revision > 0 && t('sent.revision', { revision })}</TitleCell>,
     },
-    { id: 'rows', header: t('sent.rows'), width: '4rem', align: 'end', cell: ({ rows }) => rows !== null && <Count value={rows} /> },
-    { id: 'sent', header: t('sent.at'), secondary: true, cell: ({ sentAtMs }) => sentAtMs !== null && <Time ms={sentAtMs} /> },
-    { id: 'state', header: t('state'), width: '1.5fr', cell: (period) => <SentState period={period} /> },
+    { header: t('sent.rows'), width: '4rem', align: 'end', cell: ({ rows }) => rows !== null && <Count value={rows} /> },
+    { header: t('sent.at'), secondary: true, cell: ({ sentAtMs }) => sentAtMs !== null && <Time ms={sentAtMs} /> },
+    { header: t('state'), width: '1.5fr', cell: (period) => <SentState period={period} /> },
   ];
   return (
     <Query result={result}>

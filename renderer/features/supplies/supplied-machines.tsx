@@ -148,17 +148,16 @@ export function SuppliedMachines({ supply, steering }: { readonly supply: Supply
     <Menu label={ofFleets('machine.more', { machine: machine.name })} items={steering.machineEntries(machine)} />
   );
   const columns: DataColumn<SuppliedMachineView>[] = [
-    { id: 'machine', header: ofFleets('machine'), cell: ({ name, source }) => <TitleCell title={name}>{source}</TitleCell> },
-    { id: 'state', header: t('state'), width: '2fr', cell: (machine) => <MachineState machine={machine} /> },
+    { header: ofFleets('machine'), cell: ({ name, source }) => <TitleCell title={name}>{source}</TitleCell> },
+    { header: t('state'), width: '2fr', cell: (machine) => <MachineState machine={machine} /> },
     {
-      id: 'series',
       header: t('series'),
       secondary: true,
       cell: (machine) => [...new Set(machine.columns.flatMap(({ series }) => series ?? []))].join(', '),
     },
-    { id: 'last', header: t('last'), cell: ({ lastDeliveryMs }) => <DeliveryTime ms={lastDeliveryMs} /> },
-    { id: 'next', header: t('next'), secondary: true, cell: ({ nextDeliveryMs }) => <DeliveryTime ms={nextDeliveryMs} /> },
-    { id: 'more', header: ofFleets('more.column'), width: '2.25rem', align: 'end', cell: menu },
+    { header: t('last'), cell: ({ lastDeliveryMs }) => <DeliveryTime ms={lastDeliveryMs} /> },
+    { header: t('next'), secondary: true, cell: ({ nextDeliveryMs }) => <DeliveryTime ms={nextDeliveryMs} /> },
+    { header: ofFleets('more.column'), width: '2.25rem', align: 'end', cell: menu },
   ];
   return (
     <>

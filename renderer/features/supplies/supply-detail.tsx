@@ -39,8 +39,7 @@ export function SupplyBadge({ supply }: SupplyProps) {
   if (!takesMachines(supply))
     return <Badge tone={state === 'taken' || state === 'needs-role' ? 'warning' : 'neutral'}>{t(`state.${state}`)}</Badge>;
   if (obstacle !== null || isSupplyDue(supply)) return <Badge tone="warning">{t(obstacle === null ? 'state.due' : 'state.blocked')}</Badge>;
-  if (supply.machinesElsewhere > 0 && machines.every((machine) => machine.state === 'ended'))
-    return <Badge tone="neutral">{t('state.elsewhere')}</Badge>;
+  if (supply.machinesElsewhere > 0 && machines.every((machine) => machine.state === 'ended')) return <Badge>{t('state.elsewhere')}</Badge>;
   return <StateCountsBadge counts={countStates(machines)} />;
 }
 
@@ -164,7 +163,7 @@ function Details({ supply }: SupplyProps) {
   const asked = useSupplyFacts().asked(supply);
   return (
     <Stack gap={5}>
-      <KeyValueList items={[...(supply.invitee === null ? [] : [{ label: t('invitee'), value: supply.invitee }]), ...asked]} />
+      <KeyValueList items={[supply.invitee !== null && { label: t('invitee'), value: supply.invitee }, ...asked]} />
       {takesMachines(supply) && supply.machines.length > 0 && <StatusSwitch supply={supply} />}
       {takesMachines(supply) && <KeepRunning />}
     </Stack>

@@ -96,7 +96,7 @@ function JoinedValidator({ validator }: { readonly validator: JoinedValidatorVie
           {t('listensAt')} {hostAndPort(listed)}
         </span>
       </div>
-      <Row gap={2} wrap>
+      <Row wrap>
         {isStopped && (
           <Button size="small" icon={<Play />} busy={starting.running} onPress={() => starting.start({ validatorId })}>
             {t('start')}

@@ -81,9 +81,8 @@ export function Member({ member, isStopped, seen, onChange, onClose }: MemberPro
           rows={member.peers}
           rowKey={({ key }) => key}
           columns={[
-            { id: 'peer', header: t('member'), width: '1fr', cell: ({ key }: Peer) => nameOf(key) },
+            { header: t('member'), width: '1fr', cell: ({ key }: Peer) => nameOf(key) },
             {
-              id: 'state',
               header: t('state'),
               width: '8.5rem',
               cell: ({ isConnected }: Peer) => <StateBadge state={isConnected ? 'reachable' : 'unreachable'} />,
@@ -121,7 +120,7 @@ function Changes({ member: { key }, seen, onChange }: Omit<MemberProps, 'isStopp
   const mayLeave = size > seen.groupMembersMin;
   return (
     <Stack gap={2}>
-      <Row gap={2} wrap>
+      <Row wrap>
         <Button icon={<ArrowLeftRight />} onPress={() => onChange({ kind: 'replace', key })}>
           {t('replaceMember')}
         </Button>

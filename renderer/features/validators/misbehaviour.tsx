@@ -50,20 +50,13 @@ export function Misbehaviour({ networkId, groups, onReplace }: MisbehaviourProps
                 onOpen={({ blockNumber }) => navigate(`/advanced/blocks/${blockNumber}`)}
                 columns={[
                   {
-                    id: 'who',
                     header: t('member'),
                     width: '1fr',
                     cell: ({ accused }: MisbehaviourView) =>
                       members.has(accused) ? nameOf(accused) : t('formerMember', { key: nameOf(accused) }),
                   },
+                  { header: t('misbehaviourKind'), width: '1fr', cell: ({ kind }: MisbehaviourView) => t(`misbehaviour.${kind}`) },
                   {
-                    id: 'what',
-                    header: t('misbehaviourKind'),
-                    width: '1fr',
-                    cell: ({ kind }: MisbehaviourView) => t(`misbehaviour.${kind}`),
-                  },
-                  {
-                    id: 'height',
                     header: t('misbehaviourHeight'),
                     width: '6rem',
                     align: 'end',
@@ -71,7 +64,6 @@ export function Misbehaviour({ networkId, groups, onReplace }: MisbehaviourProps
                     cell: ({ height }: MisbehaviourView) => <Count value={height} />,
                   },
                   {
-                    id: 'block',
                     header: t('misbehaviourBlock'),
                     width: '8rem',
                     align: 'end',

@@ -7,7 +7,7 @@ import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Form, Notice, Query, Row, Select, Stack, TaskProgress, TextField } from '../../ui/index.ts';
+import { ButtonRow, Form, Notice, Query, Select, Stack, TaskProgress, TextField } from '../../ui/index.ts';
 import { NetworkFile } from '../first-start/network-file.tsx';
 import { RunAuthority } from '../first-start/run-authority.tsx';
 
@@ -77,25 +77,21 @@ function ValidatorForm({ network, onDone }: NewValidatorProps & Pick<RequestOf<'
     joining.start({ network, host: host.trim() }, () => onDone('/validators/own'));
   };
   return (
-    <Form onSubmit={submit}>
-      <Stack gap={4}>
-        <TextField
-          label={t('validatorHost')}
-          value={host}
-          onChange={setHost}
-          help={t('validatorHostHelp')}
-          problem={host.trim() === '' ? t('validatorHostMissing') : null}
-          maxLength={255}
-          mono
-          isRequired
-        />
-        <TaskProgress task={joining} />
-        <Row>
-          <Button kind="primary" type="submit" isDisabled={host.trim() === ''} busy={joining.running}>
-            {t('makeValidator')}
-          </Button>
-        </Row>
-      </Stack>
+    <Form onSubmit={submit} gap={4}>
+      <TextField
+        label={t('validatorHost')}
+        value={host}
+        onChange={setHost}
+        help={t('validatorHostHelp')}
+        problem={host.trim() === '' ? t('validatorHostMissing') : null}
+        maxLength={255}
+        mono
+        isRequired
+      />
+      <TaskProgress task={joining} />
+      <ButtonRow kind="primary" type="submit" isDisabled={host.trim() === ''} busy={joining.running}>
+        {t('makeValidator')}
+      </ButtonRow>
     </Form>
   );
 }

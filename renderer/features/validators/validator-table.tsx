@@ -44,17 +44,15 @@ export function ValidatorTable({ networkId, seen, joined, isGroupStopped, onChan
         onOpen={({ key }) => setOpenedKey(key)}
         selected={openedKey}
         columns={[
-          { id: 'name', header: t('member'), width: '1.4fr', cell: ({ name }) => name },
-          { id: 'group', header: t('group'), width: '3rem', secondary: true, cell: ({ group }) => group + 1 },
-          { id: 'company', header: t('company'), secondary: true, cell: ({ company }) => company ?? t('unknownNow') },
+          { header: t('member'), width: '1.4fr', cell: ({ name }) => name },
+          { header: t('group'), width: '3rem', secondary: true, cell: ({ group }) => group + 1 },
+          { header: t('company'), secondary: true, cell: ({ company }) => company ?? t('unknownNow') },
           {
-            id: 'state',
             header: t('state'),
             width: '9.5rem',
             cell: ({ state, isStopped, isConfirmed }) => <ServiceBadge state={isStopped ? 'stopped' : state} isConfirmed={isConfirmed} />,
           },
           {
-            id: 'signed',
             header: t('lastSigned'),
             width: '7rem',
             align: 'end',

@@ -160,7 +160,7 @@ function GroupPower({ network, group, seen, service, members, joined, onChange }
   const number = group + 1;
   return (
     <div className={styles.groupPower}>
-      <Row gap={2} wrap>
+      <Row wrap>
         {(isStopped || service.state === 'failing') && hasGroupProcesses(network) && (
           <Button size="small" icon={<Play />} busy={starting.running} onPress={() => starting.start({ networkId, group })}>
             {t('startGroup', { group: number })}

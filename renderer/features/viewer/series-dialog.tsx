@@ -123,8 +123,8 @@ export function CompareDialog({ view, onClose }: DialogProps) {
           onOpen={setChosen}
           empty={isPending ? <Skeleton lines={3} /> : <Text tone="quiet">{t('compare.none')}</Text>}
           columns={[
-            { id: 'name', header: t('compare.name'), cell: nameOf },
-            { id: 'kind', header: t('compare.kind'), width: '7rem', cell: ({ subject }) => t(`kind.${subject.kind}`) },
+            { header: t('compare.name'), cell: nameOf },
+            { header: t('compare.kind'), width: '7rem', cell: ({ subject }) => t(`kind.${subject.kind}`) },
           ]}
         />
       </div>

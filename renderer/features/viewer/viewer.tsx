@@ -9,7 +9,20 @@ import { type CSSProperties, type ReactNode, useRef, useState } from 'react';
 import type { ViewerOutline, ViewerSeries } from '../../../core/platform/operations/viewer.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
-import { Button, Checkbox, ErrorPanel, formatCount, LocalizedLines, Notice, ProgressBar, Query, Row, Tabs, Text } from '../../ui/index.ts';
+import {
+  Button,
+  ButtonRow,
+  Checkbox,
+  ErrorPanel,
+  formatCount,
+  LocalizedLines,
+  Notice,
+  ProgressBar,
+  Query,
+  Row,
+  Tabs,
+  Text,
+} from '../../ui/index.ts';
 import { reveal } from '../catalogue/decision-dialog.tsx';
 import { Cursor } from './cursor.tsx';
 import { Distributions } from './distribution.tsx';
@@ -138,9 +151,7 @@ function OpenViewer({
       {exporting.status}
       <ErrorPanel error={failed?.error} compact onRetry={() => void failed?.refetch()} />
       {failed && !view.isFleet && view.compared.length > 0 && (
-        <Row>
-          <Button onPress={() => view.change({ compared: [] })}>{t('compare.end')}</Button>
-        </Row>
+        <ButtonRow onPress={() => view.change({ compared: [] })}>{t('compare.end')}</ButtonRow>
       )}
       {readings?.isComplete === false && <ProgressBar label={t('preparing')} value={readings.progress} />}
       <Warnings view={view} />
