@@ -18,7 +18,6 @@ import { z } from 'zod';
 import { isAppError } from '../../core/base/app-error.ts';
 import type { ErrorCode } from '../../core/base/error-codes/index.ts';
 import { type ErrorView, errorView, type ProgressView, type TaskView } from '../../core/platform/operations/shapes.ts';
-import { worksStandalone } from '../../core/program/operations/standalone.ts';
 import {
   type ChannelName,
   contract,
@@ -216,8 +215,8 @@ export function useIsStandalone(): boolean {
 }
 
 function needsNetwork(channel: ChannelName): boolean {
-  const { runsIn } = contract[channel];
-  return (runsIn === 'vault' || runsIn === 'delegate') && !worksStandalone(channel);
+  const { runsIn, worksStandalone } = contract[channel];
+  return (runsIn === 'vault' || runsIn === 'delegate') && !worksStandalone;
 }
 
 /**

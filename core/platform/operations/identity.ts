@@ -113,7 +113,9 @@ export const identityOperations = {
    */
   'identity.addRole': noWindow.task(z.strictObject({ role: roleName, again: z.boolean().optional() }), roleRequestView),
   /** Enrols new pseudonyms, and returns all of the member's pseudonyms. */
-  'identity.enrol': vault.task(z.strictObject({ count: z.int() }), z.strictObject({ pseudonyms: z.array(pseudonymView).readonly() })),
+  'identity.enrol': vault.task(z.strictObject({ count: z.int() }), z.strictObject({ pseudonyms: z.array(pseudonymView).readonly() }), {
+    sendsTransaction: true,
+  }),
   /**
    * Each authority can grant a new member starting coins.
    * Returns the amount on which the most authorities agree, and whether they are a majority. Null if none reports a grant.
@@ -129,6 +131,6 @@ export const identityOperations = {
   'identity.withdraw': vault.task(
     z.strictObject({ pseudonymIndex: z.int().min(0), to: address }),
     z.strictObject({ wei, blockNumber: z.int().nullable() }),
-    { cancellable: false },
+    { cancellable: false, sendsTransaction: true },
   ),
 } as const;

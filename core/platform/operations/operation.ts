@@ -1,8 +1,8 @@
 /**
  * The helpers that declare operations. An operation is a call that the app or the command line can make, with a schema for its request and
  * one for its response. It is a query, which only reads, or an action, which changes something.
- * A declaration looks like `vault.query(request, response, topics)`. The command line may call every operation. The prefix (`vault`,
- * `delegate`, `operator` or `noWindow`) says whether the app's windows may call it too, and which of the app's processes then runs it.
+ * A declaration looks like `vault.query(request, response, topics)`. The command line may call every operation. The prefix (such as
+ * `vault`, `operator` or `noWindow`) says whether the app's windows may call it too, and which of the app's processes then runs it.
  */
 import type { z } from 'zod';
 import type { Topic } from './shapes.ts';
@@ -30,12 +30,22 @@ export interface WindowRules {
   readonly funds?: 'feed' | 'subscription';
 }
 
-interface Options<Request, Response, WindowRequest, WindowResponse> extends WindowRules {
+/** How a member's program treats a call. Every trait is off by default. */
+interface Traits extends WindowRules {
   /**
    * The operation may need a valid account on the chain (a pseudonym).
    * Such accounts expire, so the program first renews the membership if that is due.
    */
   readonly renewsMembership?: boolean;
+  /** The operation sends a transaction. The windows reload their data afterwards, even after a failure. */
+  readonly sendsTransaction?: boolean;
+  /** The request names a dataset only as a filter, so the dataset need not be downloaded. */
+  readonly filtersByDataset?: boolean;
+  /** The operation works in a home that has not joined a network (docs/spec/app.md#a-home-without-a-network). */
+  readonly worksStandalone?: boolean;
+}
+
+interface Options<Request, Response, WindowRequest, WindowResponse> extends Traits {
   /** Narrows what a window may send. A window never names a path or a password; the main process adds them. */
   windowRequest?(request: Request): WindowRequest;
   /** Changes what a window gets. A call with a dialog may return null, because the user can cancel. */
@@ -59,7 +69,7 @@ export interface Operation<
 }
 
 /** Returns the functions that declare the operations of one process. A task is an action that takes long. */
-export function operationsIn<Process extends AppProcess | null>(runsIn: Process, shared: WindowRules = {}) {
+export function operationsIn<Process extends AppProcess | null>(runsIn: Process, shared: Traits = {}) {
   const action =
     (rules: WindowRules) =>
     <Request extends Schema, Response extends Schema, WindowRequest extends Schema = Request, WindowResponse extends Schema = Response>(
@@ -87,6 +97,8 @@ export function operationsIn<Process extends AppProcess | null>(runsIn: Process,
 
 /** Declares operations for the vault, the app's process that holds the keys of the active profile. */
 export const vault = operationsIn('vault');
+/** Declares operations for the vault that also work without a network. */
+export const standalone = operationsIn('vault', { worksStandalone: true });
 /**
  * Declares operations for the delegate, the background process that collects, sells and buys machine readings for the profile.
  * It has its own keys and only one pseudonym, so a window never chooses a pseudonym.

@@ -115,6 +115,7 @@ export type ViewerTrace = z.infer<typeof viewerTrace>;
  * Datasets and purchases are in the vault, which holds the member's keys. All other subjects are in the background process, the delegate.
  */
 export const subjectProcess = operationsIn('vault', {
+  worksStandalone: true,
   inDelegate: ({ subject }) => !['dataset', 'purchase'].includes((subject as ViewerSubject).kind),
 });
 

@@ -157,17 +157,11 @@ export async function prepareForCommand(member: MemberContext): Promise<void> {
   if (hasFirstMarket(openHome)) await (await import('../first-market/wind-up.ts')).windUpForCommand(member);
 }
 
-/** These operations send a transaction. The windows reload their data afterwards, even after a failure. */
-const sendingOperations: readonly OperationName[] = ['requirement.close', 'offer.step', 'identity.withdraw', 'identity.enrol'];
-
-/** These operations take a dataset's id only as a filter. */
-const filteringOperations: readonly OperationName[] = ['offer.list', 'activity.list', 'deletion.list', 'listing.mine', 'dataset.holders'];
-
 /** Downloads the dataset that a request names, if a restore from the recovery phrase has postponed its download. */
 async function fetchIfPostponed(member: MemberContext, name: OperationName, request: unknown, signal: AbortSignal): Promise<void> {
   const fields = request as { readonly datasetId?: unknown; readonly subject?: ViewerSubject };
   const datasetId = fields.subject?.kind === 'dataset' ? fields.subject.id : fields.datasetId;
-  if (!isHex(datasetId) || filteringOperations.includes(name) || !(await hasBacklog(member.openHome.documents))) return;
+  if (!isHex(datasetId) || operations[name].filtersByDataset || !(await hasBacklog(member.openHome.documents))) return;
   await (await import('../recovery/restore/remaining.ts')).fetchNeeded(member, datasetId, signal);
 }
 
@@ -189,7 +183,7 @@ function createCall(member: MemberContext, handlers: Handlers, onSent: () => voi
     try {
       return await handle();
     } finally {
-      if (sendingOperations.includes(name)) {
+      if (operations[name].sendsTransaction) {
         member.changed(...ownTopics);
         onSent();
       }

@@ -103,6 +103,7 @@ export const historyOperations = {
     searchRequest.extend({ kind: activityKind.optional(), offerId: offerIdText.optional(), datasetId: id32.optional(), labels }),
     pageView(activityView),
     ['activity'],
+    { filtersByDataset: true },
   ),
   /** The events of any member's offer, its request and its dataset, oldest first. Null if the chain has no such offer. */
   'activity.offer': noWindow.query(

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { type PreviewLevel, previewLevel } from '../../dataset/table/preview-shape.ts';
-import { vault } from '../../platform/operations/operation.ts';
+import { standalone } from '../../platform/operations/operation.ts';
 import { address, datasetRef, id32, line, offerIdText, wei } from '../../platform/operations/shapes.ts';
 import { termsOfUseView } from '../../trade/operations/catalogue.ts';
 
@@ -79,8 +79,8 @@ const topics = ['datasets', 'offers', 'listings', 'shares', 'catalogue'] as cons
 
 export const holderOperations = {
   /** Covers all versions of the dataset, also deleted ones, and their parts and copies. Works offline. */
-  'dataset.holders': vault.query(datasetRef, holdersView, topics),
-  'dataset.allHolders': vault.query(z.strictObject({ datasetIds: z.array(id32) }), z.array(holdersView), topics),
+  'dataset.holders': standalone.query(datasetRef, holdersView, topics, { filtersByDataset: true }),
+  'dataset.allHolders': standalone.query(z.strictObject({ datasetIds: z.array(id32) }), z.array(holdersView), topics),
 } as const;
 
 export const newestFirst = (left: HolderView, right: HolderView): number => (right.atMs ?? 0) - (left.atMs ?? 0);

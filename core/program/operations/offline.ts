@@ -6,7 +6,8 @@ import type { OperationName } from '../../platform/operations/table.ts';
 
 /**
  * The queries that the command line can use offline, because they show the member's own data and trades.
- * The command then warns how old the result is.
+ * The command then warns how old the result is. This is a list and no trait, because a command that calls `vouchsafe run` needs it, and
+ * must not spend time on loading all declarations.
  */
 export const offlineQueries: readonly OperationName[] = [
   'activity.offer',

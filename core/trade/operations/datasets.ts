@@ -13,7 +13,7 @@ import { visibleText } from '../../base/visible-text.ts';
 import { importOptionsSchema } from '../../dataset/import/options.ts';
 import type { Preset } from '../../dataset/import/preset.ts';
 import { changesShape } from '../../dataset/table/changes.ts';
-import { noWindow, vault } from '../../platform/operations/operation.ts';
+import { noWindow, standalone, vault } from '../../platform/operations/operation.ts';
 import { pageView, searchRequest } from '../../platform/operations/page.ts';
 import {
   address,
@@ -295,7 +295,7 @@ export const datasetOperations = {
    * The newest version of each dataset, by default the last imported first. In every order, each part follows its source.
    * The search covers a dataset's name, its tags, the name of its file and the titles of its columns.
    */
-  'dataset.list': vault.query(
+  'dataset.list': standalone.query(
     searchRequest.extend({
       sort: z.strictObject({ by: datasetSortKey, descending: z.boolean() }).optional(),
       partsOf: id32.optional(),
@@ -310,9 +310,9 @@ export const datasetOperations = {
   /**
    * All datasets, in the order of their ids, with each part after its source. This query needs neither the network nor the background jobs.
    */
-  'dataset.stored': noWindow.query(nothing, z.array(listedDataset), []),
+  'dataset.stored': noWindow.query(nothing, z.array(listedDataset), [], { worksStandalone: true }),
   /** `stopped` lists the datasets that cannot be recorded until the user acts. */
-  'dataset.summary': vault.query(
+  'dataset.summary': standalone.query(
     nothing,
     z.strictObject({
       total: z.int(),
@@ -322,10 +322,10 @@ export const datasetOperations = {
     }),
     ['datasets'],
   ),
-  'dataset.get': vault.query(datasetRef, datasetView, ['datasets']),
+  'dataset.get': standalone.query(datasetRef, datasetView, ['datasets']),
   /** All tags that are in use, in alphabetical order. */
-  'dataset.tags': vault.query(nothing, datasetView.shape.tags, ['datasets']),
-  'dataset.tag': vault.action(
+  'dataset.tags': standalone.query(nothing, datasetView.shape.tags, ['datasets']),
+  'dataset.tag': standalone.action(
     z.strictObject({ datasetIds: z.array(id32), add: z.array(z.string()).optional(), remove: z.array(z.string()).optional() }),
     done,
   ),
@@ -333,8 +333,8 @@ export const datasetOperations = {
    * Returns the dataset to use in new trades. That is the given dataset, unless it is offered as a copy.
    * In that case its file is first imported again, as a dataset with a new id.
    */
-  'dataset.current': noWindow.action(datasetRef, storedDataset),
-  'dataset.import': vault.task(importRequest, importedView, {
+  'dataset.current': noWindow.action(datasetRef, storedDataset, { worksStandalone: true }),
+  'dataset.import': standalone.task(importRequest, importedView, {
     windowRequest: (request) =>
       request
         .pick({ columns: true, answers: true, accepted: true, original: true, pseudonymIndex: true, update: true })
@@ -343,30 +343,30 @@ export const datasetOperations = {
     windowResponse: () => z.object({ ...datasetView.shape, withdrawnOffers }),
   }),
   /** Says what `dataset.import` would add and change with this `update`. Stores nothing. */
-  'dataset.previewUpdate': vault.task(
+  'dataset.previewUpdate': standalone.task(
     updateFiles.extend({ update }),
     z.strictObject({ changes: changesShape, report: importReport, doubts: doubtsView, exclusiveSale }),
     { windowRequest: (request) => request.omit({ path: true, morePaths: true }).extend({ file: fileToken, more: moreFiles }) },
   ),
   /** Proposes how the files should update a dataset. `common` counts the readings that both have. Stores nothing. */
-  'dataset.proposeUpdate': vault.task(
+  'dataset.proposeUpdate': standalone.task(
     updateFiles.extend(datasetRef.shape),
     z.strictObject({ mode: updateMode, common: z.strictObject({ equal: z.int(), different: z.int() }) }),
     { windowRequest: (request) => request.omit({ path: true, morePaths: true }).extend({ file: fileToken, more: moreFiles }) },
   ),
   /** Compares a version with the existing one before it, whose number is `since`. Null if there is none. */
-  'dataset.changes': vault.query(datasetRef, z.strictObject({ since: z.int(), changes: changesShape }).nullable(), ['datasets']),
+  'dataset.changes': standalone.query(datasetRef, z.strictObject({ since: z.int(), changes: changesShape }).nullable(), ['datasets']),
   /**
    * Returns the newest version's id and import settings, which are null for a dataset of an earlier release.
    * `refusals` says why it cannot get a new version.
    */
-  'dataset.importSettings': vault.query(
+  'dataset.importSettings': standalone.query(
     datasetRef,
     datasetRef.extend({ settings: presetView.nullable(), refusals: z.record(updateMode, errorView.nullable()) }),
     ['datasets'],
   ),
   /** Lists the similar datasets for each file, the best match first. */
-  'dataset.similar': vault.query(z.strictObject({ path, morePaths }), z.array(z.array(similarDataset)), ['datasets'], {
+  'dataset.similar': standalone.query(z.strictObject({ path, morePaths }), z.array(z.array(similarDataset)), ['datasets'], {
     windowRequest: () => z.strictObject({ file: fileToken, more: moreFiles }),
   }),
   /**
@@ -376,23 +376,23 @@ export const datasetOperations = {
   'dataset.copyWithUnits': vault.task(datasetRef.extend({ requestId: id32, columns: z.array(z.int().min(0)).optional() }), datasetView, {
     cancellable: false,
   }),
-  'preset.list': vault.query(nothing, z.array(presetView), ['datasets']),
-  'preset.remove': vault.action(z.strictObject({ name: z.string() }), done),
-  'preset.save': vault.action(
+  'preset.list': standalone.query(nothing, z.array(presetView), ['datasets']),
+  'preset.remove': standalone.action(z.strictObject({ name: z.string() }), done),
+  'preset.save': standalone.action(
     z.strictObject({ name: z.string(), path, keepsExisting: z.boolean().optional() }),
     z.strictObject({ path: path.nullable() }),
     { saveAs: 'preset.json', windowRequest: (request) => request.pick({ name: true }) },
   ),
-  'preset.load': vault.action(z.strictObject({ path }), presetView.pick({ name: true }), {
+  'preset.load': standalone.action(z.strictObject({ path }), presetView.pick({ name: true }), {
     windowRequest: () => z.strictObject({ file: fileToken }),
   }),
-  'watch.get': vault.query(nothing, watchedFolderView, ['datasets']),
-  'watch.begin': vault.action(z.strictObject({ path }), watchedFolderView, { windowRequest: () => nothing }),
-  'watch.change': vault.action(
+  'watch.get': standalone.query(nothing, watchedFolderView, ['datasets']),
+  'watch.begin': standalone.action(z.strictObject({ path }), watchedFolderView, { windowRequest: () => nothing }),
+  'watch.change': standalone.action(
     z.strictObject({ quietSeconds: z.int().min(1).max(quietSecondsMax).optional(), uploads: z.boolean().optional() }),
     watchedFolderView,
   ),
-  'watch.end': vault.action(nothing, watchedFolderView),
+  'watch.end': standalone.action(nothing, watchedFolderView),
   /**
    * Encrypts the dataset's table, uploads it, records it on the chain, and fetches its key. While the app is offline, the remaining steps wait.
    * With `prove`, it also proves the readings of all columns, and `engine` names the prover that was used.
@@ -406,15 +406,15 @@ export const datasetOperations = {
    * Gives the zone to a dataset whose zone is unknown, and to its versions and parts. Their ids stay. A dataset that has a zone keeps it.
    * `repeatedHour` answers the error `DATASET_HOUR_UNCLEAR`. `notes` says what the owner should know about the result.
    */
-  'dataset.setZone': vault.task(
+  'dataset.setZone': standalone.task(
     datasetRef.extend({ zone: z.string().max(100), repeatedHour: z.enum(['summer', 'standard']).optional() }),
     datasetView.extend({ notes: z.array(localizedText) }),
   ),
   'dataset.pause': vault.action(datasetRef, datasetView),
   /** Records the user's confirmation that an old version has imported the dataset rightly. */
-  'dataset.confirm-import': vault.action(datasetRef, done),
+  'dataset.confirm-import': standalone.action(datasetRef, done),
   /** Copies the imported file. `keepsExisting` refuses to replace a file. In the app, `path` is null if the user cancels the dialog. */
-  'dataset.save': vault.task(
+  'dataset.save': standalone.task(
     datasetRef.extend({ path, keepsExisting: z.boolean().exactOptional() }),
     z.strictObject({
       path: path.nullable(),
@@ -424,7 +424,7 @@ export const datasetOperations = {
     }),
     { saveAs: 'original.csv', windowRequest: (request) => request.omit({ path: true }) },
   ),
-  'dataset.remove': noWindow.action(datasetRef, keptView),
+  'dataset.remove': noWindow.action(datasetRef, keptView, { worksStandalone: true }),
 } as const;
 
 /** Returns the field of a dataset's view that says whether the dataset is sealed. */

@@ -3,7 +3,7 @@
  * several steps, because its open offers must be withdrawn, and each storage node must delete its copy. operation.ts explains the notation.
  */
 import { z } from 'zod';
-import { vault } from '../../platform/operations/operation.ts';
+import { standalone, vault } from '../../platform/operations/operation.ts';
 import { pageView, searchRequest } from '../../platform/operations/page.ts';
 import { datasetRef, done, errorView, id32, line, offerRef, seconds } from '../../platform/operations/shapes.ts';
 import { exclusiveSale, keptView, namedParts } from './datasets.ts';
@@ -63,17 +63,17 @@ export function mergeDeletions(own: DeletionView, other: DeletionView): Deletion
 const deletionRequest = datasetRef.extend({ withParts: z.boolean().exactOptional(), versions: z.enum(['all', 'only']).exactOptional() });
 
 export const deletionOperations = {
-  'dataset.rename': vault.action(datasetRef.extend({ name: z.string() }), done),
+  'dataset.rename': standalone.action(datasetRef.extend({ name: z.string() }), done),
   /**
    * An archived dataset is left out of the list and of the matches for requests. Its offers and its catalogue entry stay.
    * The call covers all versions, and also the datasets in `moreIds`.
    */
-  'dataset.archive': vault.action(datasetRef.extend({ archived: z.boolean(), moreIds: z.array(id32).optional() }), done),
+  'dataset.archive': standalone.action(datasetRef.extend({ archived: z.boolean(), moreIds: z.array(id32).optional() }), done),
   /**
    * What deleting would affect. `offers` is null while the chain is unreachable. `deletedIds` lists all that this request deletes.
    * `parts` lists those that only `withParts` deletes. It leaves out the parts that the program has cut from them.
    */
-  'deletion.plan': vault.query(
+  'deletion.plan': standalone.query(
     deletionRequest,
     z.strictObject({
       offers: z.strictObject({ open: z.int(), keptUntil: seconds.nullable() }).nullable(),
@@ -84,14 +84,15 @@ export const deletionOperations = {
     ['datasets', 'offers'],
   ),
   /** Begins or retries a deletion. `parts` lists the deleted parts. A part that the program has cut counts as its dataset. */
-  'dataset.delete': vault.task(deletionRequest, deletionView.extend({ parts: z.array(deletionView), ...keptView.shape }), {
+  'dataset.delete': standalone.task(deletionRequest, deletionView.extend({ parts: z.array(deletionView), ...keptView.shape }), {
     cancellable: false,
   }),
   /** The unfinished deletions, then the finished ones, each newest first. This query needs no network. */
-  'deletion.list': vault.query(
+  'deletion.list': standalone.query(
     searchRequest.extend({ datasetId: id32.optional(), unfinished: z.boolean().exactOptional() }),
     pageView(deletionView),
     ['datasets'],
+    { filtersByDataset: true },
   ),
   /** Deletes received data from this computer. The purchase and its terms of use stay in the lists. */
   'received.delete': vault.action(offerRef, done),

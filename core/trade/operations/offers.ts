@@ -235,6 +235,7 @@ export const offerOperations = {
     }),
     pageView(offerView).extend({ wei }),
     ['offers'],
+    { filtersByDataset: true },
   ),
   /**
    * Lists the paid trades, newest first. Without `limit`, the result is a complete statement.
@@ -262,6 +263,7 @@ export const offerOperations = {
   'offer.step': vault.task(z.strictObject({ offerId: offerIdText, step: tradeStepName }), final, {
     cancellable: false,
     renewsMembership: true,
+    sendsTransaction: true,
   }),
 } as const;
 

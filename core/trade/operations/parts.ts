@@ -6,7 +6,7 @@
 
 import { z } from 'zod';
 import { cutChoice } from '../../dataset/table/cut-choice.ts';
-import { noWindow, vault } from '../../platform/operations/operation.ts';
+import { noWindow, standalone, vault } from '../../platform/operations/operation.ts';
 import { datasetRef, errorView, id32, line, localizedText } from '../../platform/operations/shapes.ts';
 import { columnView, datasetView, importReport } from './datasets.ts';
 
@@ -70,11 +70,11 @@ const cutRequest = datasetRef.extend({ cut: cutChoice });
 
 export const partOperations = {
   /** Makes a part. The same cut of the same dataset gives the existing part, which keeps its name. Works offline. */
-  'dataset.cut': vault.task(
+  'dataset.cut': standalone.task(
     cutRequest.extend({ name: z.string().min(1).optional() }),
     datasetView.extend({ report: importReport, isNew: z.boolean() }),
   ),
-  'dataset.contents': vault.query(cutRequest, contentsView, ['datasets']),
+  'dataset.contents': standalone.query(cutRequest, contentsView, ['datasets']),
   'offer.contents': vault.query(offeredData, offerContentsView, ['datasets', 'offers', 'catalogue']),
   /** Lists why `offer.make` would refuse the data even if it meets the request, for example because the request is closed. */
   'offer.blockingErrors': noWindow.query(offeredData, z.array(errorView), []),

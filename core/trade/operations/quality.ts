@@ -1,6 +1,6 @@
 /** Declares the calls of the quality report (docs/spec/datasets.md#the-quality-report). They need no network. */
 import { z } from 'zod';
-import { vault } from '../../platform/operations/operation.ts';
+import { standalone } from '../../platform/operations/operation.ts';
 import { datasetRef, id32, offerRef } from '../../platform/operations/shapes.ts';
 import { qualityReportShape } from '../../proofs/quality-report/report.ts';
 
@@ -17,9 +17,9 @@ export type FindingsView = z.infer<typeof findingsView>;
 
 export const qualityOperations = {
   /** Returns the report of a dataset or a purchase. Only the first call reads the table. */
-  'dataset.quality': vault.task(z.union([datasetRef, offerRef]), qualityReportShape),
+  'dataset.quality': standalone.task(z.union([datasetRef, offerRef]), qualityReportShape),
   /** Returns what is known about each dataset. With `checks`, it first checks waiting ones for about a second. */
-  'dataset.findings': vault.query(
+  'dataset.findings': standalone.query(
     z.strictObject({ datasetIds: z.array(id32).max(LISTED_MAX), checks: z.boolean() }),
     z.array(findingsView),
     ['datasets'],

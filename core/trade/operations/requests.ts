@@ -242,5 +242,5 @@ export const requestOperations = {
   ),
   'requirement.continue': vault.task(requirementRef, requirementView, { renewsMembership: true }),
   'requirement.discard': vault.action(requirementRef, done, { renewsMembership: true }),
-  'requirement.close': vault.task(requirementRef, done, { cancellable: false, renewsMembership: true }),
+  'requirement.close': vault.task(requirementRef, done, { cancellable: false, renewsMembership: true, sendsTransaction: true }),
 } as const;

@@ -1,6 +1,5 @@
 /** The screens of a profile without a network, and the way from there into one. */
 import { expect, test } from 'vitest';
-import { worksStandalone } from '../../../core/program/operations/standalone.ts';
 import { contract } from '../../../electron/ipc-contract.ts';
 import { failure, fileNamed, type Responses, show } from '../kit/recorded.ts';
 import { ids, recorded } from '../kit/recording.ts';
@@ -13,7 +12,7 @@ const app = { profiles, networks: [], lastBackupAtMs: null };
 /** As in the app, every call that needs a network fails. A screen that makes one therefore shows an error. */
 const refusals: Responses = Object.fromEntries(
   Object.entries(contract)
-    .filter(([name, { runsIn }]) => (runsIn === 'vault' || runsIn === 'delegate') && !worksStandalone(name))
+    .filter(([, { runsIn, worksStandalone }]) => (runsIn === 'vault' || runsIn === 'delegate') && !worksStandalone)
     .map(([name]) => [name, failure('NETWORK_NEEDED')]),
 );
 const dataset = recorded('owner', 'dataset.get', { datasetId: ids.newDataset });

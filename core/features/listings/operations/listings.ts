@@ -278,7 +278,9 @@ export const listingOperations = {
   ),
   'listing.end': vault.action(listingRef, done),
   /** The user's listings of datasets. Feeds have their own list. */
-  'listing.mine': vault.query(searchRequest.extend({ datasetId: id32.optional() }), pageView(ownListingView), ['listings']),
+  'listing.mine': vault.query(searchRequest.extend({ datasetId: id32.optional() }), pageView(ownListingView), ['listings'], {
+    filtersByDataset: true,
+  }),
   'listing.approve': vault.action(listingRef.extend({ buyer: address, approved: z.boolean() }), done),
   /** Returns how much the program may lock in deposits for automatic offers, and how much is locked now. */
   'listing.deposits': vault.query(nothing, depositsView, ['listings']),
