@@ -10,17 +10,22 @@ import { namingOperations } from './naming.ts';
 import { networkOperations } from './network.ts';
 import { viewerOperations } from './viewer.ts';
 
-export const platformOperations = {
-  ...feeOperations,
-  ...healthOperations,
-  ...identityOperations,
-  ...namingOperations,
-  ...networkOperations,
-  ...viewerOperations,
-} as const;
+export const platformSubjects = {
+  fees: feeOperations,
+  health: healthOperations,
+  identity: identityOperations,
+  naming: namingOperations,
+  network: networkOperations,
+  viewer: viewerOperations,
+};
 
-type Table = typeof platformOperations;
-export interface Operations extends Table {}
+/** The operations of all subjects in one table. A subject is a table of operations that share their handler. */
+export type OperationsOf<Subjects> = { [Name in keyof Subjects]: (table: Subjects[Name]) => void }[keyof Subjects] extends (
+  table: infer All,
+) => void
+  ? All
+  : never;
+export interface Operations extends OperationsOf<typeof platformSubjects> {}
 
 export type OperationName = keyof Operations;
 export type RequestOf<Name extends OperationName> = z.infer<Operations[Name]['request']>;

@@ -1,7 +1,7 @@
 /**
  * Routes each operation of a member's program, such as `offer.make`, to the feature that handles it.
  * A feature is loaded at its first use, so a command loads only the code that it calls.
- * The compiler checks that each feature has all handlers of its routes, and that each operation has a route.
+ * The compiler checks that each subject (a table of declarations) has a feature, with a handler for each of its operations.
  */
 import { once } from '../../base/once.ts';
 import type { MachineLookup } from '../../features/feeds/machine-lookup.ts';
@@ -9,18 +9,10 @@ import type { Fleets } from '../../features/fleets/maker/fleets.ts';
 import type { Feature, OnFault } from '../../platform/member/work/feature.ts';
 import type { Handlers, MemberContext } from '../../platform/member/work/member-context.ts';
 import type { OperationName } from '../../platform/operations/table.ts';
-import { deletionOperations } from '../../trade/operations/deletions.ts';
-import { operations } from '../operations/table.ts';
+import { subjects } from '../operations/table.ts';
 import type { WatchedFiles } from '../watched-folder/handlers.ts';
 
 type Running = Pick<Feature<never>, 'begin' | 'close'>;
-
-const operationNames = Object.keys(operations) as OperationName[];
-const deletions = Object.keys(deletionOperations) as (keyof typeof deletionOperations)[];
-const matchingOperations = ['requirement.open', 'requirement.matches', 'requirement.wanted'] as const;
-const offeringOperations = ['offer.dryRun', 'offer.contents', 'offer.blockingErrors', 'offer.make', 'offer.continue'] as const;
-const qualityReports = ['dataset.quality', 'dataset.findings'] as const;
-const previews = ['offer.preview', 'offer.planPreview'] as const;
 
 export function openRouter(member: MemberContext, watched: () => Promise<WatchedFiles>, onFault: OnFault) {
   const features: (() => Promise<Running>)[] = [];
@@ -87,7 +79,7 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
     return openSupplies({ member, sources: await sources(), feeds: await feeds(), selling: await listings(), shares: await shares() });
   });
   const delegates = feature(async () => (await import('../../features/delegates/delegates.ts')).openDelegates(member));
-  const ownNames = feature(async () => (await import('../../platform/member/membership/names/own-names.ts')).openNaming(member));
+  const naming = feature(async () => (await import('../../platform/member/membership/names/own-names.ts')).openNaming(member));
   const queue = feature(async () => (await import('../history/queue/queue.ts')).openQueue(member));
   const viewer = feature(async () => (await import('../viewer/handlers.ts')).openViewer(member, { sources, feeds, subscriptions }));
 
@@ -97,9 +89,9 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
   const datasets = handlersOnly(async () => (await import('../handlers/datasets.ts')).datasetHandlers(member, await watched()));
   const quality = handlersOnly(async () => (await import('../handlers/quality.ts')).qualityHandlers(member));
   const catalogue = handlersOnly(async () => (await import('../handlers/catalogue.ts')).catalogueHandlers(member));
-  const preview = handlersOnly(async () => (await import('../handlers/previews.ts')).previewHandlers(member));
+  const previews = handlersOnly(async () => (await import('../handlers/previews.ts')).previewHandlers(member));
   const offers = handlersOnly(async () => (await import('../handlers/offers.ts')).offerHandlers(member));
-  const deletion = handlersOnly(async () => (await import('../handlers/deletions.ts')).deletionHandlers(member));
+  const deletions = handlersOnly(async () => (await import('../handlers/deletions.ts')).deletionHandlers(member));
   const requests = handlersOnly(async () => (await import('../handlers/requests.ts')).requestHandlers(member));
   const purchases = handlersOnly(async () => (await import('../handlers/purchases.ts')).purchaseHandlers(member));
   const received = handlersOnly(async () => (await import('../handlers/received.ts')).receivedHandlers(member));
@@ -133,44 +125,46 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
 
   return {
     machines,
-    handlers: {
-      ...health,
-      ...route(['identity.'], identity),
-      ...route(['network.', 'ceremony.'], network),
-      ...route(['fees.'], fees),
-      ...route(['delegate.'], delegates),
-      ...route(['naming.'], ownNames),
-      ...route(['dataset.', 'preset.'], datasets, [...deletions, ...qualityReports]),
-      ...route(qualityReports, quality),
-      ...route(['watch.'], watched),
-      ...route(['source.'], sources, ['source.import']),
-      ...route(['viewer.'], viewer),
-      ...route(['catalogue.', 'terms.', 'market.requests', 'market.prices', 'market.pastTrades'], catalogue),
-      ...route(previews, preview),
-      ...route([...matchingOperations, ...offeringOperations], offers),
-      ...route(['listing.'], listings),
-      ...route(['feed.', 'source.import'], feeds),
-      ...route(['share.'], shares),
-      ...route(deletions, deletion),
-      ...route(['requirement.'], requests, [...matchingOperations, 'requirement.offers']),
-      ...route(['purchase.'], purchases),
-      ...route(['received.', 'market.origin'], received, deletions),
-      ...route(['order.'], orders),
-      ...route(['subscription.'], subscriptions),
-      ...route(['fleet.'], fleets),
-      ...route(['alarm.'], alarms),
-      ...route(['customer.'], customers),
-      ...route(['supply.'], supplies),
-      ...route(['invitation.'], invitations),
-      ...route(['offer.', 'requirement.offers', 'market.stated'], trades, [...offeringOperations, ...previews]),
-      ...route(['protection.'], protection),
-      ...route(['activity.', 'outbox.'], activity),
-      ...route(['evidence.'], evidence),
-      ...route(['queue.'], queue),
-      ...route(['person.'], people),
-      ...route(['statement.'], statements),
-      ...route(['reconciliation.'], reconciliation),
-    },
+    handlers: route({
+      activity,
+      alarms,
+      catalogue,
+      customers,
+      datasets,
+      delegates,
+      deletions,
+      evidence,
+      feeds,
+      fees,
+      fleets,
+      health: async () => ({ handlers: health }),
+      holders: datasets,
+      identity,
+      invitations,
+      listings,
+      naming,
+      network,
+      offers,
+      orders,
+      people,
+      periodViewer: viewer,
+      previews,
+      protection,
+      purchases,
+      quality,
+      queue,
+      received,
+      reconciliation,
+      requests,
+      shares,
+      sources,
+      statements,
+      subscriptions,
+      supplies,
+      trades,
+      viewer,
+      watched,
+    }),
     journalOf: async (source: string) => (await sources()).settledJournalOf(source),
 
     /**
@@ -194,14 +188,18 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
   };
 }
 
-/** Forwards the operations whose names begin with one of `prefixes`, apart from those in `except`. */
-function route<Prefix extends string, Except extends OperationName = never>(
-  prefixes: readonly Prefix[],
-  open: () => Promise<{ readonly handlers: NoInfer<Omit<Handlers<Prefix>, Except>> }>,
-  except: readonly Except[] = [],
-): Omit<Handlers<Prefix>, Except> {
-  const names = operationNames.filter((name) => prefixes.some((prefix) => name.startsWith(prefix)) && !except.includes(name as Except));
-  const forward = (name: OperationName) => async (request: never, context: never) =>
-    ((await open()).handlers as unknown as Handlers)[name](request, context);
-  return Object.fromEntries(names.map((name) => [name, forward(name)])) as unknown as Omit<Handlers<Prefix>, Except>;
+type Subjects = typeof subjects;
+type Routes = {
+  [Subject in keyof Subjects]: () => Promise<{ readonly handlers: Pick<Handlers, keyof Subjects[Subject] & OperationName> }>;
+};
+
+/** Forwards the operations of each subject to its feature. */
+function route(routes: Routes): Handlers {
+  const forwards = Object.entries(routes).flatMap(([subject, open]) =>
+    (Object.keys(subjects[subject as keyof Subjects]) as OperationName[]).map((name) => [
+      name,
+      async (request: never, context: never) => ((await open()).handlers as Handlers)[name](request, context),
+    ]),
+  );
+  return Object.fromEntries(forwards);
 }

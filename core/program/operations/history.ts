@@ -112,6 +112,10 @@ export const historyOperations = {
     [],
   ),
   'activity.export': vault.task(z.strictObject({ path }), savedFile, { saveAs: 'activity.csv', windowRequest: () => nothing }),
+  'outbox.list': vault.query(nothing, z.array(outboxView), ['outbox']),
+} as const;
+
+export const peopleOperations = {
   /**
    * Lists trading partners, the buyers of open requests, named addresses and the member's own pseudonyms.
    * The address in `first` leads the list, followed by those with the most trades.
@@ -158,5 +162,4 @@ export const historyOperations = {
       inDelegate: (request) => request.inDelegate === true,
     },
   ),
-  'outbox.list': vault.query(nothing, z.array(outboxView), ['outbox']),
 } as const;

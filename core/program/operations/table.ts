@@ -18,41 +18,43 @@ import { sourceOperations } from '../../features/sources/operations/sources.ts';
 import { periodViewerOperations } from '../../features/subscriptions/operations/period-viewer.ts';
 import { subscriptionOperations } from '../../features/subscriptions/operations/subscriptions.ts';
 import { statementOperations } from '../../network/operations/statements.ts';
-import { platformOperations } from '../../platform/operations/table.ts';
-import { tradeOperations } from '../../trade/operations/table.ts';
+import { type OperationsOf, platformSubjects } from '../../platform/operations/table.ts';
+import { tradeSubjects } from '../../trade/operations/table.ts';
 import { evidenceOperations } from './evidence.ts';
-import { historyOperations } from './history.ts';
+import { historyOperations, peopleOperations } from './history.ts';
 import { holderOperations } from './holders.ts';
 import { protectionOperations } from './protection.ts';
 import { reconciliationOperations } from './reconciliation.ts';
 
-export const operations = {
-  ...delegateOperations,
-  ...platformOperations,
-  ...statementOperations,
-  ...tradeOperations,
-  ...evidenceOperations,
-  ...protectionOperations,
-  ...listingOperations,
-  ...orderOperations,
-  ...sourceOperations,
-  ...machineOperations,
-  ...feedOperations,
-  ...subscriptionOperations,
-  ...periodViewerOperations,
-  ...fleetOperations,
-  ...alarmOperations,
-  ...customerOperations,
-  ...supplyOperations,
-  ...shareOperations,
-  ...invitationOperations,
-  ...historyOperations,
-  ...holderOperations,
-  ...queueOperations,
-  ...reconciliationOperations,
-} as const;
+export const subjects = {
+  ...platformSubjects,
+  ...tradeSubjects,
+  activity: historyOperations,
+  alarms: alarmOperations,
+  customers: customerOperations,
+  delegates: delegateOperations,
+  evidence: evidenceOperations,
+  feeds: feedOperations,
+  fleets: fleetOperations,
+  holders: holderOperations,
+  invitations: invitationOperations,
+  listings: listingOperations,
+  orders: orderOperations,
+  people: peopleOperations,
+  periodViewer: periodViewerOperations,
+  protection: protectionOperations,
+  queue: queueOperations,
+  reconciliation: reconciliationOperations,
+  shares: shareOperations,
+  sources: { ...sourceOperations, ...machineOperations },
+  statements: statementOperations,
+  subscriptions: subscriptionOperations,
+  supplies: supplyOperations,
+};
 
-type Table = typeof operations;
+type Table = OperationsOf<typeof subjects>;
+export const operations: Table = Object.assign({}, ...Object.values(subjects));
+
 declare module '../../platform/operations/table.ts' {
   interface Operations extends Table {}
 }

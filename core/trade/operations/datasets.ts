@@ -386,13 +386,6 @@ export const datasetOperations = {
   'preset.load': standalone.action(z.strictObject({ path }), presetView.pick({ name: true }), {
     windowRequest: () => z.strictObject({ file: fileToken }),
   }),
-  'watch.get': standalone.query(nothing, watchedFolderView, ['datasets']),
-  'watch.begin': standalone.action(z.strictObject({ path }), watchedFolderView, { windowRequest: () => nothing }),
-  'watch.change': standalone.action(
-    z.strictObject({ quietSeconds: z.int().min(1).max(quietSecondsMax).optional(), uploads: z.boolean().optional() }),
-    watchedFolderView,
-  ),
-  'watch.end': standalone.action(nothing, watchedFolderView),
   /**
    * Encrypts the dataset's table, uploads it, records it on the chain, and fetches its key. While the app is offline, the remaining steps wait.
    * With `prove`, it also proves the readings of all columns, and `engine` names the prover that was used.
@@ -435,3 +428,13 @@ export function encryptionView({ sealed }: DatasetWork): Pick<DatasetView, 'seal
 /** For a home that is still fetching its older datasets after a restore. */
 export const backlogWarning =
   'The restore has not finished, so lists and backups lack older datasets. To fetch them, use `vouchsafe run` or `vouchsafe identity restore`.';
+
+export const watchOperations = {
+  'watch.get': standalone.query(nothing, watchedFolderView, ['datasets']),
+  'watch.begin': standalone.action(z.strictObject({ path }), watchedFolderView, { windowRequest: () => nothing }),
+  'watch.change': standalone.action(
+    z.strictObject({ quietSeconds: z.int().min(1).max(quietSecondsMax).optional(), uploads: z.boolean().optional() }),
+    watchedFolderView,
+  ),
+  'watch.end': standalone.action(nothing, watchedFolderView),
+} as const;

@@ -35,7 +35,6 @@ import { saleStates } from '../../platform/rules/market/market.ts';
 import { termsOfUseView } from './catalogue.ts';
 import { titleLengthMax, unitLengthMax } from './datasets.ts';
 import { offeredData, passingPartView } from './parts.ts';
-import { previewOperations } from './previews.ts';
 import { dryRunView, requirementDescriptionView } from './requests.ts';
 import { tradeSteps } from './trade-steps.ts';
 
@@ -184,15 +183,6 @@ export const orderedDataFields = {
 };
 
 export const offerOperations = {
-  ...previewOperations,
-  /** Lists the offers for a request in which this profile takes part, or those of `everybody`. `sales` counts the owner's earlier sales. */
-  'requirement.offers': vault.query(
-    requirementRef.extend({ everybody: z.boolean().exactOptional() }),
-    z.array(
-      offerView.extend({ stated: statedView.exactOptional(), sales: z.strictObject({ paid: z.int(), atFault: z.int() }).exactOptional() }),
-    ),
-    ['requirements', 'offers'],
-  ),
   /**
    * For each column that the request asks for, `columns` has the index of the matching column in the dataset.
    * If `columns` is null, the program matches the columns by their titles.
@@ -217,6 +207,18 @@ export const offerOperations = {
     { renewsMembership: true },
   ),
   'offer.continue': vault.task(offerRef, offerView, { renewsMembership: true }),
+} as const;
+
+export const tradeOperations = {
+  /** Lists the offers for a request in which this profile takes part, or those of `everybody`. `sales` counts the owner's earlier sales. */
+  'requirement.offers': vault.query(
+    requirementRef.extend({ everybody: z.boolean().exactOptional() }),
+    z.array(
+      offerView.extend({ stated: statedView.exactOptional(), sales: z.strictObject({ paid: z.int(), atFault: z.int() }).exactOptional() }),
+    ),
+    ['requirements', 'offers'],
+  ),
+  'market.stated': vault.query(offerRef, statedView, ['offers']),
   /** Lists the trades of both sides. `wei` is the sum of the prices of all trades that pass the filters (offer-states.ts). */
   'offer.list': vault.query(
     searchRequest.extend({

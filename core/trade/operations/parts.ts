@@ -75,6 +75,9 @@ export const partOperations = {
     datasetView.extend({ report: importReport, isNew: z.boolean() }),
   ),
   'dataset.contents': standalone.query(cutRequest, contentsView, ['datasets']),
+} as const;
+
+export const offeredPartOperations = {
   'offer.contents': vault.query(offeredData, offerContentsView, ['datasets', 'offers', 'catalogue']),
   /** Lists why `offer.make` would refuse the data even if it meets the request, for example because the request is closed. */
   'offer.blockingErrors': noWindow.query(offeredData, z.array(errorView), []),

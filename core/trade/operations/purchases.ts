@@ -29,7 +29,7 @@ import {
 } from '../../platform/operations/shapes.ts';
 import { termsOfUseView } from './catalogue.ts';
 import { columnView, datasetView } from './datasets.ts';
-import { offerView, orderedDataFields, statedView } from './offers.ts';
+import { offerView, orderedDataFields } from './offers.ts';
 import { requirementDescriptionView } from './requests.ts';
 
 export const receivedView = z.strictObject({
@@ -128,6 +128,9 @@ export const purchaseOperations = {
   ),
   'purchase.receive': vault.task(offerRef, offerView, { renewsMembership: true }),
   'purchase.confirm': vault.task(offerRef, offerView, { renewsMembership: true }),
+} as const;
+
+export const receivedOperations = {
   /** Lists received data, newest first. With `withSent`, the periods that were sent without a trade of their own come first. */
   'received.list': vault.query(
     searchRequest.extend({ offerId: offerIdText.optional(), withSent: z.boolean().optional() }),
@@ -174,6 +177,10 @@ export const purchaseOperations = {
     exported,
     { saveAs: 'received', windowRequest: (request) => request.omit({ path: true }) },
   ),
+  'market.origin': vault.query(offerRef, originView, []),
+} as const;
+
+export const requestExportOperations = {
   /**
    * Writes all purchases of a request as one table, in the request's names and units.
    * The table's column `purchase` gives each row's position in `purchases`, starting at 1. The app's save dialog suggests `name`.
@@ -190,6 +197,4 @@ export const purchaseOperations = {
     }),
     { saveAs: 'purchases', windowRequest: (request) => request.omit({ path: true }), renewsMembership: true },
   ),
-  'market.stated': vault.query(offerRef, statedView, ['offers']),
-  'market.origin': vault.query(offerRef, originView, []),
 } as const;

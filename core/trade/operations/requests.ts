@@ -162,7 +162,7 @@ export const DAYS_MAX = 366;
 /** The longest duration of a request and of its exclusivity that the app's form offers, in days. */
 export const publicationLimits = { days: 365, exclusiveDays: 3650 } as const;
 
-export const requestOperations = {
+export const matchOperations = {
   /** The open requests of all buyers, the best fit first, and then the earliest deadline. `open` counts them without the filters. */
   'requirement.open': vault.query(
     searchRequest.extend({
@@ -194,6 +194,9 @@ export const requestOperations = {
     'requirements',
     'offers',
   ]),
+} as const;
+
+export const requestOperations = {
   /** The user's drafts, open requests and closed requests, each with the latest deadline first. `all` and `open` ignore the filters. */
   'requirement.mine': vault.query(
     searchRequest.extend({

@@ -1,25 +1,29 @@
 /** The operations of an owner or buyer in the paper's trade. */
+import type { OperationsOf } from '../../platform/operations/table.ts';
 import { catalogueOperations } from './catalogue.ts';
-import { datasetOperations } from './datasets.ts';
+import { datasetOperations, watchOperations } from './datasets.ts';
 import { deletionOperations } from './deletions.ts';
-import { offerOperations } from './offers.ts';
-import { partOperations } from './parts.ts';
-import { purchaseOperations } from './purchases.ts';
+import { offerOperations, tradeOperations } from './offers.ts';
+import { offeredPartOperations, partOperations } from './parts.ts';
+import { previewOperations } from './previews.ts';
+import { purchaseOperations, receivedOperations, requestExportOperations } from './purchases.ts';
 import { qualityOperations } from './quality.ts';
-import { requestOperations } from './requests.ts';
+import { matchOperations, requestOperations } from './requests.ts';
 
-export const tradeOperations = {
-  ...catalogueOperations,
-  ...datasetOperations,
-  ...deletionOperations,
-  ...offerOperations,
-  ...partOperations,
-  ...purchaseOperations,
-  ...qualityOperations,
-  ...requestOperations,
-} as const;
+export const tradeSubjects = {
+  catalogue: catalogueOperations,
+  datasets: { ...datasetOperations, ...partOperations },
+  deletions: deletionOperations,
+  offers: { ...matchOperations, ...offerOperations, ...offeredPartOperations },
+  previews: previewOperations,
+  purchases: purchaseOperations,
+  quality: qualityOperations,
+  received: receivedOperations,
+  requests: { ...requestOperations, ...requestExportOperations },
+  trades: tradeOperations,
+  watched: watchOperations,
+};
 
-type Table = typeof tradeOperations;
 declare module '../../platform/operations/table.ts' {
-  interface Operations extends Table {}
+  interface Operations extends OperationsOf<typeof tradeSubjects> {}
 }
