@@ -80,7 +80,7 @@ export type MakerLetter = z.infer<typeof makerLetterSchema>;
  * Returns the label that ties an encrypted letter to its mailbox and author.
  * A letter that is copied into another mailbox, or under another author, then fails to decrypt.
  */
-export function labelOf(invitation: InvitationKey, author: Hex, purpose = 'fleet-letter'): BoxLabel {
+export function labelOf(invitation: InvitationKey, author: Hex, purpose: BoxLabel['purpose'] = 'fleet-letter'): BoxLabel {
   return { purpose, context: concatBytes(fromHex(invitationIdOf(invitation)), fromHex(author)) };
 }
 
