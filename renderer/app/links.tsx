@@ -24,15 +24,13 @@ export function usePendingLinks() {
 
 export const discardLink = (id: string): void => void call('app.discardLink', { id }).catch(toastError);
 
-export function Links({
-  isLocked,
-  activeProfile,
-  children,
-}: {
+interface LinksProps {
   readonly isLocked: boolean;
   readonly activeProfile: string | null;
   readonly children: ReactNode;
-}) {
+}
+
+export function Links({ isLocked, activeProfile, children }: LinksProps) {
   const t = useTexts('app');
   const [, navigate] = useLocation();
   const [asked, setAsked] = useState<InvitationView | null>(null);

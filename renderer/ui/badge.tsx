@@ -6,15 +6,13 @@ import { classNames } from './class-names.ts';
 
 export type Tone = 'neutral' | 'accent' | 'success' | 'warning' | 'danger';
 
-export function Badge({
-  children,
-  tone = 'neutral',
-  icon,
-}: {
+interface BadgeProps {
   readonly children: ReactNode;
   readonly tone?: Tone;
   readonly icon?: ReactNode;
-}) {
+}
+
+export function Badge({ children, tone = 'neutral', icon }: BadgeProps) {
   return (
     <span className={classNames(styles.badge, styles[tone])}>
       {icon}

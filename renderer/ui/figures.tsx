@@ -12,16 +12,14 @@ export interface Figure {
   readonly to?: string;
 }
 
-/** If `small` is set, the figures have no border. */
-export function Figures({
-  label,
-  items,
-  small = false,
-}: {
+interface FiguresProps {
   readonly label: string;
   readonly items: readonly Figure[];
   readonly small?: boolean;
-}) {
+}
+
+/** If `small` is set, the figures have no border. */
+export function Figures({ label, items, small = false }: FiguresProps) {
   return (
     <ul aria-label={label} className={classNames(styles.figures, small && styles.small)}>
       {items.map(({ label: name, value, to }) => {

@@ -211,20 +211,16 @@ function gridOf(headers: readonly PagedHeader[], longest: readonly number[]) {
   return { template, atLeast };
 }
 
-/** Renders one row, or placeholders while its page is loading. */
-function PagedRow({
-  index,
-  row,
-  headers,
-  style,
-  cellProps,
-}: {
+interface PagedRowProps {
   readonly index: number;
   readonly row: readonly string[] | undefined;
   readonly headers: readonly PagedHeader[];
   readonly style: CSSProperties;
   readonly cellProps: (cell: Cell) => HTMLAttributes<HTMLElement>;
-}) {
+}
+
+/** Renders one row, or placeholders while its page is loading. */
+function PagedRow({ index, row, headers, style, cellProps }: PagedRowProps) {
   const language = useLanguage();
   return (
     // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: the virtualized grid takes the focus.

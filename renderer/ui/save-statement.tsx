@@ -11,12 +11,7 @@ type Statement = Omit<StatementView, 'language'>;
 type Source = Statement | (() => Promise<Statement>);
 type Format = 'csv' | 'html' | 'pdf';
 
-export function SaveStatement({
-  statement,
-  kind = 'secondary',
-  label,
-  totals,
-}: {
+interface SaveStatementProps {
   /** The statement, or a function that loads it. Pass a function for a long statement, so it is loaded only when the user saves it. */
   readonly statement: Source;
   readonly kind?: ButtonKind;
@@ -24,7 +19,9 @@ export function SaveStatement({
   readonly label?: string;
   /** A further choice, which saves another table as CSV. */
   readonly totals?: { readonly label: string; readonly statement: () => Promise<Statement> };
-}) {
+}
+
+export function SaveStatement({ statement, kind = 'secondary', label, totals }: SaveStatementProps) {
   const t = useTexts('ui');
   const language = useLanguage();
   const saving = useMutation({

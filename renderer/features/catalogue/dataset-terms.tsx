@@ -31,15 +31,13 @@ export function DatasetTerms({ datasetId }: { readonly datasetId: string }) {
   );
 }
 
-function TermsForm({
-  datasetId,
-  terms,
-  onClose,
-}: {
+interface TermsFormProps {
   readonly datasetId: string;
   readonly terms: TermsOfUseView;
   readonly onClose: () => void;
-}) {
+}
+
+function TermsForm({ datasetId, terms, onClose }: TermsFormProps) {
   const t = useTexts('catalogue');
   const [choice, setChoice] = useField<Choice>('terms.choice', terms?.licence ?? 'own');
   const [typed, setTyped] = useField<string | undefined>('terms.typed', undefined);

@@ -97,15 +97,13 @@ function Browser({ selected }: { readonly selected: string | null }) {
   );
 }
 
-function Selected({
-  name,
-  onPage,
-  onClose,
-}: {
+interface SelectedProps {
   readonly name: string;
   readonly onPage: EntryView | undefined;
   readonly onClose: () => void;
-}) {
+}
+
+function Selected({ name, onPage, onClose }: SelectedProps) {
   const t = useTexts('catalogue');
   const plain = listedFilter(name);
   const elsewhere = useCall('catalogue.list', plain ?? {}, { enabled: plain !== null && onPage === undefined });

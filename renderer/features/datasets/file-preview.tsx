@@ -43,15 +43,13 @@ export function FilePreview({ preview }: { readonly preview: InspectionView['pre
   );
 }
 
-function Rows({
-  rows,
-  columns,
-  title,
-}: {
+interface RowsProps {
   readonly rows: readonly PreviewRow[];
   readonly columns: InspectionView['preview']['columns'];
   readonly title?: string;
-}) {
+}
+
+function Rows({ rows, columns, title }: RowsProps) {
   const t = useTexts('datasets');
   const language = useLanguage();
   return (

@@ -147,21 +147,17 @@ function Typed({ name, parse = String, answers, onChange }: FieldProps & { reado
   );
 }
 
+interface ColumnsProps extends OptionsProps {
+  readonly name: 'time' | 'sensor' | 'split' | 'quality';
+  readonly found: readonly number[];
+  readonly options: readonly SelectOption[];
+}
+
 /**
  * Lets the user select columns that belong together, such as a date and a time of day.
  * Each selected column has a dropdown. An extra, empty dropdown lets the user add a column.
  */
-function Columns({
-  name,
-  found,
-  options,
-  answers,
-  onChange,
-}: OptionsProps & {
-  readonly name: 'time' | 'sensor' | 'split' | 'quality';
-  readonly found: readonly number[];
-  readonly options: readonly SelectOption[];
-}) {
+function Columns({ name, found, options, answers, onChange }: ColumnsProps) {
   const t = useTexts('datasets');
   // `importOptions` may come from a preset (saved import settings).
   // If that preset was saved on the command line, it refers to columns by name or by number.

@@ -17,17 +17,14 @@ export function rangeOf({ from, to }: Stretch, zone = computerZone()) {
   return start.ok && toMs !== null && start.value.atMs < toMs ? { fromMs: start.value.atMs, toMs } : null;
 }
 
-export function StretchFields({
-  stretch,
-  zone = computerZone(),
-  isZoneUnknown = false,
-  onChange,
-}: {
+interface StretchFieldsProps {
   readonly stretch: Stretch;
   readonly zone?: Zone;
   readonly isZoneUnknown?: boolean;
   readonly onChange: (changed: Partial<Stretch>) => void;
-}) {
+}
+
+export function StretchFields({ stretch, zone = computerZone(), isZoneUnknown = false, onChange }: StretchFieldsProps) {
   const t = useTexts('feeds');
   const problemOf = useProblem();
   const { from, to } = stretch;

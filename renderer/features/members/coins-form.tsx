@@ -7,18 +7,15 @@ import { useTexts } from '../../app/texts.ts';
 import { Button, Form, Row, Text, TextField } from '../../ui/index.ts';
 import { useTypedCoins, weiMax } from './typed-coins.ts';
 
-export function CoinsForm({
-  step,
-  busy,
-  recipients = 1,
-  onSubmit,
-}: {
+interface CoinsFormProps {
   readonly step: 'approve' | 'send';
   readonly busy: boolean;
   /** The number of members who each get the amount. */
   readonly recipients?: number;
   readonly onSubmit: (wei: string) => void;
-}) {
+}
+
+export function CoinsForm({ step, busy, recipients = 1, onSubmit }: CoinsFormProps) {
   const t = useTexts('members');
   const [typed, setTyped] = useState(step === 'approve' ? '100' : '');
   const { wei, meaning, advice } = useTypedCoins(typed, recipients);

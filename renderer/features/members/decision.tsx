@@ -6,17 +6,14 @@ import { useState } from 'react';
 import { useTexts } from '../../app/texts.ts';
 import { Dialog, DialogButtons, TextField } from '../../ui/index.ts';
 
-export function Decision({
-  outcome,
-  name,
-  onClose,
-  onDecide,
-}: {
+interface DecisionProps {
   readonly outcome: 'refuse' | 'revoke' | 'refuseName';
   readonly name: string;
   readonly onClose: () => void;
   readonly onDecide: (reason: string) => void;
-}) {
+}
+
+export function Decision({ outcome, name, onClose, onDecide }: DecisionProps) {
   const t = useTexts('members');
   const [reason, setReason] = useState('');
   return (

@@ -18,16 +18,14 @@ const tones: Readonly<Record<string, 'success' | 'danger' | 'warning'>> = {
   DeliveryMissing: 'warning',
 };
 
-/** Renders the timeline. Block numbers, transaction hashes and the extra rows in `ids` appear in a collapsed "Details" section. */
-export function ActivityTimeline({
-  label,
-  entries,
-  ids = [],
-}: {
+interface ActivityTimelineProps {
   readonly ids?: readonly KeyValue[];
   readonly label: string;
   readonly entries: readonly ActivityView[];
-}) {
+}
+
+/** Renders the timeline. Block numbers, transaction hashes and the extra rows in `ids` appear in a collapsed "Details" section. */
+export function ActivityTimeline({ label, entries, ids = [] }: ActivityTimelineProps) {
   const t = useTexts('my-offers');
   const language = useLanguage();
   const newest = entries.map((entry, index) => ({ entry, entryIndex: index }));

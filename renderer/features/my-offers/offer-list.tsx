@@ -88,17 +88,14 @@ export function OfferList({ selected }: { readonly selected: string | null }) {
   );
 }
 
-function OfferTable({
-  offers,
-  pager,
-  selected,
-  empty,
-}: {
+interface OfferTableProps {
   readonly offers: readonly OfferView[];
   readonly pager: PagerProps;
   readonly selected: string | null;
   readonly empty: ReactNode;
-}) {
+}
+
+function OfferTable({ offers, pager, selected, empty }: OfferTableProps) {
   const t = useTexts('my-offers');
   const [, navigate] = useLocation();
   const nameOf = usePersonName();

@@ -202,21 +202,16 @@ function usePublication() {
   };
 }
 
-function Cost({
-  draft,
-  reading: { price, problems, words },
-  publication: { task },
-  wasTried,
-  onPublish,
-  children,
-}: {
+interface CostProps {
   readonly draft: RequestDraft;
   readonly reading: DraftReading;
   readonly publication: ReturnType<typeof usePublication>;
   readonly wasTried: boolean;
   readonly onPublish: () => void;
   readonly children: ReactNode;
-}) {
+}
+
+function Cost({ draft, reading: { price, problems, words }, publication: { task }, wasTried, onPublish, children }: CostProps) {
   const t = useTexts('my-requests');
   const identity = useCall('identity.get', {});
   const language = useLanguage();
@@ -246,15 +241,7 @@ function Cost({
   );
 }
 
-function PublishDialog({
-  request,
-  draft,
-  plan,
-  isReady,
-  onClose,
-  onPublish,
-  children,
-}: {
+interface PublishDialogProps {
   readonly request: PublishRequest;
   readonly draft: RequestDraft;
   readonly plan: ProofPlan;
@@ -263,7 +250,9 @@ function PublishDialog({
   readonly children: ReactNode;
   readonly onClose: () => void;
   readonly onPublish: (request: PublishRequest) => void;
-}) {
+}
+
+function PublishDialog({ request, draft, plan, isReady, onClose, onPublish, children }: PublishDialogProps) {
   const t = useTexts('my-requests');
   const priceText = usePriceText();
   const [isAccepted, setAccepted] = useState(false);

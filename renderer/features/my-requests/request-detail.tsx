@@ -41,16 +41,14 @@ import { OfferComparison } from './offer-comparison.tsx';
 import { useRequestTitle } from './request-text.ts';
 import { SimilarPrices } from './similar-prices.tsx';
 
-/** If `offerId` is set, the pane scrolls to that offer. */
-export function RequestDetail({
-  requestId,
-  offerId,
-  onClose,
-}: {
+interface RequestDetailProps {
   readonly requestId: string;
   readonly offerId: string | null;
   readonly onClose: () => void;
-}) {
+}
+
+/** If `offerId` is set, the pane scrolls to that offer. */
+export function RequestDetail({ requestId, offerId, onClose }: RequestDetailProps) {
   const requirement = useCall('requirement.get', { requestId });
   const t = useTexts('my-requests');
   return requirement.data === undefined ? (
@@ -60,15 +58,13 @@ export function RequestDetail({
   );
 }
 
-function Loaded({
-  requirement,
-  offerId,
-  onClose,
-}: {
+interface LoadedProps {
   readonly requirement: RequirementView;
   readonly offerId: string | null;
   readonly onClose: () => void;
-}) {
+}
+
+function Loaded({ requirement, offerId, onClose }: LoadedProps) {
   const t = useTexts('my-requests');
   const titleOf = useRequestTitle();
   const now = useNowSeconds();
@@ -173,15 +169,13 @@ function Draft({
   );
 }
 
-function Offers({
-  requirement,
-  offerId,
-  isOpen,
-}: {
+interface OffersProps {
   readonly requirement: RequirementView;
   readonly offerId: string | null;
   readonly isOpen: boolean;
-}) {
+}
+
+function Offers({ requirement, offerId, isOpen }: OffersProps) {
   const { requestId, words, terms } = requirement;
   const offers = useCall('requirement.offers', { requestId });
   return (

@@ -19,21 +19,18 @@ export function UntriedConditions({ words }: { readonly words: RequirementDescri
   );
 }
 
-/**
- * Shows each condition beside the value found in the data. Each column that the request asks for is called a slot.
- * When the owner picks a column for a slot, `onChoose` receives the column of every slot, or null for a slot that has none.
- */
-export function Conditions({
-  result,
-  words,
-  isOpen,
-  onChoose,
-}: {
+interface ConditionsProps {
   readonly result: DryRunView;
   readonly words: RequirementDescriptionView;
   readonly isOpen: boolean;
   readonly onChoose: (columns: (number | null)[]) => void;
-}) {
+}
+
+/**
+ * Shows each condition beside the value found in the data. Each column that the request asks for is called a slot.
+ * When the owner picks a column for a slot, `onChoose` receives the column of every slot, or null for a slot that has none.
+ */
+export function Conditions({ result, words, isOpen, onChoose }: ConditionsProps) {
   const t = useTexts('open-requests');
   // A column can fill only one slot, so remove it from any other slot.
   const choose = (slot: number, column: number) =>
@@ -51,18 +48,15 @@ export function Conditions({
   );
 }
 
-/** Lets the owner choose the column for a slot, and says why a column does not fit. */
-function OwnColumn({
-  slot,
-  tried: { column, fits },
-  all,
-  onChoose,
-}: {
+interface OwnColumnProps {
   readonly slot: Slot;
   readonly tried: DryRunView['slots'][number];
   readonly all: DryRunView['columns'];
   readonly onChoose: (column: number) => void;
-}) {
+}
+
+/** Lets the owner choose the column for a slot, and says why a column does not fit. */
+function OwnColumn({ slot, tried: { column, fits }, all, onChoose }: OwnColumnProps) {
   const t = useTexts('open-requests');
   const columns = all.filter(({ type }) => type === slot.kind);
   const unit = slot.kind === 'number' ? unitForPeople(slot.unit) : '';

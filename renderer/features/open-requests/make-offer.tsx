@@ -122,16 +122,14 @@ export function MakeOffer({ requirement: { requestId, terms, words }, dataset, c
   );
 }
 
-/** The checkbox that adds the original imported file to the offer. It is disabled if `onTick` is null. */
-function OriginalFileCheckbox({
-  file,
-  isTicked,
-  onTick,
-}: {
+interface OriginalFileCheckboxProps {
   readonly file: OfferContentsView['original'];
   readonly isTicked: boolean;
   readonly onTick: ((isTicked: boolean) => void) | null;
-}) {
+}
+
+/** The checkbox that adds the original imported file to the offer. It is disabled if `onTick` is null. */
+function OriginalFileCheckbox({ file, isTicked, onTick }: OriginalFileCheckboxProps) {
   const t = useTexts('open-requests');
   const language = useLanguage();
   if (file === null) return null;

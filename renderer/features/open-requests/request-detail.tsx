@@ -12,16 +12,14 @@ import { UntriedConditions } from './dry-run.tsx';
 import { closedBecause } from './matching.ts';
 import { MisreadRequest } from './request-text.tsx';
 
-/** If `datasetId` is set, only that dataset is matched. */
-export function RequestDetail({
-  requestId,
-  datasetId,
-  onClose,
-}: {
+interface RequestDetailProps {
   readonly requestId: string;
   readonly datasetId: string | null;
   readonly onClose: () => void;
-}) {
+}
+
+/** If `datasetId` is set, only that dataset is matched. */
+export function RequestDetail({ requestId, datasetId, onClose }: RequestDetailProps) {
   const t = useTexts('open-requests');
   const priceText = usePriceText();
   const titleOf = useRequestTitle();

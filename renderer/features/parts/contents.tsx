@@ -20,16 +20,14 @@ import { useZoneLabel } from './zone-label.ts';
 const NAMES_MAX = 8;
 const ROWS_SHOWN = 3;
 
-/** `source` is the dataset from which the contents are taken. `more` holds extra entries to list after the number of rows. */
-export function Contents({
-  contents: { columns, rows, period, firstRows, notes },
-  source,
-  more = [],
-}: {
+interface ContentsProps {
   readonly contents: ContentsView;
   readonly source: DatasetView;
   readonly more?: readonly KeyValue[];
-}) {
+}
+
+/** `source` is the dataset from which the contents are taken. `more` holds extra entries to list after the number of rows. */
+export function Contents({ contents: { columns, rows, period, firstRows, notes }, source, more = [] }: ContentsProps) {
   const t = useTexts('parts');
   const language = useLanguage();
   const zone = zoneOfDataset(source);

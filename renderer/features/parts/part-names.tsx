@@ -16,21 +16,18 @@ export function SourceLink({ part: { sourceId, sourceName } }: { readonly part: 
   return sourceName === null ? t('part.of-deleted') : <Link to={`/datasets/${sourceId}`}>{t('part.of', { name: sourceName })}</Link>;
 }
 
-/**
- * Shows a part's name in the list of datasets. If its source is on the same page of the list, the part is indented below it.
- * Otherwise the cell names the source.
- */
-export function PartCell({
-  name,
-  part: { sourceId, sourceName, depth, forOffer },
-  page,
-  notes,
-}: {
+interface PartCellProps {
   readonly name: string;
   readonly part: Part;
   readonly page: readonly DatasetView[];
   readonly notes: readonly string[];
-}) {
+}
+
+/**
+ * Shows a part's name in the list of datasets. If its source is on the same page of the list, the part is indented below it.
+ * Otherwise the cell names the source.
+ */
+export function PartCell({ name, part: { sourceId, sourceName, depth, forOffer }, page, notes }: PartCellProps) {
   const t = useTexts('parts');
   const isUnder = page.some(({ versions }) => versions.some(({ datasetId }) => datasetId === sourceId));
   const source = sourceName === null ? t('part.of-deleted') : t('part.of', { name: sourceName });

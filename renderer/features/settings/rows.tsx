@@ -12,15 +12,13 @@ export function Rows({ children }: { readonly children: ReactNode }) {
   );
 }
 
-export function SettingRow({
-  title,
-  help,
-  children,
-}: {
+interface SettingRowProps {
   readonly title: string;
   readonly help?: ReactNode;
   readonly children?: ReactNode;
-}) {
+}
+
+export function SettingRow({ title, help, children }: SettingRowProps) {
   return (
     <div className={styles.row}>
       <div className={styles.rowText}>

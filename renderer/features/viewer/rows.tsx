@@ -122,17 +122,14 @@ export function Rows({ view, onFilter }: { readonly view: View; readonly onFilte
   );
 }
 
-/** `zone` is null for a table without times. Its rows then begin with their numbers. */
-function Pages({
-  table: { request, columns },
-  totalRows,
-  zone,
-  sought,
-}: Pick<PagedTableProps, 'sought'> & {
+interface PagesProps extends Pick<PagedTableProps, 'sought'> {
   readonly table: Table;
   readonly totalRows: number;
   readonly zone: string | null;
-}) {
+}
+
+/** `zone` is null for a table without times. Its rows then begin with their numbers. */
+function Pages({ table: { request, columns }, totalRows, zone, sought }: PagesProps) {
   const t = useTexts('viewer');
   const ui = useTexts('ui');
   const loadPage = useCallback(
