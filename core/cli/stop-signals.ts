@@ -44,3 +44,19 @@ export function exitIfStartLingers<Started>(starting: Promise<Started>, stopped:
   void watch();
   return starting;
 }
+
+/** Calls `start`, and stops the result when a signal arrives, or when the IPC channel to the parent process closes. */
+export async function runUntilStopped(start: () => Promise<{ stop(): Promise<void> }>): Promise<void> {
+  const stopped = Promise.withResolvers<void>();
+  const stop = () => stopped.resolve();
+  const events = [...stopSignals, 'disconnect'];
+  for (const event of events) process.on(event, stop);
+  if (process.connected === false) stop();
+  try {
+    const running = await exitIfStartLingers(start(), stopped.promise);
+    await stopped.promise;
+    await running.stop();
+  } finally {
+    for (const event of events) process.off(event, stop);
+  }
+}

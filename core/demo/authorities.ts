@@ -25,8 +25,7 @@ import { tryRequest } from '../trade/owner/offers.ts';
 import { playCeremony } from './ceremony.ts';
 import { type Company, DemoCompanies, isWaiting } from './companies.ts';
 import { DataNotFitting, PRICE, requirementFor } from './sale.ts';
-import { demoImport, digestOf, digestOfSent, type StoryListener, type StoryPlan } from './story-parts.ts';
-import { whenVisible } from './when-visible.ts';
+import { demoImport, digestOf, digestOfSent, type StoryListener, type StoryPlan, whenVisible } from './story-parts.ts';
 
 /** The starting balance of the owner and of the buyer, in wei. */
 const FUNDS = 10n * PRICE;

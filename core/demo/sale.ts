@@ -37,8 +37,16 @@ import { draftSale as draftSaleUnder, sales, type Trial, tryRequest } from '../t
 import type { RequestWork } from '../trade/rules/request-workflow.ts';
 import { datasetSteps, formatCount, narrator, offerSteps, purchaseSteps, requestSentence, requestSteps } from './narration.ts';
 import { playOperator } from './operator-attempt.ts';
-import { abbreviateHex, demoImport, digestOf, digestOfSent, isInBlockOrder, type StoryListener, type StoryPlan } from './story-parts.ts';
-import { whenVisible } from './when-visible.ts';
+import {
+  abbreviateHex,
+  demoImport,
+  digestOf,
+  digestOfSent,
+  isInBlockOrder,
+  type StoryListener,
+  type StoryPlan,
+  whenVisible,
+} from './story-parts.ts';
 
 /** Thrown if the data does not meet the buyer's requirement. The demo then stops before anything is offered. */
 export class DataNotFitting extends Error {

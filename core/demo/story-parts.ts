@@ -10,6 +10,7 @@ import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { csvOf } from '../dataset/table/csv.ts';
 import type { OpenHome } from '../platform/member/home/open-home.ts';
 import { sha256OfFile } from '../platform/proving/artifact-files.ts';
+import { poll } from '../platform/system/polling.ts';
 import { withTable } from '../platform/tables/table-folder.ts';
 import type { QualityTest } from '../proofs/quality/tests.ts';
 
@@ -65,3 +66,15 @@ export function abbreviateHex(value: bigint): string {
 
 /** The demo's network is thrown away, so a user's own file needs no true zone. */
 export const demoImport = { pseudonymIndex: 0, units: new Map<string, string>(), answers: { zone: 'UTC' } };
+
+/**
+ * Waits until another person's transaction is visible, because two people may use different validators, and one may lag behind.
+ * Polls `read` until it returns a non-null value that satisfies `isCurrent`. After 30 seconds, returns the last value read.
+ */
+export async function whenVisible<Value>(read: () => Promise<Value | null>, isCurrent = (_: Value) => true): Promise<Value | null> {
+  const attempt = async () => {
+    const value = await read();
+    return value !== null && isCurrent(value) ? value : undefined;
+  };
+  return (await poll(attempt, { everyMs: 200, forMs: 30_000 })) ?? read();
+}

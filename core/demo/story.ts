@@ -14,7 +14,7 @@ import { asOperator } from '../program/operator/as-operator.ts';
 import { playQuality } from './quality.ts';
 import { playSale } from './sale.ts';
 import type { StoryListener, StoryPlan } from './story-parts.ts';
-import { whenVisible } from './when-visible.ts';
+import { whenVisible } from './story-parts.ts';
 
 const ETHER = 10n ** 18n;
 /** The starting balance of the owner and of the buyer, in wei. */

@@ -8,7 +8,7 @@ import type { CeremonyView } from '../../platform/operations/network.ts';
 import type { ProgressView } from '../../platform/operations/shapes.ts';
 import { usesPublicFile } from '../../platform/rules/network/ceremony.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
-import { qualityKeyTexts } from '../network/quality-key-action.ts';
+import { qualityKeyTexts } from '../network/network-file-actions.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { command } from '../output/command-hints.ts';
 import { addResult, print, printMessage, warn } from '../output/output.ts';

@@ -9,14 +9,13 @@ import type { Progress } from '../../platform/member/work/progress.ts';
 import type { DatasetView } from '../../trade/operations/datasets.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { id32 } from '../input/arguments.ts';
-import { command, publishCommand, zoneUnknownLine } from '../output/command-hints.ts';
+import { command, oldImportWarnings, publishCommand, zoneUnknownLine } from '../output/command-hints.ts';
 import { counted } from '../output/formats.ts';
 import { addEntries, addResult, formatMs, formatSeconds, print, printFields, printMessage, warn } from '../output/output.ts';
 import { printProgress } from '../output/progress.ts';
 import { warnIfStale } from '../output/stale-index.ts';
 import { settleZone, type ZoneOptions } from './dataset-zone.ts';
 import { loadHolders } from './holders-text.ts';
-import { oldImportWarnings } from './old-import.ts';
 
 /** Shows what a dataset holds, how far it is published, and who has its data. */
 export async function show(text: string, options: HomeOptions): Promise<void> {

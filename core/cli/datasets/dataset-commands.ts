@@ -7,7 +7,6 @@ import { Command, Option } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
 import { homeVariableOnlyIf } from '../input/shared-options.ts';
 import { lazyActions } from '../lazy-actions.ts';
-import { repeatedHourOption, zoneOption } from './zone-options.ts';
 
 const datasetActions = lazyActions(() => import('./dataset-actions.ts'));
 const deletionActions = lazyActions(() => import('./deletion-actions.ts'));
@@ -261,3 +260,16 @@ function addTidyingCommands(dataset: Command): void {
     deletionActions.archive(datasetId, false, options),
   );
 }
+
+/** With this option and the next, a command that sends a dataset gives it a time zone (dataset-zone.ts). */
+export const zoneOption = () =>
+  new Option(
+    '--zone <zone>',
+    'first give this time zone to a dataset whose zone is unknown, such as Europe/Berlin; it cannot change later',
+  );
+
+export const repeatedHourOption = () =>
+  new Option('--repeated-hour <which>', 'with --zone: which hour is meant, if the hour that repeats in autumn is there only once').choices([
+    'summer',
+    'standard',
+  ]);

@@ -4,10 +4,9 @@ import type { ReaderGroup, StoredDataset } from '../../trade/operations/datasets
 import { backlogWarning } from '../../trade/operations/datasets.ts';
 import { withStored } from '../homes/stored-handlers.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
-import { command } from '../output/command-hints.ts';
+import { command, oldImportWarnings } from '../output/command-hints.ts';
 import { addEntries, print, warn } from '../output/output.ts';
 import { continuationLines, nodeLines } from './deletion-text.ts';
-import { oldImportWarnings } from './old-import.ts';
 
 const marker = (part: StoredDataset['part']) =>
   part?.depth ? `${'  '.repeat(part.depth)}${part.forOffer ? 'part for an offer' : 'part'}: ` : '';

@@ -26,11 +26,13 @@ import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { addressArgument, argumentInvalid, timeArgument, untilOrTo, wholeNumber } from '../input/arguments.ts';
 import { confirms } from '../input/questions.ts';
 import {
+  coverageLines,
   describeCompleteness,
   describeDeadline,
   describeHours,
   describeRows,
   describeSlots,
+  PUBLIC_OFFER,
   printWithoutTests,
 } from '../listings/listing-text.ts';
 import { command, shellWord, whileRunning } from '../output/command-hints.ts';
@@ -40,9 +42,6 @@ import { addEntries, addResult, print, printFields, printMessage, warn } from '.
 import { type PartyNames, partyNames } from '../output/party-names.ts';
 import { describeSum, periodState, sumField } from '../output/price-text.ts';
 import { describeTerms } from '../requests/catalogue-actions.ts';
-import { PUBLIC_OFFER } from '../requests/public-offer.ts';
-import { titleNamed, titlesOf } from './column-names.ts';
-import { coverageLines } from './coverage-output.ts';
 import {
   type AddOptions,
   type ChangeOptions,
@@ -52,6 +51,8 @@ import {
   parseFeedChange,
   parseFeedChoice,
   parseTitledColumns,
+  titleNamed,
+  titlesOf,
   withColumnOptions,
 } from './feed-options.ts';
 import { changesTests, parseTests, testTrialLines } from './feed-tests.ts';

@@ -9,7 +9,7 @@ import { feedSettingList, gapWaitSetting, settingText } from '../../base/feed-se
 import { licenceNames } from '../../base/licences.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { lazyActions } from '../lazy-actions.ts';
-import { withTestOptions } from '../requests/test-options.ts';
+import { withTestOptions } from '../requests/consumer-commands.ts';
 
 const actions = lazyActions(() => import('./feed-actions.ts'));
 

@@ -19,7 +19,6 @@ import { textFile } from '../../platform/system/text-file.ts';
 import { parseInterval } from '../datasets/cut-action.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
 import { argumentInvalid, numberArgument, parseCoins, timeArgument, wholeNumber, zoneArgument } from '../input/arguments.ts';
-import { findColumn } from './column-names.ts';
 import type { TestOptions } from './feed-tests.ts';
 import { type HoursOptions, hoursOf } from './hours-options.ts';
 
@@ -235,3 +234,15 @@ export function parseColumnValues<Column extends Partial<ColumnChoice>>(
   }
   return values;
 }
+
+type Named = Pick<Partial<FeedChoice['columns'][number]>, 'series' | 'title'>;
+
+/** Finds the column that an option names, by its title or otherwise by its series. */
+export function findColumn<Column extends Named>(columns: readonly Column[], name: string): Column | undefined {
+  return columns.find(({ title }) => title === name) ?? columns.find(({ series }) => series === name);
+}
+
+/** Returns the title of the column that an option names. An unknown name stays as it is, and the operation refuses it. */
+export const titleNamed = (columns: readonly Named[], name: string): string => findColumn(columns, name)?.title ?? name;
+
+export const titlesOf = (columns: readonly Named[]) => columns.map(({ series, title }) => title ?? series ?? '');

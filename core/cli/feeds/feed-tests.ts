@@ -5,7 +5,7 @@ import { testsOf } from '../../proofs/conditions/further-conditions.ts';
 import { argumentInvalid, numberArgument } from '../input/arguments.ts';
 import { shellWord } from '../output/command-hints.ts';
 import { type FurtherOptions, parseFurtherConditions } from '../requests/condition-options.ts';
-import { titleNamed, titlesOf } from './column-names.ts';
+import { titleNamed, titlesOf } from './feed-options.ts';
 
 export interface TestOptions extends FurtherOptions {
   readonly test?: readonly string[];

@@ -6,10 +6,9 @@
 import { Command, Option } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
 import { lazyActions } from '../lazy-actions.ts';
-import { destinationOptions } from '../subscriptions/destination-options.ts';
-import { acceptingOptions, exportOptions } from '../subscriptions/subscription-commands.ts';
-import { addAlarmCommands } from './alarm-commands.ts';
+import { acceptingOptions, destinationOptions, exportOptions } from '../subscriptions/subscription-commands.ts';
 
+const alarmActions = lazyActions(() => import('./alarm-actions.ts'));
 const actions = lazyActions(() => import('./fleet-actions.ts'));
 const into = [
   '--into <folder>',
@@ -79,7 +78,7 @@ export function fleetCommand(): Command {
     'show',
     'list the machines, worst first, with their health, when their data last arrived, their delivered periods and their cost',
   ).action(actions.show);
-  addAlarmCommands(fleet);
+  addAlarmCommands(fleet, about);
   about('template', "save the fleet's template to a file, for the owners of the machines")
     .requiredOption(...out)
     .action(actions.saveTemplate);
@@ -117,4 +116,29 @@ export function fleetCommand(): Command {
     .action(actions.remove);
   about('dissolve', "remove a fleet; its table stays, and each machine's subscription continues separately").action(actions.dissolve);
   return fleet;
+}
+
+function addAlarmCommands(fleet: Command, about: (name: string, description: string) => Command): void {
+  homeCommand(fleet, 'alarms', 'list the alarms that are open or not acknowledged: values beyond a limit, and lost contact')
+    .argument('[name]', 'name of the fleet (default: all fleets)')
+    .option('--machine <machine>', 'only this machine')
+    .option('--all', 'also list the alarms that are withdrawn, or ended and acknowledged')
+    .action(alarmActions.listAlarms);
+  about('acknowledge', 'mark alarms as seen; an alarm that becomes clearly worse is announced again')
+    .argument('[alarms...]', 'ids of the alarms')
+    .option('--machine <machine>', 'all alarms of this machine')
+    .option('--all', 'all alarms of the fleet')
+    .action(alarmActions.acknowledge);
+  about('limits', 'show or change the limits for alarms; the template and the table stay as they are')
+    .option('--machine <machine>', 'only for this machine')
+    .option('--set <ranges...>', 'both limits of a column, such as Oil=0..110; leave a side empty for no limit, as in Oil=..110')
+    .option('--remove <columns...>', 'raise no alarms for these columns')
+    .option('--reset <columns...>', "return to the template's limits, or with --machine to the fleet's")
+    .action(alarmActions.limits);
+  about('describe', 'give a machine a display name, a model or a serial number; an empty text removes it')
+    .argument('<machine>', 'name of the machine in the table, which does not change')
+    .option('--display-name <text>', 'the name to show in alarms and in the app')
+    .option('--model <text>', "the machine's model")
+    .option('--serial-number <text>', "the machine's serial number")
+    .action(alarmActions.describe);
 }

@@ -15,10 +15,9 @@ import { argumentInvalid } from '../input/arguments.ts';
 import { passphraseFileVariable } from '../input/shared-options.ts';
 import { invocation } from '../invocation.ts';
 import { printError, warn } from '../output/output.ts';
-import { withTransferLines } from '../output/progress.ts';
+import { showMigration, withTransferLines } from '../output/progress.ts';
 import { withStaleWarning } from '../output/stale-index.ts';
 import { printWait } from '../output/wait-notices.ts';
-import { showMigration } from './migration-progress.ts';
 import { withStoppableExports } from './stoppable-exports.ts';
 
 export interface PassphraseOptions {

@@ -30,7 +30,18 @@ import {
 import { roleArgument, roleLabel, rolesText } from '../input/role-names.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { command } from '../output/command-hints.ts';
-import { addEntries, addResult, print, printEvent, printFields, printLog, printMessage } from '../output/output.ts';
+import {
+  addEntries,
+  addResult,
+  alignedRows,
+  formatSize,
+  print,
+  printEvent,
+  printFields,
+  printLog,
+  printMessage,
+  warn,
+} from '../output/output.ts';
 import { exitIfStartLingers, stopSignals } from '../stop-signals.ts';
 import type { MetricsOptions } from './metrics-option.ts';
 
@@ -151,9 +162,13 @@ export async function runPkg(options: Partial<HomeOptions>): Promise<void> {
 
 type OperatorOptions = PassphraseOptions & { readonly networkHome: string };
 
+function withNetworkHome<Result>(options: OperatorOptions, work: Parameters<typeof withOperator<Result>>[1]): Promise<Result> {
+  return withOperator({ ...options, home: options.networkHome }, work);
+}
+
 /** Lists the applications for membership. */
 export async function listApplications(options: OperatorOptions): Promise<void> {
-  await withOperator({ ...options, home: options.networkHome }, async (call) => {
+  await withNetworkHome(options, async (call) => {
     const applications = await call('ownNetwork.applications', {});
     addEntries('member list', applications);
     if (applications.length === 0) print('Nobody has applied yet.');
@@ -177,7 +192,7 @@ export async function listApplications(options: OperatorOptions): Promise<void> 
 
 export async function revokePseudonym(text: string, options: OperatorOptions): Promise<void> {
   const address = addressArgument(text);
-  await withOperator({ ...options, home: options.networkHome }, (call) => call('ownNetwork.revokePseudonym', { address }));
+  await withNetworkHome(options, (call) => call('ownNetwork.revokePseudonym', { address }));
   addResult('member revoke-pseudonym', { address });
   print(`${address} is revoked`);
 }
@@ -189,7 +204,7 @@ export async function decide(
   options: OperatorOptions & { readonly reason: string },
 ): Promise<void> {
   const applicationId = hexArgument(text, 16, 'the id of an application');
-  await withOperator({ ...options, home: options.networkHome }, async (call) => {
+  await withNetworkHome(options, async (call) => {
     const { state } = await call('ownNetwork.decide', { applicationId, outcome, reason: options.reason });
     addResult('member refuse', { applicationId, state });
     print(`${applicationId} is ${state}`);
@@ -214,7 +229,7 @@ export async function approve(
   const approved: Approved[] = [];
   const report = () => addResult('member approve', { ...approved[0], ...(texts.length > 1 && { applications: approved }) });
 
-  await withOperator({ ...options, home: options.networkHome }, async (call) => {
+  await withNetworkHome(options, async (call) => {
     if (ids.length > 1) {
       const known = (await call('ownNetwork.applications', {})).map(({ applicationId }) => applicationId);
       for (const id of ids) if (!known.includes(id)) throw applicationUnknown(id);
@@ -266,7 +281,7 @@ export async function decideName(
   const applicationId = hexArgument(text, 16, 'the id of an application');
   const { refuse } = options;
   const reason = reasonArgument(options.reason);
-  await withOperator({ ...options, home: options.networkHome }, async (call) => {
+  await withNetworkHome(options, async (call) => {
     const decided = await call('ownNetwork.decideName', { applicationId, name, outcome: refuse ? 'refuse' : 'confirm', reason });
     addResult('member name', decided);
     print(`The name ${JSON.stringify(decided.name)} of ${applicationId} is ${decided.state}.`);
@@ -284,7 +299,7 @@ export async function decideRole(
   const role = roleArgument(name);
   const { refuse } = options;
   const reason = reasonArgument(options.reason);
-  await withOperator({ ...options, home: options.networkHome }, async (call) => {
+  await withNetworkHome(options, async (call) => {
     const decided = await call('ownNetwork.decideRole', { applicationId, role, outcome: refuse ? 'refuse' : 'approve', reason });
     addResult('member role', decided);
     print(`The role ${roleLabel(role)} of ${applicationId} is ${decided.state}.`);
@@ -296,7 +311,7 @@ export async function limit(text: string, options: OperatorOptions & { readonly 
   const applicationId = hexArgument(text, 16, 'the id of an application');
   const { pseudonyms } = options;
   const pseudonymsMax = pseudonyms === undefined ? null : wholeNumber(pseudonyms, '--pseudonyms', INVITED_PSEUDONYMS_MAX, PSEUDONYMS_MAX);
-  const view = await withOperator({ ...options, home: options.networkHome }, (call) =>
+  const view = await withNetworkHome(options, (call) =>
     pseudonymsMax === null
       ? call('ownNetwork.pseudonymLimit', { applicationId })
       : call('ownNetwork.setPseudonymLimit', { applicationId, pseudonymsMax }),
@@ -321,7 +336,7 @@ function judgedPart(step: keyof typeof judgedSteps, reason: string): string {
 /** Shows what the judge says about a sale. With `--decide`, also sends its verdict, if it has one. */
 export async function judge(offer: string, options: OperatorOptions & { readonly decide?: boolean }): Promise<void> {
   const offerId = String(offerIdArgument(offer));
-  await withOperator({ ...options, home: options.networkHome }, async (call) => {
+  await withNetworkHome(options, async (call) => {
     const { state, step, reason } = await call('ownNetwork.judge', { offerId, decide: options.decide === true });
     const decided = options.decide === true && state !== 'waiting';
     addResult('judge', { offerId, state, asRecorded: state === 'checked' ? step === null : null, step, reason, decided });
@@ -342,4 +357,23 @@ async function serveKind(kind: Running['name'], homes: readonly string[], option
     if (service !== kind) throw argumentInvalid(`the folder ${home} is the home of a ${service}, not of a ${kind}`);
   }
   await serveUntilStopped(homes, options);
+}
+
+export async function usage(options: OperatorOptions): Promise<void> {
+  const members = await withNetworkHome(options, (call) => call('ownNetwork.memberUsage', {}));
+  addEntries('member usage', members);
+  const rows = members.map(({ applicationId, name, pseudonyms, bytes, isRevoked, isFreed }) => {
+    const revocation = isFreed ? 'revoked, freed' : 'revoked';
+    return [applicationId ?? '-', formatSize(bytes), String(pseudonyms), isRevoked ? revocation : '-', name];
+  });
+  print(...alignedRows([['application', 'per node', 'accounts', 'note', 'member'], ...rows]));
+}
+
+export async function freeStorage(options: OperatorOptions): Promise<void> {
+  const freed = await withNetworkHome(options, (call) => call('ownNetwork.freeStorage', {}));
+  addResult('member free-storage', freed);
+  if (freed.pseudonyms === 0) print('No revoked member has storage to free.');
+  else print('Your storage nodes will delete the data of all revoked members. Sold data stays as long as its buyer may fetch it.');
+  if (freed.waiting > 0)
+    warn('Some revocations are not recorded yet. Finish them with `vouchsafe member revoke`, and repeat this command.');
 }

@@ -11,7 +11,6 @@ import { metricsOption } from './metrics-option.ts';
 import { proxyCommand } from './proxy-commands.ts';
 
 const actions = lazyActions(() => import('./service-actions.ts'));
-const usageActions = lazyActions(() => import('./usage-actions.ts'));
 
 const onApplication = (parent: Command, name: string, description: string) =>
   operatorCommand(parent, name, description).argument('<application>', 'id of the membership application, from `member list`');
@@ -98,12 +97,12 @@ function memberCommand(): Command {
     .option('--refuse', 'refuse the role; the member keeps its present one')
     .option('--reason <text>', 'the reason that the member sees', '')
     .action(actions.decideRole);
-  operatorCommand(member, 'usage', 'show how much each member stores at your storage nodes').action(usageActions.usage);
+  operatorCommand(member, 'usage', 'show how much each member stores at your storage nodes').action(actions.usage);
   operatorCommand(
     member,
     'free-storage',
     'delete the data of all revoked members from your storage nodes, except what buyers may still fetch; you cannot undo this',
-  ).action(usageActions.freeStorage);
+  ).action(actions.freeStorage);
   return member;
 }
 

@@ -14,15 +14,15 @@ import type {
   PricedView,
   TrackRecordView,
 } from '../../features/listings/operations/listings.ts';
-import type { FeedPromise } from '../../features/listings/rules/coverage.ts';
+import type { ColumnCoverage, FeedPromise } from '../../features/listings/rules/coverage.ts';
 import { checksOf } from '../../proofs/conditions/coverage.ts';
 import { describeTime } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
-import { coins } from '../output/formats.ts';
+import { coins, iso } from '../output/formats.ts';
 import { print, warn } from '../output/output.ts';
 import type { PartyNames } from '../output/party-names.ts';
-import { describeReadingCheck } from '../requests/reading-check-text.ts';
 import { describeConditions, slotName } from '../trades/trade-text.ts';
+import { describeReadingCheck } from '../trades/trust-text.ts';
 
 /** Adds the confirmed names of the owner and the buyers, for JSON. */
 export function ownListingFields(own: OwnListingView, names: PartyNames) {
@@ -129,4 +129,20 @@ export function describeHours({ hours }: CadenceView): string {
   if (hours === null) return 'around the clock';
   const daysOff = hours.daysOff.length === 0 ? '' : `, except ${daysOffText(hours.daysOff)}`;
   return `${shiftsText(hours.shifts)} (${hours.zone})${daysOff}`;
+}
+
+/** The warning of the commands that make a listing or a feed which answers every member. */
+export const PUBLIC_OFFER =
+  'Any member, also the operator posing as a buyer, can get an offer and with it the data; to limit that, approve each buyer (--ask-me) or use an unlisted link (--unlisted).';
+
+const proofLabels = { proved: 'promise proved', 'on-delivery': 'promise checked on delivery', none: 'not promised' };
+
+/** Says how complete each column is in one period. *Coverage* is the percentage of the expected values that are present. */
+export function coverageLines(columns: readonly ColumnCoverage[]): string[] {
+  return columns.map(({ title, values, expected, coverage, gaps, longestGapMs, longestGapFromMs, coverageProof, gapProof }) => {
+    const count = expected === null ? `values: ${values}, no steady rate` : `values: ${values} of ${expected}, ${coverage}%`;
+    const longest = `longest gap: ${longestGapMs / 1000} s from ${iso(longestGapFromMs)}`;
+    const gapText = gaps === 0 ? 'no gaps' : gaps === null ? longest : `gaps: ${gaps}, ${longest}`;
+    return `  ${title}  ${count} (${proofLabels[coverageProof]})  ${gapText} (${proofLabels[gapProof]})`;
+  });
 }

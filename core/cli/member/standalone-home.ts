@@ -9,10 +9,10 @@ import { documentFile, HomeStore, homeExists } from '../../platform/home/home-st
 import { identityDocument } from '../../platform/member/home/person-home.ts';
 import { networkFileName } from '../../platform/network-file/folders.ts';
 import { ensureCurrentFormat } from '../../program/home/current-format.ts';
-import { showMigration } from '../homes/migration-progress.ts';
 import { type HomeOptions, newLockOf } from '../homes/unlock.ts';
 import { command } from '../output/command-hints.ts';
 import { addResult, print, printError } from '../output/output.ts';
+import { showMigration } from '../output/progress.ts';
 
 export async function init(options: HomeOptions): Promise<void> {
   const { home } = options;

@@ -32,8 +32,7 @@ import { command } from '../output/command-hints.ts';
 import { addEntries, addResult, formatSeconds, print, printError, printFields, printMessage } from '../output/output.ts';
 import { auditorAccess } from './auditor-access.ts';
 import { fetchChainId } from './external-chain-id.ts';
-import { parseConfirmations } from './network-file-actions.ts';
-import { qualityKeyTexts } from './quality-key-action.ts';
+import { parseConfirmations, qualityKeyTexts } from './network-file-actions.ts';
 import { withOperator } from './with-operator.ts';
 
 interface CreateOptions extends HomeOptions, ReachOptions {

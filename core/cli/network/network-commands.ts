@@ -1,5 +1,5 @@
 /**
- * Defines `vouchsafe network ...`.
+ * Defines `vouchsafe network ...`, and `vouchsafe verify`, which checks that a block is final without trusting a node.
  * Most of these commands are for operators, who create and run a network, change its services, and settle the members' accounts.
  * The signed *network file* lists the services: the validators of the blockchain, the storage nodes, and the key service (PKG).
  */
@@ -10,8 +10,10 @@ import { homeCommand } from '../homes/home-command.ts';
 import { metricsOption } from '../hosting/metrics-option.ts';
 import { homeVariableOnlyIf } from '../input/shared-options.ts';
 import { lazyActions } from '../lazy-actions.ts';
-import { validatorsCommand } from './validator-list-commands.ts';
 
+const fileActions = lazyActions(() => import('./network-file-actions.ts'));
+const trustActions = lazyActions(() => import('./trust-actions.ts'));
+const validatorActions = lazyActions(() => import('./validator-list-actions.ts'));
 const actions = lazyActions(() => import('./network-actions.ts'));
 
 const DEFAULT_CHAIN_ID = 76401;
@@ -78,16 +80,16 @@ export function networkCommand(): Command {
     .option('--remove <urls...>', 'remove these nodes from the network file')
     .option('--agreement <number>', 'on an external chain: how many nodes must give the same answer; choose a majority of them, or 1')
     .option('--confirmations <number>', 'on an external chain: the number of later blocks that make a transaction final, or `finalized`')
-    .action(async (options) => (await import('./network-file-actions.ts')).nodes(options));
+    .action(fileActions.nodes);
   command(
     'checkpoint',
     'show whether the network file has a usable checkpoint, and how to publish one; a checkpoint is a trusted block from which members verify the blockchain',
   )
     .option('--publish', 'put a checkpoint for the current validators into the network file')
-    .action(async (options) => (await import('./checkpoint-action.ts')).checkpoint(options));
+    .action(fileActions.checkpoint);
   command('quality-key', 'show whether quality tests are proved before payment, which needs a key, or only checked on delivery')
     .option('--add', 'add a development key')
-    .action(async (options) => (await import('./quality-key-action.ts')).qualityKey(options));
+    .action(fileActions.qualityKey);
   command(
     'anchor',
     'show the newest block that this home has verified; use --reset to forget it after the blockchain has split (a fork) or was restored from a backup',
@@ -95,26 +97,26 @@ export function networkCommand(): Command {
   )
     .option('--reset', 'verify the chain again from the checkpoint; first ask the operator whether the network is repaired')
     .option('--drop-checkpoint', 'with --reset: ignore the checkpoint too, because the network was restored to an earlier block')
-    .action(async (options) => (await import('./anchor-action.ts')).anchor(options));
+    .action(trustActions.anchor);
   homeCommand(network, 'use', 'switch to a newer network file, if the network has moved and its old address does not answer')
     .argument('<file>', 'the new network file, or a new invitation')
     .option(
       '--network-home <folder>',
       "the folder of the network's node, if it runs on this computer: the home then reaches the node without its public name",
     )
-    .action(async (file, options) => (await import('./use-action.ts')).use(file, options));
+    .action(trustActions.use);
   homeCommand(
     network,
     'allow',
     "let this home connect to addresses of the network that lead to this computer or into your company's network",
   )
     .argument('<addresses...>', 'each as HOST:PORT, as `vouchsafe status` shows it')
-    .action(async (addresses, options) => (await import('./allow-action.ts')).allow(addresses, options));
+    .action(trustActions.allow);
   homeCommand(
     network,
     'resume-proofs',
     'make proofs again after an invalid one; a manipulated proving key can learn about your data from each attempt',
-  ).action(async (options) => (await import('./allow-action.ts')).resumeProofs(options));
+  ).action(trustActions.resumeProofs);
   homeCommand(
     network,
     'reconcile',
@@ -147,17 +149,17 @@ export function networkCommand(): Command {
     .option('--closing <lines...>', 'your text about tax and payment')
     .option('--recipient <lines...>', 'the name and postal address of the member that you choose with --member')
     .option('--member <application>', 'the member that --recipient is for')
-    .action(async (options) => (await import('./letterhead-action.ts')).letterhead(options));
+    .action(async (options) => (await import('./settlement-action.ts')).letterhead(options));
   command('rate', 'list or change what a coin is worth in a currency')
     .option('--set <amount>', 'what one coin is worth, such as 2.50')
     .option('--currency <code>', 'with --set: the currency, such as EUR')
     .option('--from <day>', 'with --set: the first day of the rate in UTC, such as 2026-03-01')
     .option('--remove <day>', 'remove the rate that begins on this day')
-    .action(async (options) => (await import('./rate-action.ts')).rate(options));
+    .action(fileActions.rate);
   const certificates = network.command('certificates').description("manage the network's own TLS certificates");
   homeCommand(certificates, 'renew', 'replace the certificates, for example if the key of a service may be stolen', {
     home: 'folder of the network',
-  }).action(async (options) => (await import('./certificates-action.ts')).renew(options));
+  }).action(fileActions.renew);
   network
     .command('misbehaviour')
     .description('list the recorded proofs that validators broke the rules')
@@ -178,4 +180,38 @@ export function networkCommand(): Command {
     .argument('<file>', 'network file')
     .action((file) => actions.show(file));
   return network;
+}
+
+function validatorsCommand(): Command {
+  const validators = new Command('validators').description(
+    'list and change the validators: the services that store the blockchain and vote on its new blocks',
+  );
+  const command = (name: string, description: string) => homeCommand(validators, name, description, { home: 'folder of the network' });
+  command('list', 'list the validators by group').action(validatorActions.list);
+  command('add', 'add a validator that `validator init` created; start it first, so that it has all blocks')
+    .argument('<file>', 'the validator.json of the new validator')
+    .requiredOption('--group <number>', 'number of the group to join, starting at 1')
+    .action(validatorActions.add);
+  command('remove', 'remove a validator').argument('<key>', 'the key of the validator').action(validatorActions.remove);
+  command(
+    'replace',
+    'replace a validator in one step; if the new validator has the same key as the old one, only the connection details change',
+  )
+    .argument('<key>', 'the key of the old validator')
+    .argument('<file>', 'the validator.json of the new validator')
+    .action(validatorActions.replace);
+  return validators;
+}
+
+export function verifyCommand(): Command {
+  return new Command('verify')
+    .description(
+      'check that the validators have signed a block, using only the genesis document, which defines the start of the blockchain',
+    )
+    .requiredOption('--block <height>', 'height of the block')
+    .requiredOption('--genesis <file>', "the network's genesis.json")
+    .requiredOption('--node <url>', 'the validator to fetch the block from; it need not be trusted')
+    .option('--network <file>', 'the network file, for its checkpoint and its certificate authority')
+    .option('--access <file>', 'an access file from `node auditor add`; needed if only members may read the blockchain')
+    .action(async (options) => (await import('./verify-action.ts')).verify(options));
 }

@@ -1,12 +1,15 @@
 /**
- * Implements `vouchsafe node add|remove|move|close-old-ports`, which change the *nodes* (the companies' servers) that run a network, or a
- * node's address. Adding, removing or moving a node is proposed as a *plan*.
+ * Implements `vouchsafe node found|add|remove|move|close-old-ports|ceremony`, which found a network, or change the *nodes* (the companies'
+ * servers) that run it, a node's address, or the keys for proofs. Most changes are proposed as a *plan*.
  * Once enough companies have approved it, the nodes carry it out by themselves, and the command only prints the progress.
  */
+
+import { join } from 'node:path';
 import { english, type LocalizedText } from '../../base/sentence.ts';
 import { isAloneIn, readNode } from '../../network/company/node-folder.ts';
-import type { FoundingProgress } from '../../network/rules/nodes/founding-progress.ts';
+import { type FoundingProgress, foundingStep } from '../../network/rules/nodes/founding-progress.ts';
 import { type PlanProgress, planStep } from '../../network/rules/nodes/plan-progress.ts';
+import { printedSteps } from '../authorities/ceremony-actions.ts';
 import { type HomeOptions, lockOf } from '../homes/unlock.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addResult, print, printMessage } from '../output/output.ts';
@@ -19,7 +22,7 @@ interface PlanOptions extends HomeOptions {
   readonly wait: boolean;
 }
 
-export const noPlan = { id: null, code: null, words: null, missing: [] };
+const noPlan = { id: null, code: null, words: null, missing: [] };
 
 export function add(addresses: string[], options: PlanOptions, leaving: string[] = []): Promise<void> {
   const change = { add: addresses, remove: leaving, handsOver: options.handOver };
@@ -68,7 +71,7 @@ async function run(options: PlanOptions, propose: () => Promise<PlanProgress | n
 }
 
 /** Prints a plan. With `wait`, also prints its progress until it is done. */
-export async function followPlan(proposed: PlanProgress, options: PlanOptions): Promise<void> {
+async function followPlan(proposed: PlanProgress, options: PlanOptions): Promise<void> {
   const { id, code, state, missing } = proposed;
   const description = english(proposed.words);
   addResult('node add', { id, code, words: description, state, missing });
@@ -84,7 +87,7 @@ export async function followPlan(proposed: PlanProgress, options: PlanOptions): 
 }
 
 /** Returns a listener that prints the current step and any error, unless the line is unchanged. */
-export function progressPrinter<Progress extends PlanProgress | FoundingProgress>(
+function progressPrinter<Progress extends PlanProgress | FoundingProgress>(
   stepOf: (progress: Progress) => LocalizedText,
   retrying: string,
 ) {
@@ -97,4 +100,58 @@ export function progressPrinter<Progress extends PlanProgress | FoundingProgress
     if (line !== printed) printMessage(line);
     printed = line;
   };
+}
+
+interface FoundOptions extends HomeOptions {
+  readonly name?: string;
+  readonly wait: boolean;
+}
+
+/** Proposes a network with the other companies' node addresses, and prints the progress until the network is running. */
+export async function found(addresses: string[], options: FoundOptions): Promise<void> {
+  const { home, name } = options;
+  const onProgress = progressPrinter(foundingStep, 'Your node keeps trying.');
+  addResult('node found', { id: null, code: null, words: null, founded: false, file: null });
+  const progress = await withOperator(options, (call) => call('ownNetwork.found', { name, addresses }));
+  if (progress !== null) {
+    const { id, code } = progress;
+    const description = english(progress.words);
+    addResult('node found', { id, code, words: description });
+    print(description, '', 'Each other company compares the code, and runs:', `  vouchsafe authorities approve ${id} --home FOLDER`, '');
+    printMessage('Your node does the rest by itself, also without this command. Repeat the command to see the progress.');
+    onProgress(progress);
+    if (!options.wait) return;
+  }
+  const network = await withOperator(options, (call) => call('ownNetwork.awaitFounding', {}, { onProgress }));
+  const file = join(home, 'network.json');
+  addResult('node found', { founded: true, file });
+  print(`The network "${network.name}" is running. Give this file to everyone who joins: ${file}`);
+  print('Each company should now save a backup of its node.');
+}
+
+interface CeremonyOptions extends HomeOptions {
+  readonly again?: boolean;
+  readonly wait: boolean;
+}
+
+/** Proposes a *ceremony*, in which the nodes jointly create new keys for proofs, so that no company alone can forge one. */
+export async function hold(path: string | undefined, options: CeremonyOptions): Promise<void> {
+  const request = { path, again: options.again === true };
+  const proposed = await withOperator(options, (call) => call('ownNetwork.proposeCeremony', request, printedSteps()));
+  if (proposed === null) {
+    addResult('node ceremony', { ...noPlan, state: 'done' });
+    return print('These companies have held their ceremony. To replace the keys once more, add --again.');
+  }
+  await followPlan(proposed, options);
+  if (!options.wait) return;
+  print('The ceremony is finished, and new requests use its keys. Earlier requests keep their old keys.');
+  print('Every company should now make a new backup.');
+}
+
+export async function giveUp(options: HomeOptions): Promise<void> {
+  const { wasOpen } = await withOperator(options, (call) => call('ownNetwork.giveUpCeremony', {}));
+  addResult('node ceremony', { ...noPlan, state: wasOpen ? 'dropped' : 'done' });
+  if (!wasOpen) return print('No ceremony among the nodes is open.');
+  print('You gave up the ceremony. The other nodes learn of it while yours runs.');
+  print('The network keeps its keys, unless a majority has already signed the new ones.');
 }

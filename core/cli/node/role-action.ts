@@ -13,8 +13,7 @@ import { launchSchema, type RoleLaunch } from '../../program/node-runtime/roles/
 import { startRole } from '../../program/node-runtime/roles/role.ts';
 import { argumentInvalid } from '../input/arguments.ts';
 import { printEvent, printLog, warn } from '../output/output.ts';
-import { exitIfStartLingers, stopSignals } from '../stop-signals.ts';
-import { runUntilStopped } from './until-stopped.ts';
+import { exitIfStartLingers, runUntilStopped, stopSignals } from '../stop-signals.ts';
 
 export async function runRole(role: string): Promise<void> {
   printLog();

@@ -21,8 +21,8 @@ import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { command } from '../output/command-hints.ts';
 import { addResult, print, printEvent, printFields, printLog, printToTerminal } from '../output/output.ts';
+import { runUntilStopped } from '../stop-signals.ts';
 import { firewallLines, nextStep } from './next-step.ts';
-import { runUntilStopped } from './until-stopped.ts';
 
 export interface EndpointFlags extends ReachOptions {
   readonly port?: string;

@@ -1,4 +1,5 @@
 /** Formats the commands that the output suggests as the next step. */
+import type { StoredDataset } from '../../trade/operations/datasets.ts';
 
 /** Formats a command with its `--home` option, ready to paste into a shell. */
 export function command(args: string, home: string): string {
@@ -24,4 +25,13 @@ export const zoneUnknownLine =
 /** Returns the command that publishes a dataset, with `--zone` if the dataset needs it. */
 export function publishCommand({ datasetId, isZoneUnknown }: { datasetId: string; isZoneUnknown?: true }, home: string): string {
   return command(`dataset publish ${datasetId}${isZoneUnknown ? ' --zone ZONE' : ''}`, home);
+}
+
+/** Returns a warning if an old version may have misread the dataset. */
+export function oldImportWarnings(home: string, dataset: Pick<StoredDataset, 'datasetId' | 'name' | 'isOldImport'>): string[] {
+  const { datasetId, name, isOldImport } = dataset;
+  if (!isOldImport) return [];
+  return [
+    `"${name}" was imported by an old version of Vouchsafe, which may have misread units or removed readings. Import the original again, and take back any open offers. If the dataset is right, run: ${command(`dataset confirm-units ${datasetId}`, home)}`,
+  ];
 }

@@ -5,7 +5,8 @@
 import { english } from '../../base/sentence.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
 import type { Progress } from '../../platform/member/work/progress.ts';
-import { printMessage, warn } from './output.ts';
+import { invocation } from '../invocation.ts';
+import { printMessage, printToTerminal, warn } from './output.ts';
 
 const TRANSFER_LINE_MS = 10_000;
 
@@ -30,4 +31,13 @@ export function withTransferLines(call: Call): Call {
         warn(`  ${english(progress.transfer)}`);
       },
     });
+}
+
+/** Shows the progress of a home's migration. */
+export function showMigration(done: number, total: number): void {
+  const percent = 10 * Math.floor((10 * done) / total);
+  const shown = invocation().migratedPercent;
+  if (percent === shown) return;
+  printToTerminal(shown === undefined ? `Converting the data in this home. You can interrupt this safely. ${percent} %` : `  ${percent} %`);
+  invocation().migratedPercent = percent;
 }

@@ -31,6 +31,7 @@ import {
   describeHours,
   describeRows,
   ownListingFields,
+  PUBLIC_OFFER,
   priceLine,
   printBuyers,
   printPromises,
@@ -41,7 +42,6 @@ import { addEntries, addResult, print, printMessage, warn, warnIgnored } from '.
 import { type PartyNames, partyNames } from '../output/party-names.ts';
 import { printProgress } from '../output/progress.ts';
 import { previewLines } from '../trades/preview-actions.ts';
-import { PUBLIC_OFFER } from './public-offer.ts';
 
 const hashOf = (terms: TermsOfUseView) => (terms?.hash ?? null) as Hex | null;
 

@@ -5,7 +5,7 @@
 
 import { Command, Option } from 'commander';
 import { licenceNames } from '../../base/licences.ts';
-import { repeatedHourOption, zoneOption } from '../datasets/zone-options.ts';
+import { repeatedHourOption, zoneOption } from '../datasets/dataset-commands.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { lazyActions } from '../lazy-actions.ts';
 import { addOrderCommands } from '../subscriptions/subscription-commands.ts';

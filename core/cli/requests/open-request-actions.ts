@@ -21,8 +21,7 @@ import { type PartyNames, partyNames } from '../output/party-names.ts';
 import { describePrice } from '../output/price-text.ts';
 import { warnIfStale } from '../output/stale-index.ts';
 import { describeConditions, printMisread, requirementLine, slotName } from '../trades/trade-text.ts';
-import { printBeforeFirstTrade } from '../trades/trust-text.ts';
-import { describeReadingCheck } from './reading-check-text.ts';
+import { describeReadingCheck, printBeforeFirstTrade } from '../trades/trust-text.ts';
 import { marketClosedNotice } from './request-actions.ts';
 import { type ConditionOptions, readRequirement } from './requirement-options.ts';
 

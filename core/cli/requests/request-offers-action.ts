@@ -17,9 +17,8 @@ import { noteFields, offerLines } from '../trades/offer-text.ts';
 import { previewLine } from '../trades/preview-actions.ts';
 import { offerFields, partyNameFields } from '../trades/trade-fields.ts';
 import { describeNextStep, printMisread, stateLabel } from '../trades/trade-text.ts';
-import { printBeforeFirstTrade } from '../trades/trust-text.ts';
+import { describeReadingCheck, printBeforeFirstTrade } from '../trades/trust-text.ts';
 import { describeExtent, describeTerms } from './catalogue-actions.ts';
-import { describeReadingCheck } from './reading-check-text.ts';
 import { marketClosedNotice } from './request-actions.ts';
 
 /** Shows the offers for a request, and remembers what the user has seen of the open ones. */

@@ -27,9 +27,9 @@ import { argumentInvalid, describeTime, formatCoins, jsonFile, parseCoins, timeA
 import { warnIfTyped } from '../input/ignored-options.ts';
 import { printMessage, warn, warnIgnored } from '../output/output.ts';
 import { describeConditions, slotName } from '../trades/trade-text.ts';
+import { describeReadingCheck } from '../trades/trust-text.ts';
 import { parseFurtherConditions } from './condition-options.ts';
 import type { Example } from './example-columns.ts';
-import { describeReadingCheck } from './reading-check-text.ts';
 import { parseSlots, type SlotOptions } from './slot-options.ts';
 
 /** Options that describe a requirement. */

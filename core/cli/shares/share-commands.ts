@@ -5,10 +5,10 @@
  */
 
 import { Command, Option } from 'commander';
-import { repeatedHourOption } from '../datasets/zone-options.ts';
+import { repeatedHourOption } from '../datasets/dataset-commands.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { lazyActions } from '../lazy-actions.ts';
-import { destinationOptions } from '../subscriptions/destination-options.ts';
+import { destinationOptions } from '../subscriptions/subscription-commands.ts';
 
 const owner = lazyActions(() => import('./share-actions.ts'));
 const partner = lazyActions(() => import('./invitation-actions.ts'));

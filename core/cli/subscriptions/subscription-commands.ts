@@ -5,8 +5,8 @@
 
 import { Command } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
+import { bucketOptions } from '../input/bucket-options.ts';
 import { lazyActions } from '../lazy-actions.ts';
-import { destinationOptions } from './destination-options.ts';
 
 const actions = lazyActions(() => import('./subscription-actions.ts'));
 const orderActions = lazyActions(() => import('./order-actions.ts'));
@@ -99,4 +99,26 @@ export function addOrderCommands(catalogue: Command): void {
   homeCommand(catalogue, 'cancel', 'cancel an order, if the dataset has not been bought yet')
     .argument('<request>', "id of the order's request")
     .action(orderActions.cancel);
+}
+
+/** Adds the options for the table (`--into`) of data that arrives period by period. `fleet` and `share accept` have them too. */
+export function destinationOptions(command: Command): Command {
+  command
+    .optionsGroup('The table of received data:')
+    .option(
+      '--compact',
+      'merge the small files of the Delta table into larger ones; the table must then be read with a reader of Delta Lake',
+    )
+    .option('--no-compact', 'do not merge files, so each new period stays in its own file (the default for a new table, except in a fleet)')
+    .option(
+      '--keep-days <days>',
+      'received data is stored both in the table and in your home folder; delete the copy in the home folder after this many days; Vouchsafe then cannot repair that part of the table',
+    )
+    .option(
+      '--no-keep-days',
+      'never delete the second copy of the received data, which Vouchsafe keeps in your home folder to repair the table (the default)',
+    )
+    .optionsGroup('For a table in a bucket:')
+    .option('--endpoint <url>', 'the URL of the S3-compatible service that has s3://bucket/path');
+  return bucketOptions(command).optionsGroup('');
 }

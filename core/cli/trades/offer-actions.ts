@@ -20,12 +20,12 @@ import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, id32, offerIdArgument, wholeNumber } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
 import { addEntries, addResult, print, printMessage, setExitCode } from '../output/output.ts';
+import { showRecords } from '../output/partial-results.ts';
 import { partiesOf, partyNames } from '../output/party-names.ts';
 import { printProgress } from '../output/progress.ts';
 import { hintAtPart, printContents, printProving } from './offer-contents.ts';
 import { previewLine, showPlanned } from './preview-actions.ts';
 import { offerFields, partyNameFields, trialFields } from './trade-fields.ts';
-import { showRecords } from './trade-records.ts';
 import { describeNextStep, describeUnknownStep, printTrial, stateLabel } from './trade-text.ts';
 import { printBeforeFirstTrade } from './trust-text.ts';
 

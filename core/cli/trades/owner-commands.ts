@@ -4,7 +4,7 @@
  */
 
 import { Command, Option } from 'commander';
-import { repeatedHourOption, zoneOption } from '../datasets/zone-options.ts';
+import { repeatedHourOption, zoneOption } from '../datasets/dataset-commands.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { lazyActions } from '../lazy-actions.ts';
 import { addProtectionCommand, onOffer } from './trade-commands.ts';
@@ -51,7 +51,7 @@ export function offerCommand(): Command {
   } as const;
   for (const [step, description] of Object.entries(steps))
     onOffer(offer, step, description).action(async (offerId, options) =>
-      (await import('./ending-actions.ts')).takeStep(step as keyof typeof steps, offerId, options),
+      (await import('./payment-actions.ts')).takeStep(step as keyof typeof steps, offerId, options),
     );
   return offer;
 }

@@ -1,17 +1,19 @@
 /**
- * Implements `vouchsafe offer earnings` and `vouchsafe purchase spending`, which sum up a member's paid trades as an owner and as a buyer.
- * The two commands differ only in `side`.
+ * Implements the commands for a trade's money. `vouchsafe offer earnings` and `purchase spending` sum up a member's paid trades, and differ
+ * only in `side`. `offer revoke|claim|expire` and `purchase refund` end a trade.
  */
 
 import { isFree, roundedCoins } from '../../base/coins.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
-import type { RoleName } from '../../platform/operations/shapes.ts';
-import { periodText } from '../../platform/operations/shapes.ts';
+import type { Progress } from '../../platform/member/work/progress.ts';
+import { periodText, type RoleName } from '../../platform/operations/shapes.ts';
+import type { RequestOf } from '../../platform/operations/table.ts';
+import type { OfferView } from '../../trade/operations/offers.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
-import { argumentInvalid } from '../input/arguments.ts';
-import { addEntries, formatSeconds, print } from '../output/output.ts';
+import { argumentInvalid, offerIdArgument } from '../input/arguments.ts';
+import { addEntries, addResult, formatSeconds, print } from '../output/output.ts';
 import { partiesOf, partyNames } from '../output/party-names.ts';
-import { partyNameFields } from './trade-fields.ts';
+import { offerFields, partyNameFields, purchaseFields } from './trade-fields.ts';
 
 const withCoinUnit = (amount: string) => `${amount} ${amount === '1' ? 'coin' : 'coins'}`;
 const trades = (count: number) => `${count} paid ${count === 1 ? 'trade' : 'trades'}`;
@@ -44,4 +46,19 @@ async function printStatement(call: Call, side: RoleName, period: string): Promi
   });
   addEntries('offer earnings', entries);
   print(`${period}: ${withCoinUnit(roundedCoins(wei))}, ${trades(total)}`);
+}
+
+/** Ends a trade, or settles its money. */
+export function takeStep(step: RequestOf<'offer.step'>['step'], offer: string, options: HomeOptions): Promise<void> {
+  return withMember(options, async (call) => {
+    const onProgress = ({ note }: Progress) => {
+      const trade = note?.trade as OfferView | undefined;
+      if (trade === undefined) return;
+      if (step === 'refund') addResult('purchase refund', purchaseFields(trade));
+      else addResult('offer claim', offerFields(trade));
+    };
+    const { blockNumber } = await call('offer.step', { offerId: String(offerIdArgument(offer)), step }, { onProgress });
+    addResult('offer revoke', { block: blockNumber, ...(step === 'revoke' && { revoked: true }) });
+    print(`${step}: final in block ${blockNumber}`);
+  });
 }

@@ -16,16 +16,15 @@ import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { hexArgument, offerIdArgument } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
 import { addEntries, addResult, print, printMessage } from '../output/output.ts';
+import { showRecords } from '../output/partial-results.ts';
 import { partyNames } from '../output/party-names.ts';
 import { printProgress } from '../output/progress.ts';
 import { describeTerms } from '../requests/catalogue-actions.ts';
-import { describeReadingCheck } from '../requests/reading-check-text.ts';
 import { differences, noteFields, offerLines } from './offer-text.ts';
 import { previewLine } from './preview-actions.ts';
 import { purchaseFields } from './trade-fields.ts';
-import { showRecords } from './trade-records.ts';
 import { describeEnd, describeNextStep, describeUnknownStep } from './trade-text.ts';
-import { checkClause, printBeforeFirstTrade, silenceSentence, unjudged } from './trust-text.ts';
+import { checkClause, describeReadingCheck, printBeforeFirstTrade, silenceSentence, unjudged } from './trust-text.ts';
 
 /** Runs the next steps of a purchase. Only `accept` locks the price, and only `confirm` releases it to the owner. */
 export function resume(

@@ -50,7 +50,7 @@ export function purchaseCommand(): Command {
     .argument('[period]', 'a month such as 2026-03, or a year')
     .action(async (period, options) => (await import('./payment-actions.ts')).showPayments('consumer', period, options));
   onOffer(purchase, 'refund', 'get your locked coins back after a sale has missed its deadline').action(async (offerId, options) =>
-    (await import('./ending-actions.ts')).takeStep('refund', offerId, options),
+    (await import('./payment-actions.ts')).takeStep('refund', offerId, options),
   );
   return purchase;
 }

@@ -4,6 +4,7 @@
  */
 
 import type { Call } from '../../platform/member/work/member-context.ts';
+import { SLOTS_MAX } from '../../proofs/conditions/requirement.ts';
 import type { TradeTrustView } from '../../trade/operations/offers.ts';
 import { printMessage } from '../output/output.ts';
 
@@ -60,4 +61,12 @@ function contributorLine({ phase, code, name }: TradeTrustView['contributors'][n
 export async function printBeforeFirstTrade(call: Call): Promise<void> {
   const trust = await call('offer.trust', {});
   if (!trust.hasTraded) printMessage(...trustLines(trust));
+}
+
+/** Says whether proofs cover every reading before payment, or only the statistics. `columns` is the number of requested columns. */
+export function describeReadingCheck(checkOnDelivery: boolean, columns = 1): string {
+  if (!checkOnDelivery && columns > SLOTS_MAX) return `Every reading of the first ${SLOTS_MAX} columns is proved before payment.`;
+  return checkOnDelivery
+    ? 'Check on delivery: only the recorded statistics are proved before payment. If the readings differ, the buyer is refunded.'
+    : 'Every reading is proved before payment.';
 }
