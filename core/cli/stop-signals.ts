@@ -3,6 +3,19 @@
 /** SIGHUP arrives when the terminal is closed. */
 export const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
+/**
+ * Calls `stop` at each stop signal, and at the `further` events of the process, until the result is disposed of.
+ * The same signal may arrive twice, from the terminal and from npm, and the second one must not cut the stop short.
+ */
+export function onStop(stop: (signal: NodeJS.Signals) => void, ...further: readonly string[]): Disposable {
+  const listeners = new DisposableStack();
+  for (const event of [...stopSignals, ...further]) {
+    process.on(event, stop);
+    listeners.defer(() => process.off(event, stop));
+  }
+  return listeners;
+}
+
 /** Stops this process as SIGTERM does. On Windows, a real signal would skip the handlers that clean up. */
 export function stopProcess(): void {
   if (process.platform === 'win32' && process.emit('SIGTERM', 'SIGTERM')) return;
@@ -13,15 +26,13 @@ export function stopProcess(): void {
 export async function abortingOnStop<Result>(work: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
   const stopping = new AbortController();
   let received: NodeJS.Signals | undefined;
-  const stop = (signal: NodeJS.Signals) => {
-    received = signal;
-    stopping.abort();
-  };
-  for (const signal of stopSignals) process.on(signal, stop);
   try {
+    using _ = onStop((signal) => {
+      received = signal;
+      stopping.abort();
+    });
     return await work(stopping.signal);
   } finally {
-    for (const signal of stopSignals) process.off(signal, stop);
     if (received !== undefined) process.kill(process.pid, received);
   }
 }
@@ -48,15 +59,9 @@ export function exitIfStartLingers<Started>(starting: Promise<Started>, stopped:
 /** Calls `start`, and stops the result when a signal arrives, or when the IPC channel to the parent process closes. */
 export async function runUntilStopped(start: () => Promise<{ stop(): Promise<void> }>): Promise<void> {
   const stopped = Promise.withResolvers<void>();
-  const stop = () => stopped.resolve();
-  const events = [...stopSignals, 'disconnect'];
-  for (const event of events) process.on(event, stop);
-  if (process.connected === false) stop();
-  try {
-    const running = await exitIfStartLingers(start(), stopped.promise);
-    await stopped.promise;
-    await running.stop();
-  } finally {
-    for (const event of events) process.off(event, stop);
-  }
+  using _ = onStop(() => stopped.resolve(), 'disconnect');
+  if (process.connected === false) stopped.resolve();
+  const running = await exitIfStartLingers(start(), stopped.promise);
+  await stopped.promise;
+  await running.stop();
 }

@@ -20,11 +20,9 @@ import { advanceSale, draftSale } from '../program/policies/owner-steps.ts';
 import { saveBought } from '../trade/buyer/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../trade/buyer/requests/publish-request.ts';
 import { advanceTable, importTable } from '../trade/datasets/tables.ts';
-import { requirePublishedRequest } from '../trade/market/requests/published-requests.ts';
-import { tryRequest } from '../trade/owner/offers.ts';
 import { playCeremony } from './ceremony.ts';
 import { type Company, DemoCompanies, isWaiting } from './companies.ts';
-import { DataNotFitting, PRICE, requirementFor } from './sale.ts';
+import { DataNotFitting, PRICE, requirementFor, tryOn } from './sale.ts';
 import { demoImport, digestOf, digestOfSent, type StoryListener, type StoryPlan, whenVisible } from './story-parts.ts';
 
 /** The starting balance of the owner and of the buyer, in wei. */
@@ -57,7 +55,8 @@ export function playAuthorities(plan: StoryPlan, network: NetworkPlan, count: nu
     await showReaders(context, ['the owner']);
 
     listener.stage(2, 'Join the network');
-    await withMember(context, 'owner', (owner) => withMember(context, 'consumer', (buyer) => playMembers(context, owner, buyer)));
+    await using homes = new AsyncDisposableStack();
+    await playMembers(context, await admit(context, 'owner', homes), await admit(context, 'consumer', homes));
   });
 }
 
@@ -143,14 +142,9 @@ async function sell({ plan, listener, owner, buyer, datasetId }: TradeContext, {
   const { requestId } = await saveRequestDraft(buyer, await requirementFor(plan), terms, 0);
   await publishRequest(buyer, requestId);
   await whenVisible(() => owner.trade.request(requestId));
-  const trial = await tryRequest(owner, await requirePublishedRequest(owner, requestId), datasetId);
-  if (!trial.holds)
-    throw new DataNotFitting(
-      trial,
-      requestId,
-      datasetId,
-      trial.slots.map(({ position }) => position ?? 0),
-    );
+  const trial = await tryOn(owner, requestId, datasetId);
+  const positions = trial.slots.map(({ position }) => position ?? 0);
+  if (!trial.holds) throw new DataNotFitting(trial, requestId, datasetId, positions);
   const { offerId } = await draftSale(owner, requestId, datasetId);
   await advanceSale(owner, offerId);
   listener.done('the buyer published a request, and the owner offered the data with a proof');
@@ -162,8 +156,8 @@ async function sell({ plan, listener, owner, buyer, datasetId }: TradeContext, {
   return BigInt(offerId);
 }
 
-/** Creates a member, approves its application, sends it coins and enrols it. Then runs `work` as that member. */
-async function withMember(context: DemoContext, role: 'owner' | 'consumer', work: (member: OpenHome) => Promise<void>): Promise<void> {
+/** Creates a member, approves its application, sends it coins and enrols it. `homes` closes the member's home. */
+async function admit(context: DemoContext, role: 'owner' | 'consumer', homes: AsyncDisposableStack): Promise<OpenHome> {
   const { plan, companies, listener, warnings } = context;
   const name = role === 'owner' ? 'owner' : 'buyer';
   const { openHome } = await createMemberHome({
@@ -175,18 +169,13 @@ async function withMember(context: DemoContext, role: 'owner' | 'consumer', work
       listener.done(`warning for the ${name}: ${english(warning)}`);
     },
   });
-  try {
-    const { address } = openHome.keysOf(0).account;
-    const { applicationId } = await openHome.membership.apply({ name, contact: `${name}@example.org`, roles: entityRoles[role] });
-    for (const { home } of companies.present)
-      await companies.withOperator((operator) => operator.decide(applicationId, 'approve', ''), home);
-    await companies.agreeTo(companies.withOperator((operator) => operator.fund(address, FUNDS)));
-    await openHome.membership.enrol(1);
-    listener.check(`a majority enrolled the ${name} as ${address}`, (await whenVisible(() => openHome.chain.entity(address))) !== null);
-    await work(openHome);
-  } finally {
-    await openHome.close();
-  }
+  const { address } = homes.use(openHome).keysOf(0).account;
+  const { applicationId } = await openHome.membership.apply({ name, contact: `${name}@example.org`, roles: entityRoles[role] });
+  for (const { home } of companies.present) await companies.withOperator((operator) => operator.decide(applicationId, 'approve', ''), home);
+  await companies.agreeTo(companies.withOperator((operator) => operator.fund(address, FUNDS)));
+  await openHome.membership.enrol(1);
+  listener.check(`a majority enrolled the ${name} as ${address}`, (await whenVisible(() => openHome.chain.entity(address))) !== null);
+  return openHome;
 }
 
 async function checkAllHoldShares({ home, listener }: DemoContext): Promise<void> {

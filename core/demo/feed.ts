@@ -95,11 +95,8 @@ export async function sellFeed(demoFolder: string, owner: Call, buyer: Call, lis
   await showPayments(owner, buyer, subscriptionId, fromMs, listener);
 
   listener.stage(6, "Read the buyer's folder");
-  await showFolder(
-    folder,
-    hours.filter((_, hour) => isGood(hour)),
-    listener,
-  );
+  const bought = hours.filter((_, hour) => isGood(hour));
+  await showFolder(folder, bought, listener);
   return { link: feed.link, fromMs };
 }
 

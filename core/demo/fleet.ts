@@ -100,18 +100,8 @@ async function inviteCustomers({ folder, operators }: NodeStory): Promise<string
   const { networkCode } = networkInvitation.parse(await operators.run('server', ['node', 'invite', '--for', 'Maker', '--out', ownFile]));
   await operators.run('maker', ['join', '--network', ownFile, '--network-code', networkCode, '--network-home', pathTo('server')]);
   await operators.show('maker', ['fleet', 'create', FLEET, ...templateOptions.split(' '), '--yes', '--into', pathTo('table')]);
-  const inviteArgs = [
-    'fleet',
-    'invite',
-    FLEET,
-    '--list',
-    pathTo('customers.csv'),
-    '--network-home',
-    pathTo('server'),
-    '--out',
-    pathTo('invitations'),
-  ];
-  const { code } = fleetInvitations.parse(await operators.run('maker', inviteArgs));
+  const paths = ['--list', pathTo('customers.csv'), '--network-home', pathTo('server'), '--out', pathTo('invitations')];
+  const { code } = fleetInvitations.parse(await operators.run('maker', ['fleet', 'invite', FLEET, ...paths]));
   await operators.startProgram('maker');
   return code;
 }

@@ -20,8 +20,7 @@ import type { QualityTest } from '../proofs/quality/tests.ts';
 import { requireDataset } from '../trade/datasets/datasets.ts';
 import { importTable } from '../trade/datasets/tables.ts';
 import { requirePublishedRequest } from '../trade/market/requests/published-requests.ts';
-import { tryRequest } from '../trade/owner/offers.ts';
-import { codeOf, refusalOf, type Sale } from './sale.ts';
+import { codeOf, refusalOf, type Sale, tryOn } from './sale.ts';
 import type { StoryListener, StoryPlan } from './story-parts.ts';
 import { withStuckSensor } from './stuck-sensor.ts';
 
@@ -45,7 +44,7 @@ export async function playQuality(plan: StoryPlan, sale: Sale, owner: OpenHome, 
 
   listener.stage(0, 'Try to sell a stuck sensor');
   const datasetId = await importStuckSensor(plan, owner);
-  const { slots } = await tryRequest(owner, published, datasetId);
+  const { slots } = await tryOn(owner, sale.requestId, datasetId);
   const [flat, ...others] = slots.flatMap(({ tests, claims }) => [...tests, ...claims]);
   listener.check(
     `the owner's program finds ${flat?.found} flat readings in a row, and all other conditions hold`,

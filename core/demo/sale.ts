@@ -34,7 +34,6 @@ import { fetchPreview } from '../trade/market/previews/previews.ts';
 import { requirePublishedRequest } from '../trade/market/requests/published-requests.ts';
 import { offeredData } from '../trade/owner/offered-data.ts';
 import { draftSale as draftSaleUnder, sales, type Trial, tryRequest } from '../trade/owner/offers.ts';
-import type { RequestWork } from '../trade/rules/request-workflow.ts';
 import { datasetSteps, formatCount, narrator, offerSteps, purchaseSteps, requestSentence, requestSteps } from './narration.ts';
 import { playOperator } from './operator-attempt.ts';
 import {
@@ -96,7 +95,7 @@ export async function playSale(plan: StoryPlan, owner: OpenHome, buyer: OpenHome
   listener.stage(4, 'Proof');
   listener.done('Ada proves that the statistics in her root follow from every reading. These proofs serve all later buyers too.');
   await proveReadings(owner, datasetId, { onProgress: showProofs(listener) });
-  const trial = await tryRequest(owner, await requirePublishedRequest(owner, requestId), sourceId);
+  const trial = await tryOn(owner, requestId, sourceId);
   if (!trial.holds) throw new DataNotFitting(trial, requestId, datasetId, positions);
   listener.check("on Ada's computer, the data meets every condition", true);
   const [known] = (await sales(owner)).filter((sale) => sale.requestId === requestId);
@@ -143,6 +142,10 @@ export async function playSale(plan: StoryPlan, owner: OpenHome, buyer: OpenHome
   await playOperator(plan, datasetId, owner, listener);
   await playSecondSale(requirement, datasetId, owner, buyer, listener);
   return { requestId, datasetId };
+}
+
+export async function tryOn(owner: OpenHome, requestId: Hex, datasetId: Hex): Promise<Trial> {
+  return tryRequest(owner, await requirePublishedRequest(owner, requestId), datasetId);
 }
 
 /** Imports the file, and makes the part that holds only what the request asks for. */
@@ -244,12 +247,12 @@ async function ensureRequestPublished(
   kind: 'exclusive' | 'open to all',
   watch: Watch = {},
 ): Promise<Hex> {
-  const isKind = ({ terms }: RequestWork) => terms.exclusiveUntil > 0 === (kind === 'exclusive');
   const now = Number(await buyer.trade.timeSeconds());
   const deadline = now + 7 * DAY_SECONDS;
   const exclusiveUntil = kind === 'exclusive' ? deadline + EXCLUSIVE_DAYS * DAY_SECONDS : 0;
   const terms = { price: PRICE.toString(), deadline, exclusiveUntil, everyReading: true };
-  const { requestId } = (await requests(buyer)).find(isKind) ?? (await saveRequestDraft(buyer, requirement, terms, 0));
+  const earlier = (await requests(buyer)).find((each) => each.terms.exclusiveUntil > 0 === (kind === 'exclusive'));
+  const { requestId } = earlier ?? (await saveRequestDraft(buyer, requirement, terms, 0));
   await publishRequest(buyer, requestId, watch);
   return requestId;
 }

@@ -13,8 +13,7 @@ import { createMemberHome, unlockMemberHome } from '../program/home/home-opening
 import { asOperator } from '../program/operator/as-operator.ts';
 import { playQuality } from './quality.ts';
 import { playSale } from './sale.ts';
-import type { StoryListener, StoryPlan } from './story-parts.ts';
-import { whenVisible } from './story-parts.ts';
+import { type StoryListener, type StoryPlan, whenVisible } from './story-parts.ts';
 
 const ETHER = 10n ** 18n;
 /** The starting balance of the owner and of the buyer, in wei. */
@@ -27,18 +26,9 @@ export async function playStory(plan: StoryPlan, listener: StoryListener): Promi
   listener.stage(0, 'Join the network');
   listener.done('Ada owns sensor data, and Carl wants to buy some. Only the key service learns their real names.');
   const names = plan.names ?? { owner: 'Ada Owner', consumer: 'Carl Buyer' };
-  const owner = await setUpMember(plan, 'owner', names.owner, entityRoles.owner, listener);
-  let consumer: OpenHome | undefined;
-  try {
-    consumer = await setUpMember(plan, 'consumer', names.consumer, entityRoles.consumer, listener);
-    await playTrade(plan, owner, consumer, listener);
-  } finally {
-    await consumer?.close();
-    await owner.close();
-  }
-}
+  await using owner = await setUpMember(plan, 'owner', names.owner, entityRoles.owner, listener);
+  await using consumer = await setUpMember(plan, 'consumer', names.consumer, entityRoles.consumer, listener);
 
-async function playTrade(plan: StoryPlan, owner: OpenHome, consumer: OpenHome, listener: StoryListener): Promise<void> {
   listener.stage(0, 'Check the network');
   const { parametersHash } = owner.network.pkg;
   await owner.checkNetwork();

@@ -22,5 +22,5 @@ test('only output.ts and the hidden prompt write to the terminal', () => {
 test('commands pass each line as an argument of its own, because a line break within an argument is printed as a space', () => {
   const lineBreak = /^(?!.*(?:\bwrite\(|\.end\(|\.split\(|\.replace\(|\.addHelpText\()).*\\n/;
   // The letterhead's lines are joined to be stored, and split again to be printed.
-  expect(linesMatching(lineBreak, 'core/cli/', ['core/cli/network/settlement-action.ts', 'core/cli/help/completion.ts'])).toEqual([]);
+  expect(linesMatching(lineBreak, 'core/cli/', ['core/cli/network/letterhead-action.ts', 'core/cli/help/completion.ts'])).toEqual([]);
 });

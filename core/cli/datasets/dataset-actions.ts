@@ -17,7 +17,6 @@ import { warnIfStale } from '../output/stale-index.ts';
 import { settleZone, type ZoneOptions } from './dataset-zone.ts';
 import { loadHolders } from './holders-text.ts';
 
-/** Shows what a dataset holds, how far it is published, and who has its data. */
 export async function show(text: string, options: HomeOptions): Promise<void> {
   const { dataset, holders } = await withMember(options, async (call) => {
     const found = await call('dataset.get', { datasetId: id32(text, 'dataset') });
@@ -78,7 +77,6 @@ function printColumns({ columns }: DatasetView): void {
     print(`column ${index + 1} "${name}": ${type}${unit === '' ? '' : `, ${unitForPeople(unit)}`}`);
 }
 
-/** Lists the recorded events of a dataset and its offers. */
 export async function history(text: string, options: HomeOptions): Promise<void> {
   const events = await withMember(options, async (call) => {
     const { datasetId } = await call('dataset.get', { datasetId: id32(text, 'dataset') });
@@ -169,7 +167,6 @@ export async function confirm(name: 'confirm-units' | 'confirm-gaps', text: stri
   print('You have confirmed that the units and the gaps are right. The dataset is unchanged.');
 }
 
-/** Saves the file from which a dataset was imported. */
 export async function save(text: string, file: string, options: HomeOptions): Promise<void> {
   const request = { datasetId: id32(text, 'dataset'), path: resolve(file), keepsExisting: true };
   const { name, bytes, sha256 } = await withMember(options, (call) => call('dataset.save', request));

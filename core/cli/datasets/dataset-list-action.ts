@@ -1,7 +1,6 @@
 /** Implements `vouchsafe dataset list`. The command has its own file, so that it starts without loading the chain and proof modules. */
 
-import type { ReaderGroup, StoredDataset } from '../../trade/operations/datasets.ts';
-import { backlogWarning } from '../../trade/operations/datasets.ts';
+import { backlogWarning, type ReaderGroup, type StoredDataset } from '../../trade/operations/datasets.ts';
 import { withStored } from '../homes/stored-handlers.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
 import { command, oldImportWarnings } from '../output/command-hints.ts';

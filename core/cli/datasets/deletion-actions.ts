@@ -69,7 +69,6 @@ export async function deleteDataset(text: string, options: DeleteOptions): Promi
   if (blockingError) throw errorOf(blockingError);
 }
 
-/** Removes a dataset that is not recorded on the chain. */
 export function discard(text: string, options: HomeOptions): Promise<void> {
   const datasetId = id32(text, 'dataset');
   return withMember(options, async (call) => {

@@ -12,8 +12,7 @@ import type { Call } from '../../platform/member/work/member-context.ts';
 import type { ResponseOf } from '../../platform/operations/table.ts';
 import { type InputFile, type Inputs, listInputs } from '../../platform/tables/import/input-file.ts';
 import { inspectTable } from '../../platform/tables/import/inspect.ts';
-import type { ImportRequest, SimilarDataset } from '../../trade/operations/datasets.ts';
-import { presetName } from '../../trade/operations/datasets.ts';
+import { type ImportRequest, presetName, type SimilarDataset } from '../../trade/operations/datasets.ts';
 import { withStored } from '../homes/stored-handlers.ts';
 import { type HomeOptions, type PassphraseOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, id32, wholeNumber } from '../input/arguments.ts';
@@ -82,7 +81,6 @@ export interface ImportCommandOptions extends HomeOptions, ImportFlags {
   readonly pseudonym: string;
 }
 
-/** Imports one or more files into a single dataset. */
 export async function importFiles(paths: readonly string[], options: ImportCommandOptions): Promise<void> {
   const dataset = await withMember(options, (call) =>
     withImportFiles(paths, options.home, async (files, caller) =>

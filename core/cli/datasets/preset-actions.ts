@@ -13,7 +13,6 @@ import type { HomeOptions } from '../homes/unlock.ts';
 import { command, shellWord } from '../output/command-hints.ts';
 import { addEntries, addResult, print } from '../output/output.ts';
 
-/** Lists the presets that are stored in this home. */
 export async function listPresets(options: HomeOptions): Promise<void> {
   const all = await withStored(options, (handlers) => handlers['preset.list']());
   addEntries('dataset preset list', all);
@@ -21,7 +20,6 @@ export async function listPresets(options: HomeOptions): Promise<void> {
   for (const { name, header } of all) print(`${name}  for files with the columns ${header.join(', ').slice(0, 100)}`);
 }
 
-/** Removes a preset. */
 export async function removeNamed(name: string, options: HomeOptions): Promise<void> {
   await withStored(options, (handlers) => handlers['preset.remove']({ name }));
   addResult('dataset preset remove', { name, removed: true });

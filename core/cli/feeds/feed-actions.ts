@@ -24,7 +24,7 @@ import type { Call } from '../../platform/member/work/member-context.ts';
 import { parseInterval } from '../datasets/cut-action.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { addressArgument, argumentInvalid, timeArgument, untilOrTo, wholeNumber } from '../input/arguments.ts';
-import { confirms } from '../input/questions.ts';
+import { answerNeeded, confirms } from '../input/questions.ts';
 import {
   coverageLines,
   describeCompleteness,
@@ -36,7 +36,7 @@ import {
   printWithoutTests,
 } from '../listings/listing-text.ts';
 import { command, shellWord, whileRunning } from '../output/command-hints.ts';
-import { coins, iso } from '../output/formats.ts';
+import { coins, counted, iso } from '../output/formats.ts';
 import { describeFlow } from '../output/health-text.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output/output.ts';
 import { type PartyNames, partyNames } from '../output/party-names.ts';
@@ -58,7 +58,7 @@ import {
 import { changesTests, parseTests, testTrialLines } from './feed-tests.ts';
 import { hoursOf } from './hours-options.ts';
 import { type PausedOptions, sendsPaused } from './paused-periods.ts';
-import { answerNeeded, templateColumns } from './template-columns.ts';
+import { templateColumns } from './template-columns.ts';
 
 export async function add(name: string, options: AddOptions): Promise<void> {
   if (options.template === undefined && (options.without ?? options.difference))
@@ -275,7 +275,7 @@ export async function importTimeRange(
 
   const markedColumns = columns.map((column) => ({ ...column, rounded: rounded.includes(column.name) }));
   addResult('source import', { datasetId, name, warnings, rows, columns: markedColumns });
-  print(`dataset ${datasetId}`, `"${name}" has ${rows} ${rows === 1 ? 'row' : 'rows'} and ${columns.length} columns.`);
+  print(`dataset ${datasetId}`, `"${name}" has ${counted(rows, 'row')} and ${columns.length} columns.`);
   warn(...warnings.map(english));
   for (const title of rounded) warn(`The column "${title}" was rounded, because a table cannot hold all its digits.`);
   print(`Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
@@ -347,7 +347,7 @@ function planLines(plan: FeedPlanView, suggests: boolean): string[] {
     ...(suggests && ranges.length > 0 ? [`With --between you can promise ranges. These fit the past periods: ${ranges.join(' ')}`] : []),
     proofs === 0
       ? 'Buyers check the readings after delivery, so the readings need no proofs.'
-      : `The readings of a period need ${proofs} ${proofs === 1 ? 'proof' : 'proofs'}, or about ${proofSeconds} s of processor time.`,
+      : `The readings of a period need ${counted(proofs, 'proof')}, or about ${proofSeconds} s of processor time.`,
     'What becomes public:',
     ...plan.becomesPublic.map((message) => `  ${english(message)}`),
   ];

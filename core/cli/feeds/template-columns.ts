@@ -3,6 +3,7 @@
  * (one sensor's readings) that fills each column. It uses the command's options first, and asks at the terminal for any missing series or
  * unit. If it cannot ask, it throws an error that shows the options to add.
  */
+
 import { AppError } from '../../base/app-error.ts';
 import { nearestNames } from '../../base/nearest-names.ts';
 import { english } from '../../base/sentence.ts';
@@ -23,16 +24,12 @@ import type { SourceSeriesView } from '../../features/sources/operations/sources
 import type { Call } from '../../platform/member/work/member-context.ts';
 import { matches } from '../../platform/operations/page.ts';
 import { argumentInvalid } from '../input/arguments.ts';
-import { ask, canAsk, confirms } from '../input/questions.ts';
+import { answerNeeded, ask, canAsk, confirms } from '../input/questions.ts';
 import { shellWord } from '../output/command-hints.ts';
 import { warn } from '../output/output.ts';
 import { type AddOptions, parseColumns, parseColumnValues, parseDifferences } from './feed-options.ts';
 
 const SERIES_SHOWN = 20;
-
-export function answerNeeded(what: string, remedy: string): AppError {
-  return new AppError('ANSWER_NEEDED', { what, consequence: 'Nothing was changed.', remedy });
-}
 
 export type MatchOptions = Pick<AddOptions, 'source' | 'columns' | 'unit' | 'difference' | 'without' | 'yes'>;
 type Suggest = (open: readonly TemplateColumn[], unused: readonly SourceSeriesView[]) => (SourceSeriesView | undefined)[];

@@ -19,7 +19,6 @@ import { command } from '../output/command-hints.ts';
 import { addResult, print, printFields } from '../output/output.ts';
 import { parseReach, type ReachOptions } from './reach-options.ts';
 
-/** Creates the home of a new storage node. */
 export async function init(options: HomeOptions & ReachOptions & { readonly network: string; readonly port: string }): Promise<void> {
   const { proxy, networkSigner } = await createProxy({
     home: options.home,

@@ -42,7 +42,7 @@ import {
   printMessage,
   warn,
 } from '../output/output.ts';
-import { exitIfStartLingers, stopSignals } from '../stop-signals.ts';
+import { exitIfStartLingers, onStop } from '../stop-signals.ts';
 import type { MetricsOptions } from './metrics-option.ts';
 
 /**
@@ -67,15 +67,10 @@ export async function serveUntilStopped(
 
   const stopped = Promise.withResolvers<void>();
   let isStopped = false;
-  const stop = () => {
+  using _ = onStop(() => {
     isStopped = true;
     stopped.resolve();
-  };
-  // The same signal may arrive twice: once from the terminal and once from npm.
-  // With `process.once`, the second signal would kill the process before the services have stopped. So use `process.on`.
-  for (const signal of stopSignals) process.on(signal, stop);
-  process.once('disconnect', stop);
-
+  }, 'disconnect');
   printLog();
   try {
     const start = async (home: string): Promise<void> => {
@@ -97,8 +92,6 @@ export async function serveUntilStopped(
     await scheduler.close();
     metrics?.close();
     for (const service of running.reverse()) await service.stop();
-    for (const signal of stopSignals) process.off(signal, stop);
-    process.off('disconnect', stop);
   }
 }
 
@@ -127,7 +120,6 @@ interface ValidatorOptions extends HomeOptions {
   readonly open?: boolean;
 }
 
-/** Creates the home of a new validator. */
 export async function initValidator(options: ValidatorOptions): Promise<void> {
   const lock = await newLockOf(options, 'New passphrase for the home of the validator: ');
   const chain = await chainAt(options.network);
@@ -166,7 +158,6 @@ function withNetworkHome<Result>(options: OperatorOptions, work: Parameters<type
   return withOperator({ ...options, home: options.networkHome }, work);
 }
 
-/** Lists the applications for membership. */
 export async function listApplications(options: OperatorOptions): Promise<void> {
   await withNetworkHome(options, async (call) => {
     const applications = await call('ownNetwork.applications', {});
@@ -197,7 +188,6 @@ export async function revokePseudonym(text: string, options: OperatorOptions): P
   print(`${address} is revoked`);
 }
 
-/** Refuses or revokes an application. */
 export async function decide(
   outcome: 'refuse' | 'revoke',
   text: string,
@@ -272,7 +262,6 @@ export async function approve(
   }).finally(report);
 }
 
-/** Confirms or refuses a member's public name. */
 export async function decideName(
   text: string,
   name: string,
@@ -289,7 +278,6 @@ export async function decideName(
   });
 }
 
-/** Approves or refuses a member's request for an additional role, owner or buyer. */
 export async function decideRole(
   text: string,
   name: string,
@@ -306,7 +294,6 @@ export async function decideRole(
   });
 }
 
-/** Shows or changes a member's limit of pseudonyms. */
 export async function limit(text: string, options: OperatorOptions & { readonly pseudonyms?: string }): Promise<void> {
   const applicationId = hexArgument(text, 16, 'the id of an application');
   const { pseudonyms } = options;

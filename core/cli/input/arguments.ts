@@ -103,7 +103,6 @@ export function hexArgument(text: string, byteLength: number, what: string): Hex
   return hex;
 }
 
-/** Parses the id of a dataset or request. */
 export function id32(text: string, kind: 'dataset' | 'request'): Hex {
   return hexArgument(text, 32, `the id of a ${kind}`);
 }

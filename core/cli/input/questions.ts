@@ -30,9 +30,16 @@ export async function confirms(question: string): Promise<boolean> {
 export async function announce(effect: string, question: string): Promise<void> {
   warn(effect);
   if (/^(y|yes)?$/i.test((await ask(`${question} Press Enter for yes, or type no.`)) ?? '')) return;
-  throw new AppError('ANSWER_NEEDED', {
-    what: 'You have not agreed to this step.',
-    consequence: 'Nothing was changed.',
-    remedy: 'Repeat the command to decide again.',
-  });
+  throw answerNeeded('You have not agreed to this step.', 'Repeat the command to decide again.');
+}
+
+export function answerNeeded(what: string, remedy: string, consequence = 'Nothing was changed.'): AppError {
+  return new AppError('ANSWER_NEEDED', { what, consequence, remedy });
+}
+
+/** Asks a question that has no default. Throws `unanswered` unless the user types yes or no. */
+export async function askYesOrNo(question: string, unanswered: AppError): Promise<boolean> {
+  const answer = (await ask(`${question} Type yes or no.`)) ?? '';
+  if (/^(y|yes|n|no)$/i.test(answer)) return /^y/i.test(answer);
+  throw unanswered;
 }

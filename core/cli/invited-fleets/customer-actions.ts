@@ -13,9 +13,8 @@ import { argumentInvalid } from '../input/arguments.ts';
 import { command, shellWord } from '../output/command-hints.ts';
 import { machineStateWord } from '../output/health-text.ts';
 import { addEntries, addResult, print, setExitCode, warn } from '../output/output.ts';
-import type { ExtrasOptions } from '../shares/invitation-extras.ts';
+import { type ExtrasOptions, withNode } from '../shares/invitation-extras.ts';
 import { explainMembership, offerRevocation, revokeCustomer } from './customer-membership.ts';
-import { withNode } from './node-admissions.ts';
 import { stateWord } from './supply-output.ts';
 
 export async function list(typed: string, options: HomeOptions): Promise<void> {

@@ -13,7 +13,7 @@ import { CUSTOMER_MACHINES_MAX, CUSTOMER_NAME_MAX } from '../../features/fleets/
 import { networkTextOf } from '../../platform/member/home/person-home.ts';
 import { ADMISSION_DAYS_MAX, statedName } from '../../platform/rules/membership/admission.ts';
 import { textFile } from '../../platform/system/text-file.ts';
-import { type InvitedCustomer, inviteCustomers } from '../../program/member/customer-files.ts';
+import { type InvitedCustomer, inviteCustomers, nodeAdmissions } from '../../program/member/customer-files.ts';
 import { type Invitee, readInvitees } from '../../program/operator/invitee-list.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
 import { withMember } from '../homes/unlock.ts';
@@ -21,8 +21,7 @@ import { argumentInvalid, parseCoins, statedNameArgument, wholeNumber } from '..
 import { warnOfAddress } from '../network/address-warning.ts';
 import { command, shellWord, whileRunning } from '../output/command-hints.ts';
 import { addResult, print, warn } from '../output/output.ts';
-import type { ExtrasOptions } from '../shares/invitation-extras.ts';
-import { withNodeAdmissions } from './node-admissions.ts';
+import { type ExtrasOptions, withNode } from '../shares/invitation-extras.ts';
 
 interface InviteOptions extends ExtrasOptions, Partial<Record<'list' | 'machines' | 'termsFile' | 'days' | 'letter', string>> {
   readonly out: string;
@@ -50,7 +49,8 @@ export async function invite(typed: string, names: readonly string[], options: I
     const networkText = await networkTextOf({ home });
     const invitations: InvitedCustomer[] = [];
 
-    await withNodeAdmissions(options, async (node) => {
+    await withNode(options, async (operate) => {
+      const node = operate && (await nodeAdmissions(operate));
       const inviting = { call, node, admits: true, request: { name, machinesMax, terms, again }, networkText, folder, from, days, letter };
       for await (const { written, isReissued } of inviteCustomers(inviting, invitees)) {
         invitations.push(written);

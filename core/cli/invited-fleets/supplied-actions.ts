@@ -4,7 +4,6 @@
  * These commands list, pause, resume or end the sending, confirm it after a restore, and answer the maker's request for new columns.
  */
 
-import { AppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import { statusNote } from '../../features/alarms/operations/machine-status.ts';
 import { recordsAsked } from '../../features/channels/operations/messages.ts';
@@ -15,7 +14,7 @@ import { nameArgument } from '../feeds/feed-options.ts';
 import { type PausedOptions, sendsPaused } from '../feeds/paused-periods.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, timeArgument } from '../input/arguments.ts';
-import { announce, ask, confirms } from '../input/questions.ts';
+import { announce, answerNeeded, ask, askYesOrNo, confirms } from '../input/questions.ts';
 import { command } from '../output/command-hints.ts';
 import { addEntries, addResult, formatMs, print, printMessage, warn } from '../output/output.ts';
 import { confirmWithDecision, type SinceBackupOption } from '../shares/since-backup.ts';
@@ -92,11 +91,7 @@ async function warnOfUnconfirmed(all: readonly SupplyView[], chosen: ReturnType<
   if (count === 0) return;
   warn(`Periods that the maker has not confirmed: ${count}. After the end, they may never arrive.`);
   if (/^no?$/i.test((await ask('End anyway? Press Enter for yes, or type no.')) ?? ''))
-    throw new AppError('ANSWER_NEEDED', {
-      what: 'You have chosen not to end these machines.',
-      consequence: 'Nothing was changed.',
-      remedy: 'Repeat the command when the maker has confirmed the periods.',
-    });
+    throw answerNeeded('You have chosen not to end these machines.', 'Repeat the command when the maker has confirmed the periods.');
 }
 
 export async function revise(fleet: string, names: readonly string[], options: MachineOptions & { off?: boolean }): Promise<void> {
@@ -118,13 +113,10 @@ export async function status(fleet: string, options: HomeOptions & { on?: boolea
 
 async function askForStatus(): Promise<boolean> {
   warn(english(statusNote));
-  const answer = (await ask('Send status messages? Type yes or no.')) ?? '';
-  if (/^(y|yes|n|no)$/i.test(answer)) return /^y/i.test(answer);
-  throw new AppError('ANSWER_NEEDED', {
-    what: 'You have not said whether the maker gets status messages.',
-    consequence: 'Nothing was changed.',
-    remedy: 'To answer without a question, add --on or --off.',
-  });
+  return askYesOrNo(
+    'Send status messages?',
+    answerNeeded('You have not said whether the maker gets status messages.', 'To answer without a question, add --on or --off.'),
+  );
 }
 
 export async function confirm(fleet: string, options: HomeOptions & SinceBackupOption): Promise<void> {
@@ -146,11 +138,11 @@ export function allowRecords(fleet: string, names: readonly string[], options: H
     }
     printMessage(english(recordsAsked), english(recordsNote));
     if (!options.yes && !(await confirms(`Record each period of ${machines.join(', ')}? Press Enter for no.`)))
-      throw new AppError('ANSWER_NEEDED', {
-        what: 'You have not agreed that each period is recorded on the chain.',
-        consequence: 'The periods wait on this computer.',
-        remedy: 'To agree without a question, add --yes.',
-      });
+      throw answerNeeded(
+        'You have not agreed that each period is recorded on the chain.',
+        'To agree without a question, add --yes.',
+        'The periods wait on this computer.',
+      );
     report(await call('supply.allowRecords', { supply: view.supplyId, machines }), options);
   });
 }

@@ -60,7 +60,6 @@ const kinds: Readonly<Record<BackupSummary['kind'], { readonly holds: string; re
   },
 };
 
-/** Saves a backup of a home to a file. */
 export async function save(file: string, options: SaveOptions): Promise<void> {
   const { ciphertexts, readings } = options;
   const store = await openForBackup(options.home, await lockOf(options));
@@ -75,7 +74,6 @@ export async function save(file: string, options: SaveOptions): Promise<void> {
   print(`Check the backup now with: vouchsafe backup check ${shellWord(file)}`);
 }
 
-/** Verifies a backup without restoring it. */
 export async function check(file: string, options: BackupOptions): Promise<void> {
   const summary = await rehearseBackup(file, await readPassphrase(backupSecret(options, 'Passphrase of the backup: ')));
   addResult('backup check', { ...summary, file });
@@ -83,7 +81,6 @@ export async function check(file: string, options: BackupOptions): Promise<void>
   print('The backup is intact and can be restored.');
 }
 
-/** Restores a home from a backup. */
 export async function restore(file: string, options: HomeOptions & BackupOptions & { readonly sameValidators?: boolean }): Promise<void> {
   const passphrase = await readPassphrase(backupSecret(options, 'Passphrase of the backup: '));
   const lock = await newLockOf(options, 'New passphrase for the home: ');

@@ -33,7 +33,6 @@ function parsePage({ search, offset, limit }: ListOptions) {
   };
 }
 
-/** Shows the recorded events of an offer. */
 export async function showActivity(typed: string, options: HomeOptions): Promise<void> {
   await withMember(options, async (call) => {
     const offerId = String(offerIdArgument(typed));
@@ -53,7 +52,6 @@ export async function showActivity(typed: string, options: HomeOptions): Promise
   });
 }
 
-/** Lists the member's history, newest first. */
 export async function listHistory(options: ListOptions & { readonly kind?: string }): Promise<void> {
   const kind = activityKind.optional().safeParse(options.kind === 'request' ? 'requirement' : options.kind);
   const kinds = activityKind.options.map(kindLabel).join(', ');
@@ -98,7 +96,6 @@ function historyLine(item: ActivityView & { readonly machine: string | null }, n
   return parts.filter(Boolean).join('  ').trimEnd();
 }
 
-/** Saves the member's history as CSV. */
 export async function exportHistory(file: string, options: HomeOptions): Promise<void> {
   await withMember(options, (call) => call('activity.export', { path: resolve(file) }));
   addResult('history export', { file });
@@ -131,7 +128,6 @@ export async function namePerson(typedAddress: string, typed: string | undefined
   print(name === '' ? `You have removed your name for ${address}.` : `${address} is named "${name}". Only this home knows the name.`);
 }
 
-/** Lists the steps that are not recorded yet. */
 export async function listOutbox(options: HomeOptions): Promise<void> {
   const steps = await withMember(options, (call) => call('outbox.list', {}));
   addEntries('outbox', steps);

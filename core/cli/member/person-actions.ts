@@ -173,7 +173,6 @@ export async function showPhrase(options: HomeOptions): Promise<void> {
   print(identity.phrase);
 }
 
-/** Shows the application, the pseudonyms, their coins and their dates. */
 export async function show(options: HomeOptions): Promise<void> {
   await withMember(options, (call) =>
     askingOthers(async (ask) => {
@@ -183,7 +182,6 @@ export async function show(options: HomeOptions): Promise<void> {
   );
 }
 
-/** Enrols pseudonyms. */
 export async function enrol(options: HomeOptions & { readonly count: string }): Promise<void> {
   await withMember(options, async (call) => {
     if (!(await enrolPseudonyms(call, wholeNumber(options.count, '--count'), options.home)))

@@ -10,7 +10,7 @@ import { type HomeOptions, lockOf } from '../homes/unlock.ts';
 import type { MetricsOptions } from '../hosting/metrics-option.ts';
 import { argumentInvalid } from '../input/arguments.ts';
 import { printEvent, printLog } from '../output/output.ts';
-import { stopSignals } from '../stop-signals.ts';
+import { onStop } from '../stop-signals.ts';
 
 /** Runs a member's program until a signal arrives. */
 export async function run(options: HomeOptions & MetricsOptions & { metricsValues?: true }): Promise<void> {
@@ -23,15 +23,12 @@ export async function run(options: HomeOptions & MetricsOptions & { metricsValue
 
   const ended = Promise.withResolvers<void>();
   const failures: unknown[] = [];
-  const stop = () => ended.resolve();
-  // The same signal may arrive twice: once from the terminal and once from npm. The second one must not cut the stop short.
-  for (const signal of stopSignals) process.on(signal, stop);
-
+  using _ = onStop(() => ended.resolve());
   printLog();
   try {
     const running = await runMember({ home, lock }, printEvent, (error) => {
       failures.push(error);
-      stop();
+      ended.resolve();
     });
     started.resolve(running.call);
     if (metrics !== undefined) printEvent('metrics', { url: metrics.url }, `metrics at ${metrics.url}`);
@@ -43,7 +40,6 @@ export async function run(options: HomeOptions & MetricsOptions & { metricsValue
     printEvent('stopped', {});
   } finally {
     metrics?.page.close();
-    for (const signal of stopSignals) process.off(signal, stop);
   }
 }
 

@@ -4,13 +4,11 @@
  * Continuous data is traded in *periods*, such as hours, whose states are shown too.
  */
 
-import { resolve } from 'node:path';
 import { nearestNames } from '../../base/nearest-names.ts';
 import { english } from '../../base/sentence.ts';
 import { mapConcurrently } from '../../base/task-queue.ts';
 import { nameForPeople, UNKNOWN_ZONE } from '../../dataset/table/exported.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
-import { requireLocalPath } from '../../platform/operations/destination.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
 import { ROWS_READ_MAX, SERIES_READ_MAX, type ViewerOutline, type ViewerSeries, viewerSubject } from '../../platform/operations/viewer.ts';
 import { requireWrittenTimes } from '../datasets/dataset-zone.ts';
@@ -19,6 +17,7 @@ import { argumentInvalid, endArgument, id32, numberArgument, offerIdArgument, ti
 import { counted, iso, isoAsWritten } from '../output/formats.ts';
 import { addResult, alignedRows, print, printFields, warn } from '../output/output.ts';
 import { periodState } from '../output/price-text.ts';
+import { parseOutputFile } from '../subscriptions/period-export.ts';
 
 interface ViewOptions extends HomeOptions {
   readonly series?: readonly string[];
@@ -126,12 +125,6 @@ async function describeAll(call: Call, subject: View['subject'], others: readonl
     extent = extent && next ? { from: Math.min(extent.from, next.from), to: Math.max(extent.to, next.to) } : (extent ?? next);
   }
   return { ...outline, extent };
-}
-
-async function parseOutputFile(out: string, decimalComma: boolean) {
-  const { exportFormatOf } = await import('../../platform/tables/export/export-table.ts');
-  requireLocalPath(out);
-  return { path: resolve(out), format: exportFormatOf(out, decimalComma) };
 }
 
 function findSeries({ series }: ViewerOutline, title: string): ViewerSeries[] {

@@ -29,7 +29,7 @@ import { writing } from '../../platform/system/atomic-file.ts';
 import { createNetwork, type NetworkPlan, networkShape } from '../../program/operator/founding/creation.ts';
 import { argumentInvalid, numberArgument, wholeNumber } from '../input/arguments.ts';
 import { addResult, print, printMessage, setExitCode } from '../output/output.ts';
-import { stopSignals } from '../stop-signals.ts';
+import { onStop } from '../stop-signals.ts';
 import { trialFields } from '../trades/trade-fields.ts';
 import { printTrial } from '../trades/trade-text.ts';
 import { fetchChainId } from './external-chain-id.ts';
@@ -84,14 +84,12 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     if (options.keep === undefined) await rm(folder, { recursive: true, force: true, maxRetries: 20, retryDelay: 50 });
   };
   let isInterrupted = false;
-  const interrupted = (signal: NodeJS.Signals) => {
-    // Ignore a repeated signal. The terminal and npm may both forward the same signal.
+  using _ = onStop((signal) => {
     if (isInterrupted) return;
     isInterrupted = true;
     printMessage('', `Stopped by ${signal}.`);
     void cleanUp().finally(() => process.exit(1));
-  };
-  for (const signal of stopSignals) process.on(signal, interrupted);
+  });
 
   try {
     const data = await prepareDataFile(options.quality ? { rows: String(QUALITY_ROWS) } : options, folder);
@@ -134,7 +132,6 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     if (options.keep !== undefined) print(`Everything is in ${folder}; the passphrase of its homes is ${passphrase}`);
   } finally {
     await cleanUp();
-    for (const signal of stopSignals) process.off(signal, interrupted);
   }
 }
 

@@ -50,7 +50,6 @@ interface CreateOptions extends HomeOptions, ReachOptions {
   readonly company?: string;
 }
 
-/** Makes a network. */
 export async function create(options: CreateOptions): Promise<void> {
   const reach = parseReach(options);
   const { founders, company } = options;
@@ -153,7 +152,6 @@ export async function fund(account: string, coins: string, options: HomeOptions 
   print(`sent ${formatCoins(wei)} coins to ${address}`);
 }
 
-/** Lists the proofs on the chain that a validator broke the consensus rules. */
 export async function showMisbehaviour(options: Readonly<Partial<Record<'home' | 'network' | 'access', string>>>): Promise<void> {
   if ((options.home === undefined) === (options.network === undefined))
     throw argumentInvalid('specify the network with either --home or --network');
@@ -176,7 +174,6 @@ export async function showMisbehaviour(options: Readonly<Partial<Record<'home' |
     );
 }
 
-/** Verifies a network file and shows its contents. */
 export async function show(file: string): Promise<void> {
   const { network: content, signer } = readNetworkFile(await textFile(file, say`the network file`));
   addResult('network show', { ...content, signer, signerCode: signerCode(signer) });

@@ -149,7 +149,7 @@ export function networkCommand(): Command {
     .option('--closing <lines...>', 'your text about tax and payment')
     .option('--recipient <lines...>', 'the name and postal address of the member that you choose with --member')
     .option('--member <application>', 'the member that --recipient is for')
-    .action(async (options) => (await import('./settlement-action.ts')).letterhead(options));
+    .action(async (options) => (await import('./letterhead-action.ts')).letterhead(options));
   command('rate', 'list or change what a coin is worth in a currency')
     .option('--set <amount>', 'what one coin is worth, such as 2.50')
     .option('--currency <code>', 'with --set: the currency, such as EUR')

@@ -1,18 +1,17 @@
 /**
  * Implements `vouchsafe network settlement`. Members trade in the network's coins, and settle each month in real money outside Vouchsafe.
  * This command shows the operator what each member owes or is owed, marks amounts as paid, and saves statements.
- * `network letterhead` shows or changes the fixed texts on the statements.
  * A member is identified by the id of its application for membership.
  */
 import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { typedHex } from '../../base/typed-text.ts';
-import { addressLengthMax, closingLengthMax, letterheadChange, type SettledMonthView } from '../../network/operations/statements.ts';
+import type { SettledMonthView } from '../../network/operations/statements.ts';
 import { monthPattern, noteLengthMax } from '../../network/rules/settlement.ts';
 import { settlementSheet } from '../../program/operations/statement-sheets.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
-import { argumentInvalid, hexArgument } from '../input/arguments.ts';
-import { addEntries, addResult, print } from '../output/output.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { addEntries, print } from '../output/output.ts';
 import { checkOutOption, saveSheet } from '../output/statement-output.ts';
 import { withOperator } from './with-operator.ts';
 
@@ -73,37 +72,4 @@ function printStatement({ month, isOver, currency, lines }: SettledMonthView): v
     const inMoney = amounts.map((amount) => line.money[amount] ?? 'no rate');
     if (currency !== null) row(`  in ${currency}`, inMoney, '');
   }
-}
-
-interface LetterheadOptions extends HomeOptions {
-  readonly issuer?: readonly string[];
-  readonly closing?: readonly string[];
-  readonly member?: string;
-  readonly recipient?: readonly string[];
-}
-
-export async function letterhead(options: LetterheadOptions): Promise<void> {
-  const member = options.member === undefined ? undefined : hexArgument(options.member, 16, 'the id of an application');
-  if ((member === undefined) !== (options.recipient === undefined)) throw argumentInvalid('--member and --recipient need each other');
-  const change = letterheadChange.safeParse({
-    issuer: options.issuer?.join('\n'),
-    closing: options.closing?.join('\n'),
-    recipients: member && { [member]: options.recipient?.join('\n') },
-  }).data;
-  if (change === undefined)
-    throw argumentInvalid(`--issuer and --recipient take at most ${addressLengthMax} characters, and --closing ${closingLengthMax}`);
-  const { issuer, closing, recipients } = await withOperator(options, async (call) => {
-    if (Object.values(change).some((value) => value !== undefined)) await call('ownNetwork.setLetterhead', change);
-    return call('ownNetwork.letterhead', {});
-  });
-  const listed = Object.entries(recipients).map(([applicationId, address]) => ({ applicationId, address }));
-  addResult('network letterhead', { issuer, closing, recipients: listed });
-  printBlock('issuer', issuer);
-  printBlock('closing', closing);
-  for (const { applicationId, address } of listed) printBlock(`recipient ${applicationId}`, address);
-}
-
-function printBlock(label: string, text: string): void {
-  print(`${label}:`);
-  for (const line of (text || '(none)').split('\n')) print(`  ${line}`);
 }

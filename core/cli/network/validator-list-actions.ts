@@ -16,7 +16,6 @@ import { withOperator } from './with-operator.ts';
 
 type SingleChange = Extract<ValidatorChange, { kind: 'add' | 'remove' | 'replace' }>;
 
-/** Shows the validators by group. */
 export async function list(options: HomeOptions): Promise<void> {
   const [{ epoch, sinceBlock, validators, clockWarning }, { state, summary }] = await withOperator(options, (call) =>
     Promise.all([call('ownNetwork.epoch', {}), call('ownNetwork.checkpoint', {})]),
@@ -30,20 +29,17 @@ export async function list(options: HomeOptions): Promise<void> {
   if (state !== 'current') printMessage(`${english(summary)} See the steps with: ${command('network checkpoint', options.home)}`);
 }
 
-/** Adds a validator. */
 export async function add(file: string, options: HomeOptions & { readonly group: string }): Promise<void> {
   const validator = await readValidatorFile(file);
   const group = wholeNumber(options.group, '--group') - 1;
   await change(options, { kind: 'add', group, validator }, `${validator.key} is a member of group ${group + 1}`);
 }
 
-/** Removes a validator. */
 export async function remove(text: string, options: HomeOptions): Promise<void> {
   const key = hexArgument(text, 32, 'the key of a validator');
   await change(options, { kind: 'remove', key }, `${key} was removed from the validators`);
 }
 
-/** Replaces a validator. */
 export async function replace(text: string, file: string, options: HomeOptions): Promise<void> {
   const key = hexArgument(text, 32, 'the key of a validator');
   const by = await readValidatorFile(file);

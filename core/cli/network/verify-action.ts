@@ -15,7 +15,6 @@ import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
 import { addResult, formatSeconds, print, printFields } from '../output/output.ts';
 import { auditorAccess } from './auditor-access.ts';
 
-/** Verifies and prints a block's certificate. */
 export async function verify(options: {
   readonly block: string;
   readonly genesis: string;

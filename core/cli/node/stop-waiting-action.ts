@@ -1,9 +1,9 @@
 /** Implements `vouchsafe node stop-waiting`, which lets recovering validators go on without a company that is gone for good. */
-import { AppError } from '../../base/app-error.ts';
+
 import { english } from '../../base/sentence.ts';
 import { recoveriesIn, stopWaiting } from '../../network/validator/stop-waiting.ts';
 import { requireHomeOrNetwork } from '../hosting/clock-actions.ts';
-import { confirms } from '../input/questions.ts';
+import { answerNeeded, confirms } from '../input/questions.ts';
 import { command } from '../output/command-hints.ts';
 import { addResult, print, warn } from '../output/output.ts';
 
@@ -20,11 +20,11 @@ export async function run({ home, yes }: { readonly home: string; readonly yes?:
     'If that company comes back with such blocks, it has a different chain. Go on only if its node is gone for good.',
   );
   if (!yes && !(await confirms('Stop waiting?')))
-    throw new AppError('ANSWER_NEEDED', {
-      what: 'You have not agreed to go on without the missing company.',
-      consequence: 'Nothing was changed. The validators keep waiting.',
-      remedy: 'To agree without a question, add --yes.',
-    });
+    throw answerNeeded(
+      'You have not agreed to go on without the missing company.',
+      'To agree without a question, add --yes.',
+      'Nothing was changed. The validators keep waiting.',
+    );
   const validators = await stopWaiting([home], ids);
   addResult('node stop-waiting', { validators });
   print(`Validators that have stopped waiting: ${validators} of ${ids.length}. They vote again once enough companies for a block answer.`);

@@ -24,13 +24,7 @@ export function describeMachineState(machineState: MachineStateView): string {
 }
 
 /** Describes a feed or subscription. That of a fleet's machine shows the machine's state. */
-export function describeFlow({
-  health,
-  machineState,
-}: {
-  readonly health: HealthView;
-  readonly machineState?: MachineStateView | null;
-}): string {
+export function describeFlow({ health, machineState }: { health: HealthView; machineState?: MachineStateView | null }): string {
   return machineState ? describeMachineState(machineState) : describeHealth(health);
 }
 

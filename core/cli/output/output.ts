@@ -65,7 +65,6 @@ export function copyOutput(copy: (text: string) => void): Terminal {
   return { stdout: copying(stdout), stderr: copying(stderr), exitCode: 0 };
 }
 
-/** Switches the output to JSON. */
 export function chooseJson(): void {
   invocation().isJson = true;
 }

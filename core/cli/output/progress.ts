@@ -33,7 +33,6 @@ export function withTransferLines(call: Call): Call {
     });
 }
 
-/** Shows the progress of a home's migration. */
 export function showMigration(done: number, total: number): void {
   const percent = 10 * Math.floor((10 * done) / total);
   const shown = invocation().migratedPercent;

@@ -139,7 +139,6 @@ export async function show(typed: string, options: HomeOptions): Promise<void> {
   });
 }
 
-/** Shows how the earlier sales of an owner ended. */
 export async function sales(typed: string, options: HomeOptions): Promise<void> {
   const owner = hexArgument(typed, 20, 'the address of an owner');
   const { paid, buyers, atFault } = await withMember(options, (call) => call('market.pastTrades', { owner }));

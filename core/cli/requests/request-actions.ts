@@ -100,7 +100,6 @@ async function draft(call: Call, asked: RequestOf<'requirement.publish'>) {
   }
 }
 
-/** Resumes publishing a request. */
 export async function resume(typed: string, options: HomeOptions): Promise<void> {
   await withMember(options, (call) => finish(call, typed, options.home));
 }
@@ -114,7 +113,6 @@ async function finish(call: Call, typed: string, home: string): Promise<void> {
   print(`Open since block ${block}. Owners can now make offers. List them with: ${command(`request offers ${typed}`, home)}`);
 }
 
-/** Lists the requests that are stored in this home. */
 export async function list(options: HomeOptions): Promise<void> {
   await withMember(options, async (call) => {
     const { items } = await call('requirement.mine', { stored: true });

@@ -32,7 +32,6 @@ import { parseFurtherConditions } from './condition-options.ts';
 import type { Example } from './example-columns.ts';
 import { parseSlots, type SlotOptions } from './slot-options.ts';
 
-/** Options that describe a requirement. */
 export interface ConditionOptions extends SlotOptions {
   readonly file?: string;
   readonly example?: string;

@@ -12,6 +12,7 @@ import type { Call } from '../../platform/member/work/member-context.ts';
 import { type InvitationExtras, statedName } from '../../platform/rules/membership/admission.ts';
 import { admissionIdOf, admissionKeyOf } from '../../platform/rules/membership/admission-proof.ts';
 import { textFile } from '../../platform/system/text-file.ts';
+import type { Operate } from '../../program/member/customer-files.ts';
 import { type HomeOptions, lockOf, secretFrom } from '../homes/unlock.ts';
 import { argumentInvalid, parseCoins, statedNameArgument } from '../input/arguments.ts';
 import { canAsk } from '../input/questions.ts';
@@ -39,9 +40,8 @@ export async function parseExtras(options: ExtrasOptions) {
       report({ ...extras, from });
       return saved;
     };
-    if (networkHome === undefined) return writeAndReport(given);
-    const { withOperator } = await import('../network/with-operator.ts');
-    return withOperator({ home: networkHome, lock: await networkLock(options, networkHome) }, async (operate) => {
+    return withNode(options, async (operate) => {
+      if (operate === null) return writeAndReport(given);
       const { admission, issued } = await operate('ownNetwork.admit', { invitee: statedNameArgument(partner, '--with'), startingCoins });
       return writeAndReport({ admission }).catch(async (error: unknown) => {
         await operate('ownNetwork.withdrawAdmission', { admissionId: issued.admissionId });
@@ -49,6 +49,14 @@ export async function parseExtras(options: ExtrasOptions) {
       });
     });
   };
+}
+
+/** Runs `work` as the operator of the node in `--network-home`. Without that option, `work` gets null. */
+export async function withNode<Result>(options: ExtrasOptions, work: (operate: Operate | null) => Promise<Result>) {
+  const { networkHome } = options;
+  if (networkHome === undefined) return work(null);
+  const { withOperator } = await import('../network/with-operator.ts');
+  return withOperator({ home: networkHome, lock: await networkLock(options, networkHome) }, work);
 }
 
 async function readAdmission(path: string): Promise<InvitationExtras> {
@@ -60,7 +68,7 @@ async function readAdmission(path: string): Promise<InvitationExtras> {
 }
 
 /** Returns the passphrase of the node's folder. One person often runs the node and the home, so the home's passphrase is tried first. */
-export async function networkLock(options: ExtrasOptions, networkHome: string) {
+async function networkLock(options: ExtrasOptions, networkHome: string) {
   const { networkPassphraseFd: fd, networkPassphraseFile: file } = options;
   const read = async () => ({
     passphrase: await readPassphrase(secretFrom(fd, '--network-passphrase-fd', "The node's passphrase: ", file)),

@@ -12,7 +12,7 @@ import { type InvitationView, limitsOfSealing, type SharePlanView, type ShareVie
 import { describeConfirmedName } from '../../platform/operations/confirmed-names.ts';
 import { describeTime } from '../input/arguments.ts';
 import { command, whileRunning } from '../output/command-hints.ts';
-import { coins } from '../output/formats.ts';
+import { coins, counted } from '../output/formats.ts';
 import { describeMachineState } from '../output/health-text.ts';
 import { print } from '../output/output.ts';
 import { describeTerms } from '../requests/catalogue-actions.ts';
@@ -88,7 +88,7 @@ export function printShare(view: ShareView, home: string): void {
 
 function describeDelivered({ kind, delivered }: ShareView | InvitationView): string {
   if (delivered === 0) return 'nothing';
-  return kind === 'dataset' ? 'the dataset' : `${delivered} ${delivered === 1 ? 'period' : 'periods'}`;
+  return kind === 'dataset' ? 'the dataset' : counted(delivered, 'period');
 }
 
 /** Prints a share from the partner's side. `step` is the command with which the user accepted it, and which the hints say to repeat. */

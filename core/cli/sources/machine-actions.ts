@@ -14,7 +14,7 @@ import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
 import { shellWord } from '../output/command-hints.ts';
 import { isoOrNull } from '../output/formats.ts';
 import { addEntries, addResult, print, printEvent, printStream, warn, warnIgnored } from '../output/output.ts';
-import { stopSignals } from '../stop-signals.ts';
+import { onStop } from '../stop-signals.ts';
 import { certificateLines, isUrl, type MachineOptions, parseTimeField, readAccess, withConnection } from './machine-options.ts';
 
 const ITEMS = 200;
@@ -68,28 +68,23 @@ export async function watch(where: string, ids: readonly string[], options: Mach
     const shown = new Map<string, string>();
 
     let untilMs = performance.now() + seconds * 1000;
-    const stop = () => {
-      untilMs = 0;
-    };
     printStream();
     warn(`Showing the latest of at most ${WATCHED_MAX} values twice a second. Nothing is stored. Ctrl-C ends this.`);
-    for (const signal of stopSignals) process.on(signal, stop);
-    try {
-      for (let round = 0; performance.now() < untilMs; round++) {
-        // For a broker, search again in each round, because a topic appears only with its first message.
-        if (named.length === 0 && units.size < WATCHED_MAX && (round === 0 || (await kindAt(address))?.discoversByListening))
-          for (const { item } of flattenTree((await readTree(call, connectionId, { parent: null, limit: SEARCHED_MAX })).top))
-            if (item.series !== null && units.size < WATCHED_MAX) units.set(item.id, item.series.unit);
-        for (const live of await call('source.watch', { connectionId, ids: [...units.keys()] })) {
-          const json = { id: live.id, value: live.value, at: isoOrNull(live.atMs), note: live.note && english(live.note) };
-          const text = [json.at, shellWord(live.id), valueText(live, units.get(live.id))].filter(Boolean).join('  ');
-          if (shown.get(live.id) !== text) printEvent('value', json, text);
-          shown.set(live.id, text);
-        }
-        await wait(WATCH_MS);
+    using _ = onStop(() => {
+      untilMs = 0;
+    });
+    for (let round = 0; performance.now() < untilMs; round++) {
+      // For a broker, search again in each round, because a topic appears only with its first message.
+      if (named.length === 0 && units.size < WATCHED_MAX && (round === 0 || (await kindAt(address))?.discoversByListening))
+        for (const { item } of flattenTree((await readTree(call, connectionId, { parent: null, limit: SEARCHED_MAX })).top))
+          if (item.series !== null && units.size < WATCHED_MAX) units.set(item.id, item.series.unit);
+      for (const live of await call('source.watch', { connectionId, ids: [...units.keys()] })) {
+        const json = { id: live.id, value: live.value, at: isoOrNull(live.atMs), note: live.note && english(live.note) };
+        const text = [json.at, shellWord(live.id), valueText(live, units.get(live.id))].filter(Boolean).join('  ');
+        if (shown.get(live.id) !== text) printEvent('value', json, text);
+        shown.set(live.id, text);
       }
-    } finally {
-      for (const signal of stopSignals) process.off(signal, stop);
+      await wait(WATCH_MS);
     }
   });
 }

@@ -2,13 +2,14 @@
  * Before a command buys from a *listing*, which is data on sale at a fixed price, this module shows the owner and the price.
  * It then collects the price and terms of use to which the buyer agrees. `catalogue buy`, `subscription add` and `fleet add` use it.
  */
-import { AppError, isAppError } from '../../base/app-error.ts';
+
+import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
 import { hexArgument, parseCoins } from '../input/arguments.ts';
-import { confirms } from '../input/questions.ts';
+import { answerNeeded, confirms } from '../input/questions.ts';
 import { ownPseudonym } from '../member/person-actions.ts';
 import { coins } from '../output/formats.ts';
 import { printMessage } from '../output/output.ts';
@@ -51,11 +52,11 @@ export async function acceptPrice(call: Call, listing: string, options: Acceptin
   const accepted = await acceptListing(call, listing, options);
   const price = coins(accepted.price);
   if (options.price !== undefined || accepted.price === '0' || (await confirms(`Buy it for ${price} coins?`))) return accepted;
-  throw new AppError('ANSWER_NEEDED', {
-    what: `The listing costs ${price} coins, and you have not agreed to that price.`,
-    consequence: 'Nothing was paid.',
-    remedy: `To agree, repeat the command with --price ${price}.`,
-  });
+  throw answerNeeded(
+    `The listing costs ${price} coins, and you have not agreed to that price.`,
+    `To agree, repeat the command with --price ${price}.`,
+    'Nothing was paid.',
+  );
 }
 
 /** Rethrows an error. If the buyer has not agreed to the terms of use, it first prints how to agree. */

@@ -12,15 +12,14 @@ import { addResult, printFields, warn } from '../output/output.ts';
 
 export type ExportOptions = HomeOptions & { from?: string; until?: string; decimalComma?: boolean };
 
-export async function parseExport(file: string, options: ExportOptions) {
+export async function parseOutputFile(out: string, decimalComma: boolean) {
   const { exportFormatOf } = await import('../../platform/tables/export/export-table.ts');
-  requireLocalPath(file);
-  return {
-    path: resolve(file),
-    format: exportFormatOf(file, options.decimalComma ?? false),
-    replaces: false,
-    ...parseRange(options),
-  };
+  requireLocalPath(out);
+  return { path: resolve(out), format: exportFormatOf(out, decimalComma) };
+}
+
+export async function parseExport(file: string, options: ExportOptions) {
+  return { ...(await parseOutputFile(file, options.decimalComma ?? false)), replaces: false, ...parseRange(options) };
 }
 
 export function parseRange({ from, until }: ExportOptions) {

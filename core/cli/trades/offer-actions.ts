@@ -120,7 +120,7 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
     const onProgress = (progress: Progress) => {
       const drafted = progress.note?.drafted as Pick<OfferView, 'offerId' | 'deposit'> | undefined;
       if (drafted === undefined) return printProgress(progress);
-      const offerId = drafted.offerId;
+      const { offerId } = drafted;
       const deposit = formatCoins(BigInt(drafted.deposit));
       addResult('offer make', { offerId, deposit });
       print(`offer ${offerId}`);
@@ -137,12 +137,10 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
   });
 }
 
-/** Resumes the work on an offer after an interruption. */
 export function resume(offer: string, options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     const offerId = String(offerIdArgument(offer));
-    const resumed = await call('offer.continue', { offerId }, { onProgress: printProgress });
-    await printOffer(call, resumed, options.home);
+    await printOffer(call, await call('offer.continue', { offerId }, { onProgress: printProgress }), options.home);
   });
 }
 
@@ -152,7 +150,6 @@ async function printOffer(call: Call, offer: OfferView, home: string): Promise<v
   print(describeNextStep(offer, 'owner', await call('offer.trust', {}), home));
 }
 
-/** Lists the offers that are stored in this home. */
 export function list(options: HomeOptions): Promise<void> {
   return withMember(options, (call) => listOffers(call, options.home));
 }

@@ -55,14 +55,8 @@ export function noteFields(notes: StatedView['notes']) {
 }
 
 /** Says how received data differs from what its offer stated. */
-export function differences({
-  isAsStated,
-  hasFalsePreview,
-  words,
-  failedTest,
-  falseColumn,
-  concealed,
-}: NonNullable<ResponseOf<'market.origin'>>): string[] {
+export function differences(origin: NonNullable<ResponseOf<'market.origin'>>): string[] {
+  const { isAsStated, hasFalsePreview, words, failedTest, falseColumn, concealed } = origin;
   return [
     ...(isAsStated === false ? ['Rows or time range differ from what the offer stated.'] : []),
     ...(hasFalsePreview ? ['The data differs from the preview of the offer.'] : []),

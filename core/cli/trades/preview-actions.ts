@@ -65,12 +65,10 @@ export function previewLines(preview: PreviewView): string[] {
 
 function readingLines({ width, columns, sample, shown }: PreviewView): string[] {
   const names = columns.map((column) => nameForPeople(column));
-  const lines: string[] = [];
-  for (const [position, { kind, step, runs }] of columns.entries())
-    lines.push(
-      `Column ${JSON.stringify(names[position])}: ${kind}${kind === 'number' && step !== null ? ` ${describePrecision(step)}` : ''}`,
-      ...chartLines(runs ?? []),
-    );
+  const lines = columns.flatMap(({ kind, step, runs }, position) => [
+    `Column ${JSON.stringify(names[position])}: ${kind}${kind === 'number' && step !== null ? ` ${describePrecision(step)}` : ''}`,
+    ...chartLines(runs ?? []),
+  ]);
   if (shown < width) lines.push(`The preview has room for the content of the first ${shown} columns.`);
   if (sample.length === 0) return lines;
   const table = [names.slice(0, shown), ...sample.map((row) => row.map((cell) => cell ?? ''))];

@@ -139,7 +139,6 @@ function nextStep(purchase: OfferView, trust: TradeTrustView, home: string): str
   return workState === 'fetched' && sale?.state === 'open' ? `The encrypted file is here and checked; nothing is paid. ${turn}` : turn;
 }
 
-/** Lists the purchases that are stored in this home. */
 export function list(options: HomeOptions): Promise<void> {
   return withMember(options, (call) => listPurchases(call, options.home));
 }

@@ -26,7 +26,6 @@ import { describeExtent, describeTerms } from '../requests/catalogue-actions.ts'
 import { differences, doubtLines } from './offer-text.ts';
 import { requirementLine } from './trade-text.ts';
 
-/** Lists the data that this home has received. */
 export function list(options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     const received = await call('received.list', { withSent: true });
@@ -76,7 +75,6 @@ export function check(offer: string, options: HomeOptions): Promise<void> {
   });
 }
 
-/** Shows where received data comes from. */
 export function origin(offer: string, options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     const offerId = String(offerIdArgument(offer));
@@ -111,8 +109,7 @@ export function origin(offer: string, options: HomeOptions): Promise<void> {
 export function save(offer: string, file: string, options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     const saved = await call('received.save', await buildSaveRequest(call, offer, file));
-    const name = saved.name;
-    const bytes = saved.bytes;
+    const { name, bytes } = saved;
     const sha256 = saved.sha256?.slice(2);
     addResult('purchase save', { file, name, bytes, sha256, isUnchecked: saved.isUnchecked });
     const content = saved.isTable ? 'The checked table' : `File ${JSON.stringify(name)}`;
@@ -126,7 +123,6 @@ export function save(offer: string, file: string, options: HomeOptions): Promise
   });
 }
 
-/** Writes the received data as a table. */
 export function exportTo(
   offer: string,
   file: string,
@@ -142,7 +138,6 @@ export function exportTo(
   });
 }
 
-/** Writes all purchases of a request as one table. */
 export function exportAll(request: string, file: string, options: HomeOptions & { readonly decimalComma?: boolean }): Promise<void> {
   const requestId = id32(request, 'request');
   const format = exportFormatOf(file, options.decimalComma === true);

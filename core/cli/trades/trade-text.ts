@@ -31,7 +31,6 @@ export function stateLabel(state: SaleState): string {
   return state === 'none' ? 'not on the chain yet' : state;
 }
 
-/** Describes how a trade has ended. */
 export function describeEnd(state: SaleState): string {
   return `The trade is over: ${state}.${state === 'paid' ? '' : ` ${english(stateSentences[state])}`}`;
 }
@@ -130,7 +129,6 @@ export function slotName(slot: RequirementSlot): string {
   return nameForPeople({ title: slot.asks || slot.kind, unit: slot.kind === 'number' ? slot.unit : '' });
 }
 
-/** Describes a requirement in one line. */
 export function requirementLine({ title, slots, keywords, named, hasUnknownTests }: Requirement): string {
   const lines = slots.map((slot, index) => `${slotName(slot)}: ${describeConditions(slots, index).join(', ') || 'any'}`);
   if (hasUnknownTests) lines.push('quality tests that this version of Vouchsafe cannot read');
