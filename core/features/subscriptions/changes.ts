@@ -4,7 +4,6 @@
  * published as a new request on the blockchain, from which the buyer's other computers learn of it.
  */
 import { say } from '../../base/sentence.ts';
-import type { MemberContext } from '../../platform/member/work/member-context.ts';
 import type { Caller } from '../../platform/member/work/progress.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
 import { requirementProblem } from '../../trade/market/requests/requirement-check.ts';
@@ -16,6 +15,7 @@ import { budgetOf, lastPeriodOf } from './choices.ts';
 import { requireFit } from './fleet-rules.ts';
 import type { SubscriptionRecord } from './record.ts';
 import { requireNotBoughtBefore } from './repeat-purchases.ts';
+import { reconcileRequests } from './round.ts';
 import type { Snapshot } from './rules/snapshot.ts';
 import type { Subscription } from './subscription.ts';
 import { isSuccessor } from './versions.ts';
@@ -27,34 +27,24 @@ export function requireNotStopped(snapshot: Snapshot): Snapshot {
   throw cannotBuy('SUBSCRIPTION_STOPPED', say`The subscription has stopped.`, say`Subscribe again.`);
 }
 
-export async function changeLimits(
-  { openHome }: MemberContext,
-  subscription: Subscription,
-  request: Change,
-  caller: Caller,
-): Promise<void> {
+export async function changeLimits(subscription: Subscription, request: Change, caller: Caller): Promise<void> {
   const snapshot = requireNotStopped(await subscription.adoptVersion());
   const limits = changedLimits(snapshot, subscription.record.listing, request);
-  await requireNotBoughtBefore(openHome, { ...subscription.record, first: limitsOf(snapshot).last + 1, limits });
+  await requireNotBoughtBefore(subscription.member.openHome, { ...subscription.record, first: limitsOf(snapshot).last + 1, limits });
   await subscription.save({ limits });
-  await subscription.task.mutex(() => subscription.reconcileRequests(caller));
+  await subscription.task.mutex(() => reconcileRequests(subscription, caller));
 }
 
 /** Switches to a newer version of the listing. For the current version, it changes only the limits. */
-export async function acceptVersion(
-  member: MemberContext,
-  subscription: Subscription,
-  request: RequestOf<'subscription.accept'>,
-  caller: Caller,
-) {
-  const { openHome } = member;
+export async function acceptVersion(subscription: Subscription, request: RequestOf<'subscription.accept'>, caller: Caller) {
+  const { openHome } = subscription.member;
   const snapshot = requireNotStopped(await subscription.adoptVersion());
   const { listing: current, pseudonymIndex, fleet } = subscription.record;
-  if (request.version === current.version && request.price === current.price) return changeLimits(member, subscription, request, caller);
+  if (request.version === current.version && request.price === current.price) return changeLimits(subscription, request, caller);
 
   const terms = request.terms ?? current.terms ?? undefined;
   const accepted = { ...request, terms, pseudonymIndex, listing: subscription.versions.link };
-  const { listing } = await readAcceptedListing(member, accepted, caller.signal);
+  const { listing } = await readAcceptedListing(subscription.member, accepted, caller.signal);
   if (!isSuccessor(current, listing))
     throw cannotBuy(
       'LISTING_CHANGED',
@@ -70,7 +60,7 @@ export async function acceptVersion(
   await checkedOrder(openHome, listing);
   await agreeToListing(openHome, listing);
   await subscription.save({ listing, limits });
-  await subscription.task.mutex(() => subscription.reconcileRequests(caller));
+  await subscription.task.mutex(() => reconcileRequests(subscription, caller));
 }
 
 function changedLimits(snapshot: Snapshot, listing: Listing, request: Omit<Change, 'subscriptionId'>): SubscriptionRecord['limits'] {

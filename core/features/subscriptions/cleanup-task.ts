@@ -19,9 +19,8 @@ const PAUSE_MS = 3_600_000;
 
 /** Returns the end of the newest period that came through a channel, or 0. Such periods make no blocks, so the chain's time can be weeks old. */
 function sentUntilMs({ lastSnapshot: snapshot }: Subscription): number {
-  return snapshot === undefined || snapshot.books.sent.last < 0
-    ? 0
-    : periodRange(snapshot.subscribed.cadence, snapshot.books.sent.last).toMs;
+  if (snapshot === undefined || snapshot.books.sent.last < 0) return 0;
+  return periodRange(snapshot.subscribed.cadence, snapshot.books.sent.last).toMs;
 }
 
 export function cleanupTask(member: MemberContext, all: readonly Subscription[]): Task {
@@ -37,7 +36,7 @@ export function cleanupTask(member: MemberContext, all: readonly Subscription[])
     const blockMs = 1000 * (index.status().blockSeconds ?? 0);
     for (const subscription of [...all]) {
       const nowMs = Math.min(clockWatch.trustedMs(), Math.max(blockMs, sentUntilMs(subscription)));
-      await attempt(dropExpired(member, subscription, all, nowMs, signal));
+      await attempt(dropExpired(subscription, all, nowMs, signal));
     }
     // `HOME_BUSY` only means that a backup is copying the archive.
     const failure = failures.find((error) => !isAppError(error, 'HOME_BUSY'));

@@ -9,14 +9,14 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { type AppError, ignoreAppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
+import { isBlamedOn } from '../../base/error-traits.ts';
 import { type LocalizedText, say, sentenceOf } from '../../base/sentence.ts';
 import type { ReadingHome } from '../../platform/member/home/ports.ts';
 import { type MemberContext, progressOf } from '../../platform/member/work/member-context.ts';
 import type { Caller } from '../../platform/member/work/progress.ts';
 import { isCsvPath } from '../../platform/operations/destination.ts';
 import { PeriodMap } from '../../platform/rules/archive/period-map.ts';
-import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
-import { transientErrors } from '../../platform/rules/messages/service-ports.ts';
+import { type TransferOptions, transientErrors } from '../../platform/rules/messages/service-ports.ts';
 import type { Task } from '../../platform/scheduler/task.ts';
 import type { HeldRevision, RevisionRun } from '../feeds/rules/revisions.ts';
 import { keepsChanging, knownAs } from '../feeds/tables/refusals.ts';
@@ -29,7 +29,6 @@ import type { Listing } from '../listings/rules/listing.ts';
 import { PeriodSet } from '../listings/rules/period-set.ts';
 import { sealedForOf } from '../listings/rules/seals/purpose.ts';
 import { feedOffer } from './bookkeeper.ts';
-import { readBoughtVersion } from './bought-versions.ts';
 import { type Delivered, describeDelivery, withTableLock, writeDeliveries } from './delivery-table.ts';
 import { type Destination, targetOf } from './destination.ts';
 import { type FleetRequirements, misfitIn, suppliedColumns } from './fleet-rules.ts';
@@ -39,6 +38,7 @@ import type { SubscriptionRecord } from './record.ts';
 import { BATCH_MAX, type QueuedDelivery } from './table-batches.ts';
 import { TableWatcher, type TableWriter } from './table-watcher.ts';
 import type { TemplateChecks } from './template-checks.ts';
+import { readBoughtVersion } from './versions.ts';
 
 /** Limits on the writes and steps in one fill. A compaction that needs more steps continues after the table's next check. */
 const WRITES_MAX = 4;
@@ -345,7 +345,7 @@ export class Collector implements TableWriter {
       await fetchPaid(this.#member, offerId, caller);
     } catch (error) {
       // Record a permanent failure and continue, because one lost delivery must not block the later ones.
-      if (!isAppError(error) || transientErrors.includes(error.code) || error.code.startsWith('DISK_')) throw error;
+      if (!isAppError(error) || transientErrors.includes(error.code) || isBlamedOn(error, 'disk')) throw error;
       this.failures.set(offerId, error.sentences.what);
     }
     this.#fetched.add(offerId);

@@ -5,7 +5,6 @@
  */
 import type { Sentence } from '../../base/sentence.ts';
 import { roundingNote } from '../../dataset/table/rounding.ts';
-import type { LocalHome } from '../../platform/member/home/ports.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
 import type { ColumnCoverage } from '../listings/rules/coverage.ts';
 import type { PaidPeriod } from '../listings/rules/feed-books.ts';
@@ -17,24 +16,18 @@ const MEASURED_MAX = 100;
 
 /** Measures the deliveries of one subscription. The caller must first check that a delivery's data is in the home. */
 export class Contents {
-  readonly #openHome: LocalHome;
-  readonly #closing: AbortSignal;
+  readonly #member: MemberContext;
   readonly #versions: Versions;
   readonly #measured = new Map<string, ColumnCoverage[]>();
 
-  constructor({ openHome, closing }: MemberContext, versions: Versions) {
-    this.#openHome = openHome;
-    this.#closing = closing;
+  constructor(member: MemberContext, versions: Versions) {
+    this.#member = member;
     this.#versions = versions;
   }
 
   async outline(offerId: string): Promise<{ rows: number; rounding: Sentence[] }> {
-    const { rows, columns } = await (await this.#openHome.tables).received(offerId);
+    const { rows, columns } = await (await this.#member.openHome.tables).received(offerId);
     return { rows, rounding: columns.flatMap((column) => roundingNote(column) ?? []) };
-  }
-
-  async isRoundedToFit(offerId: string): Promise<boolean> {
-    return (await this.#openHome.tables).isRoundedToFit(offerId, { signal: this.#closing });
   }
 
   /** Measures each column's coverage against what the listing promised, in the version under which the period was bought. */
@@ -42,7 +35,9 @@ export class Contents {
     const known = this.#measured.get(offerId);
     if (known !== undefined) return known;
     const promised = { ...(await this.#versions.read(version)), cadence };
-    const columns = await (await this.#openHome.tables).receivedCoverage(offerId, promised, period, { signal: this.#closing });
+    const columns = await (await this.#member.openHome.tables).receivedCoverage(offerId, promised, period, {
+      signal: this.#member.closing,
+    });
     if (this.#measured.size >= MEASURED_MAX) this.#measured.clear();
     this.#measured.set(offerId, columns);
     return columns;

@@ -41,7 +41,8 @@ export class DeliveryEvents {
    * Call this before buying, because a newly bought period would otherwise get no event.
    */
   async begin({ books }: SubscriptionSnapshot): Promise<void> {
-    if (this.#subscription.record.announced === undefined) await this.#save(PeriodSet.of(books.payments().map(({ period }) => period)));
+    if (this.#subscription.record.announced === undefined)
+      await this.#subscription.save({ announced: PeriodSet.of(books.payments().map(({ period }) => period)).runs });
   }
 
   /** Records durably that a period needs a `revision` event, unless even its first version has had no event yet. */
@@ -81,7 +82,7 @@ export class DeliveryEvents {
       announced.add(payment.period);
       collector.written.delete(payment.period);
     }
-    if (announced.size > countBefore) await this.#save(announced);
+    if (announced.size > countBefore) await this.#subscription.save({ announced: announced.runs });
     if (revised.size < revisedBefore) await this.#subscription.save({ revised: revised.runs });
   }
 
@@ -91,17 +92,14 @@ export class DeliveryEvents {
     return payment.isEmpty || (await whyAbsent(this.#member.openHome, payment.offerId, sealedFor)) === null;
   }
 
-  #save(periods: PeriodSet): Promise<void> {
-    return this.#subscription.save({ announced: periods.runs });
-  }
-
   async #notify(event: 'delivery' | 'revision', cadence: Cadence, payment: PaidPeriod, files: string[]): Promise<void> {
     const { record, contents } = this.#subscription;
     const { offerId, period, revision, isEmpty } = payment;
     const { rows, rounding } = isEmpty ? { rows: 0, rounding: [] } : await contents.outline(offerId);
     const { fromMs, toMs } = periodRange(cadence, period);
-    this.isLatestRounded = rounding.length > 0 && (await contents.isRoundedToFit(offerId));
-    this.#member.host.notify(event, {
+    const { openHome, host, closing: signal } = this.#member;
+    this.isLatestRounded = rounding.length > 0 && (await (await openHome.tables).isRoundedToFit(offerId, { signal }));
+    host.notify(event, {
       subscriptionId: record.subscriptionId,
       listingId: record.listing.listingId,
       title: record.listing.title,

@@ -41,12 +41,8 @@ export function requireOutsideTables(tables: readonly string[], path: string): v
     throw cannotBuy('EXPORT_NOT_POSSIBLE', say`A subscription keeps its table there.`, say`Choose another place for the file.`);
 }
 
-export async function exportFeed(
-  member: MemberContext,
-  subscription: Subscription,
-  request: ExportRequest,
-  caller: Caller,
-): Promise<Exported> {
+export async function exportFeed(subscription: Subscription, request: ExportRequest, caller: Caller): Promise<Exported> {
+  const { member } = subscription;
   const { listing, owner } = subscription.record;
   const selection = await readWithAge(member.openHome, async (asOfMs) => ({
     ...(await selectDeliveries([subscription], request, caller)),
@@ -130,20 +126,12 @@ async function writeExport(
   const missingPeriodWarnings = [...Map.groupBy(reasons, (reason) => english(reason)).values()].map(
     (same) => say`The export lacks ${same.length} of the delivered periods. ${sentenceOf(same[0] as LocalizedText)}`,
   );
-  if (offerIds.length === 0)
-    throw cannotBuy(
-      'EXPORT_NOT_POSSIBLE',
-      missingPeriodWarnings[0] ?? say`No period in this time range has been delivered.`,
-      say`Choose another time.`,
-    );
+  const whyEmpty = missingPeriodWarnings[0] ?? say`No period in this time range has been delivered.`;
+  if (offerIds.length === 0) throw cannotBuy('EXPORT_NOT_POSSIBLE', whyEmpty, say`Choose another time.`);
   const stretch = { ...shape, ...rangeOf(request) };
   const options = { signal, onProgress: progressOf('copy', onProgress) };
-  const { rows, notes, description } = await (await openHome.tables).exportDeliveries(
-    offerIds,
-    stretch,
-    { path, format, replaces },
-    options,
-  );
+  const tables = await openHome.tables;
+  const { rows, notes, description } = await tables.exportDeliveries(offerIds, stretch, { path, format, replaces }, options);
   const age = asOfMs === undefined ? [] : [madeOffline(asOfMs)];
   return { path, periods: offerIds.length, rows, description, warnings: [...age, ...missingPeriodWarnings, ...notes] };
 }

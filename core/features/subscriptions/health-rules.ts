@@ -15,8 +15,7 @@ import {
 } from '../../platform/member/work/health/findings.ts';
 import type { ConnectionPartView } from '../../platform/operations/connection.ts';
 import type { ErrorView } from '../../platform/operations/shapes.ts';
-import type { Confirmation } from '../listings/rules/share-rules.ts';
-import { otherPartner } from '../listings/rules/share-rules.ts';
+import { type Confirmation, otherPartner } from '../listings/rules/share-rules.ts';
 import { isOffAt, type Timetable } from '../periods/rules/calendar.ts';
 import { expectedPeriods, MARGIN_MS } from '../periods/rules/silence.ts';
 import type { SubscriptionView } from './operations/subscriptions.ts';

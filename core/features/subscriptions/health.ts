@@ -1,9 +1,10 @@
 /**
  * Connects a subscription to the health monitor, which tells the user when data stops arriving. This file gathers the monitor's inputs,
  * called facts, such as the state of the connections and the time when data last arrived. `subscriptionHealth` derives the health from
- * them. Facts about the blockchain come from the index, its local database, without a new poll.
+ * them. Facts about the blockchain come from the index, its local database, without a new poll. This file also announces the warnings.
  */
 
+import { english, type Sentence, say } from '../../base/sentence.ts';
 import type { Subject } from '../../platform/member/work/health/monitor.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
 import { forkErrorOf } from '../../platform/network-file/verification-view.ts';
@@ -14,8 +15,13 @@ import { lastMessageMs } from '../listings/purchases/stored-messages.ts';
 import { promiseOf } from '../listings/rules/coverage.ts';
 import { periodRange } from '../periods/rules/periods.ts';
 import { endedSubscription, type SubscriptionFacts, subscriptionHealth } from './health-rules.ts';
-import { type Snapshot, stateOf } from './rules/snapshot.ts';
+import { isActiveSubscription, type Snapshot, stateOf, warningsOf } from './rules/snapshot.ts';
 import type { Subscription } from './subscription.ts';
+import { isOvertaken } from './versions.ts';
+
+const NOTIFIED_MAX = 20;
+/** Matches the keys of the warnings that get no notice of their own, because the health monitor already announces them. */
+const HEALTH_WARNINGS = /^(ended|paused|used-up)\b/;
 
 export function subscriptionSubject(member: MemberContext, subscription: Subscription): Subject {
   const { subscriptionId, isStopped } = subscription.record;
@@ -38,11 +44,8 @@ export async function readMachineState({ machines }: MemberContext, { record, li
  * Returns the cached snapshot and health, if the subscription's task has not run since the monitor's last check.
  * They are still valid then, because any relevant change on the chain would have woken the task.
  */
-export function restingState(
-  member: MemberContext,
-  subscription: Subscription,
-): { snapshot: Snapshot; health: HealthView; obstacle: null } | undefined {
-  const { subscriptionId, task, lastSnapshot: snapshot } = subscription;
+export function restingState(subscription: Subscription): { snapshot: Snapshot; health: HealthView; obstacle: null } | undefined {
+  const { member, subscriptionId, task, lastSnapshot: snapshot } = subscription;
   const { state, lastSuccessMs } = task.status;
   // The monitor takes no snapshot of a stopped subscription.
   if (state !== 'waiting' || lastSuccessMs === null || snapshot === undefined || snapshot.subscribed.isStopped) return undefined;
@@ -120,4 +123,50 @@ async function factsOf(member: MemberContext, subscription: Subscription, nowMs:
     deliveredMs,
     confirmation: isUndeliveredShare ? await confirmationFor(openHome, subscriptionId) : undefined,
   };
+}
+
+/** Returns {@link warningsOf}, and the warnings about a new version, refused messages and rounded values. */
+export function currentWarnings(subscription: Subscription, snapshot: Snapshot): Map<string, Sentence> {
+  const warnings = warningsOf({ ...snapshot, isFeedEnded: subscription.versions.newest.ended });
+  const next = subscription.newVersion(snapshot);
+  if (next !== null && isOvertaken(snapshot, next))
+    warnings.set(
+      `version ${next.version}`,
+      say`The owner changed the feed before your subscription arrived. Accept the new version to get deliveries.`,
+    );
+  for (const [key, warning] of subscription.receiver.warnings()) warnings.set(key, warning);
+  if (subscription.keys.hasFailed && isActiveSubscription(snapshot))
+    warnings.set(
+      'key',
+      say`The key for this machine's data has not arrived intact. Vouchsafe asks for a new one within a day, and the missing periods then follow.`,
+    );
+  if (subscription.events.isLatestRounded)
+    warnings.set(
+      'rounded',
+      say`The latest delivery has rounded values. The details of its period show which columns were rounded, and by how much.`,
+    );
+  return warnings;
+}
+
+/** `record.told` holds the keys of the warnings that were already announced. */
+export async function notifyWarnings(subscription: Subscription, snapshot: Snapshot): Promise<void> {
+  const { host } = subscription.member;
+  const warnings = currentWarnings(subscription, snapshot);
+  // A new version gets only a notice, and no lasting warning in the view, because the buyer may stay with its own version.
+  const next = subscription.newVersion(snapshot);
+  if (next !== null && !isOvertaken(snapshot, next))
+    warnings.set(
+      `version ${next.version}`,
+      say`The owner has changed this feed. You keep your price and conditions until you accept the new version.`,
+    );
+
+  const { told } = subscription.record;
+  const fresh = [...warnings].filter(([key]) => !told.includes(key) && !HEALTH_WARNINGS.test(key));
+  if (fresh.length > 0) await subscription.save({ told: [...new Set([...told, ...warnings.keys()])].slice(-NOTIFIED_MAX) });
+  const about = { kind: 'subscription', id: subscription.subscriptionId, side: 'consumer' } as const;
+  for (const [, warning] of fresh) {
+    // Log the warning too, because the log of `vouchsafe run` shows only the title of a notice.
+    host.log(english(warning));
+    host.notify('notice', { about, title: say`Subscription "${subscription.name}"`, body: warning });
+  }
 }

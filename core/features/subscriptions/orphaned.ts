@@ -7,7 +7,6 @@
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import type { OpenHome } from '../../platform/member/home/open-home.ts';
 import { type DelegateRecord, delegatesIn, isFoundByRestore, ownAddresses } from '../../platform/member/membership/delegate-records.ts';
 import { readListing } from '../listings/catalogue/read-listings.ts';
@@ -56,7 +55,8 @@ export async function findSubscriptions(openHome: OpenHome): Promise<FoundSubscr
       if (ofFeed.some(({ id }) => !earlier.has(id))) continue;
 
       const { account } = typeof holder === 'number' ? openHome.keysOf(holder) : openHome.delegateKeys(holder.number);
-      const books = await readBooks(openHome, account, listingId);
+      const bookkeeper = new Bookkeeper(openHome, account, listingId);
+      const { books } = await bookkeeper.read().finally(bookkeeper.close);
       const own = books.requestsOf(newest.id);
       const request = requestOfNewestVersion(own);
       if (!request?.limits || (await wasStopped(openHome, buyer, newest.requestId))) continue;
@@ -76,11 +76,6 @@ function wasStopped({ index }: OpenHome, buyer: Hex, requestId: Hex): Promise<bo
     const [revoked] = tables.named('Revoked', buyer);
     return closed !== undefined && (revoked === undefined || closed.block.number < revoked.block.number);
   });
-}
-
-async function readBooks(openHome: OpenHome, account: ChainAccount, listingId: Hex): Promise<FeedBooks> {
-  const bookkeeper = new Bookkeeper(openHome, account, listingId);
-  return (await bookkeeper.read().finally(bookkeeper.close)).books;
 }
 
 /**

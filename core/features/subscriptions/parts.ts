@@ -7,11 +7,11 @@ import type { Caller } from '../../platform/member/work/progress.ts';
 import type { SubscriptionSnapshot } from '../listings/rules/buyer-rules.ts';
 import type { PaidPeriod } from '../listings/rules/feed-books.ts';
 
-/** `Subscription` is the class in subscription.ts. It is a parameter, because that file imports this one. */
-export interface PartsFor<Subscription> {
-  /** Creates the parts of one subscription. Its constructor calls this, so only the subscription's `record` may be read at once. */
-  create(subscription: Subscription): { keys: KeyState; receiver: MessageReceiver; alarms: DeliveryScanner };
-}
+/**
+ * Creates the parts of one subscription. Its constructor calls this, so only the subscription's `record` may be read at once.
+ * `Subscription` is the class in subscription.ts. It is a parameter, because that file imports this one.
+ */
+export type PartsFor<Subscription> = (subscription: Subscription) => { keys: KeyState; receiver: MessageReceiver; alarms: DeliveryScanner };
 
 /** Decides whether the subscription asks for a channel's key, and reads the keys that it has bought. See channels/buying/keys.ts. */
 export interface KeyState {

@@ -7,7 +7,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { DAY_MS } from '../../base/durations.ts';
 import { archiveOf } from '../../platform/home/archive.ts';
-import type { MemberContext } from '../../platform/member/work/member-context.ts';
 import { hasReceived } from '../../platform/tables/received-files.ts';
 import { deleteSummaries } from '../../platform/tables/viewer/summaries.ts';
 import { isFinished } from '../../trade/buyer/bought-ciphertexts.ts';
@@ -37,22 +36,17 @@ interface Copy {
 }
 
 /** Deletes the expired copies of `own` that no other subscription of the feed needs. `nowMs` must not be ahead of the true time. */
-export async function dropExpired(
-  member: MemberContext,
-  own: Subscription,
-  all: readonly Subscription[],
-  nowMs: number,
-  signal: AbortSignal,
-) {
+export async function dropExpired(own: Subscription, all: readonly Subscription[], nowMs: number, signal: AbortSignal) {
+  const { member } = own;
   const { openHome } = member;
   if (own.record.keepDays === undefined) return;
   const { listingId } = own.record.listing;
   const subscriptionsOfFeed = () => all.filter(({ record }) => record.listing.listingId === listingId);
   const settings = () => JSON.stringify(subscriptionsOfFeed().map(({ record }) => [record.into, record.keepDays, record.limits.last]));
   const checkedSettings = settings();
-  let expired = await expiredCopies(member, own, nowMs);
+  let expired = await expiredCopies(own, nowMs);
   for (const subscription of subscriptionsOfFeed())
-    if (expired.length > 0) expired = await copiesNotNeededBy(member, subscription, expired, nowMs, signal);
+    if (expired.length > 0) expired = await copiesNotNeededBy(subscription, expired, nowMs, signal);
 
   for (let done = 0; done < expired.length && settings() === checkedSettings; done += BATCH) {
     signal.throwIfAborted();
@@ -64,11 +58,11 @@ export async function dropExpired(
     member.changed('subscriptions', 'received');
     await setImmediate();
   }
-  forgetOldMessages(member, own, nowMs);
+  forgetOldMessages(own, nowMs);
 }
 
 /** A deleted message's row stays while a revision can still descend from it. After that, only its run remains. */
-function forgetOldMessages({ openHome }: MemberContext, { record }: Subscription, nowMs: number): void {
+function forgetOldMessages({ member: { openHome }, record }: Subscription, nowMs: number): void {
   const { messages } = archiveOf(openHome.home);
   const { cadence } = subscribedIn(record);
   messages.forget(messages.deleted(receivedFeedOf(openHome, record), firstRevisable(cadence, nowMs)));
@@ -79,7 +73,8 @@ function firstRetained({ record: { keepDays } }: Subscription, { subscribed }: S
   return keepDays === undefined ? 0 : periodAt(subscribed.cadence, Math.max(0, nowMs - keepDays * DAY_MS));
 }
 
-async function expiredCopies({ openHome }: MemberContext, subscription: Subscription, nowMs: number): Promise<Copy[]> {
+async function expiredCopies(subscription: Subscription, nowMs: number): Promise<Copy[]> {
+  const { openHome } = subscription.member;
   const snapshot = await subscription.snapshot();
   const { books, subscribed } = snapshot;
   const before = firstRetained(subscription, snapshot, nowMs);
@@ -107,15 +102,9 @@ function periodsCovered(snapshot: Snapshot, copies: readonly Copy[]): Set<number
  * Returns those of `copies` that this subscription does not need any more.
  * The table is read again, because the result of the last comparison with it may be outdated.
  */
-async function copiesNotNeededBy(
-  { openHome }: MemberContext,
-  subscription: Subscription,
-  copies: Copy[],
-  nowMs: number,
-  signal: AbortSignal,
-) {
+async function copiesNotNeededBy(subscription: Subscription, copies: Copy[], nowMs: number, signal: AbortSignal) {
   const snapshot = await subscription.snapshot();
-  const { record } = subscription;
+  const { member, record } = subscription;
   const needed = periodsCovered(snapshot, copies);
   const before = firstRetained(subscription, snapshot, nowMs);
   // Keep a copy until its `delivery` or `revision` event has been sent, because building that event reads the data.
@@ -125,9 +114,9 @@ async function copiesNotNeededBy(
   const target = targetOf(record.listing, record);
   if (target !== null && old.length > 0) {
     const wanted = old.map((period) => wantedPeriod(period, snapshot.books.sent.get(period)?.revision));
-    const { missing, damaged } = await withTableLock(openHome, target, (tables) => tables.deliveriesHeld(target, wanted, { signal }));
-    const lacking = new Set(missing);
-    if (damaged.length === 0) for (const period of old) if (!lacking.has(period)) needed.delete(period);
+    const held = await withTableLock(member.openHome, target, (tables) => tables.deliveriesHeld(target, wanted, { signal }));
+    const lacking = new Set(held.missing);
+    if (held.damaged.length === 0) for (const period of old) if (!lacking.has(period)) needed.delete(period);
   }
   return copies.filter(({ period }) => !needed.has(period));
 }

@@ -61,11 +61,6 @@ export class CheckResults {
     if (alike.length > MISSES_MAX) this.misses.delete(Math.min(...alike));
   }
 
-  /** Records a period of which a correction has left no rows. */
-  noteEmpty(period: number): void {
-    this.periods.incomplete.add(period);
-  }
-
   forget(period: number): void {
     for (const result of checkResults) this.periods[result].delete(period);
     this.misses.delete(period);

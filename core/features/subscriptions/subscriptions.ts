@@ -31,6 +31,7 @@ import { findSubscriptions, foundViews, recordOfFound } from './orphaned.ts';
 import type { PartsFor } from './parts.ts';
 import { type SubscriptionRecord, subscriptionDocument } from './record.ts';
 import { buyersOf, requireNotBoughtBefore } from './repeat-purchases.ts';
+import { reconcileRequests, runRound } from './round.ts';
 import { failedDeliveries, isActiveSubscription } from './rules/snapshot.ts';
 import { Subscription } from './subscription.ts';
 import { VersionWatch } from './version-watch.ts';
@@ -63,7 +64,7 @@ export class Subscriptions implements Feature<'subscription.'> {
     this.#parts = parts;
     this.all = records
       .toSorted((left, right) => right.sinceMs - left.sinceMs)
-      .map((record) => new Subscription(member, record, fleets, parts));
+      .map((record) => new Subscription(member, record, fleets, parts, runRound));
     this.#byListing = Map.groupBy(this.all, ({ listingId }) => listingId);
     member.health.watch(() => this.all.map((subscription) => subscriptionSubject(member, subscription)));
     this.cleanup = cleanupTask(member, this.all);
@@ -83,12 +84,12 @@ export class Subscriptions implements Feature<'subscription.'> {
       (refresh ? refreshedView : subscriptionView)(this.#member, this.find(subscriptionId)),
     'subscription.periods': ({ subscriptionId, ...page }) => periodsView(this.#member, this.find(subscriptionId), page),
     'subscription.change': (request, caller) =>
-      this.#change(request.subscriptionId, (one) => this.mutex(() => changeLimits(this.#member, one, request, caller))),
+      this.#change(request.subscriptionId, (one) => this.mutex(() => changeLimits(one, request, caller))),
     'subscription.accept': (request, caller) =>
-      this.#change(request.subscriptionId, (one) => this.mutex(() => acceptVersion(this.#member, one, request, caller))),
+      this.#change(request.subscriptionId, (one) => this.mutex(() => acceptVersion(one, request, caller))),
     'subscription.export': (request, caller) => {
       requireOutsideTables(this.tables(), request.path);
-      return exportFeed(this.#member, this.find(request.subscriptionId), request, caller);
+      return exportFeed(this.find(request.subscriptionId), request, caller);
     },
     'subscription.into': ({ subscriptionId, ...request }, caller) =>
       this.#change(subscriptionId, async (subscription) => {
@@ -111,7 +112,7 @@ export class Subscriptions implements Feature<'subscription.'> {
       this.#change(subscriptionId, async (subscription) => {
         // Save first, so this computer buys nothing more even if the chain is unreachable.
         await subscription.save({ isStopped: true });
-        await subscription.task.mutex(() => subscription.reconcileRequests(caller));
+        await subscription.task.mutex(() => reconcileRequests(subscription, caller));
       }),
   };
 
@@ -167,7 +168,7 @@ export class Subscriptions implements Feature<'subscription.'> {
 
       const { compact, bucket, keepDays } = record;
       if (fleet === undefined) await known.save({ compact, bucket, ...(request.keepDays !== undefined && { keepDays }) });
-      await known.task.mutex(() => known.reconcileRequests(caller));
+      await known.task.mutex(() => reconcileRequests(known, caller));
       return known;
     }
     return this.#store(record, caller);
@@ -193,9 +194,9 @@ export class Subscriptions implements Feature<'subscription.'> {
     await agreeToListing(openHome, record.listing);
     await openHome.documents.save(subscriptionDocument(record.subscriptionId), record);
 
-    const subscription = new Subscription(this.#member, record, this.fleets, this.#parts);
+    const subscription = new Subscription(this.#member, record, this.fleets, this.#parts, runRound);
     try {
-      await subscription.reconcileRequests(caller);
+      await reconcileRequests(subscription, caller);
     } catch (error) {
       // Remove the subscription again. The user sees that it has failed, so it must not start buying later.
       await subscription.close();

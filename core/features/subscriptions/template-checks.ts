@@ -86,7 +86,8 @@ export class TemplateChecks {
       signal.throwIfAborted();
       const { period } = payment;
       if (payment.isEmpty) {
-        results.noteEmpty(period);
+        // A correction has left no rows.
+        results.periods.incomplete.add(period);
         this.#isSaved = false;
       } else if (!payment.isAdopted && (await whyAbsent(openHome, payment.offerId, sealedForOf(listing, period))) === null) {
         const miss = await this.#check(payment, fleet.template);

@@ -1,13 +1,15 @@
 /**
  * Detects when the owner of a fleet's machine publishes a new version of the feed's listing. A fleet can have hundreds of machines, so
  * reading every listing would take too many requests. Instead, this task asks the storage nodes once a minute for all version numbers, and
- * reads only the listings that have changed (docs/spec/background-work.md).
+ * reads only the listings that have changed (docs/spec/background-work.md). Each round of a subscription then acts on the newest version.
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
 import type { Task } from '../../platform/scheduler/task.ts';
 import { readVersionNumbers } from '../listings/catalogue/read-version-numbers.ts';
-import { isActiveSubscription } from './rules/snapshot.ts';
+import { canAcceptAutomatically, fillsColumnsDifferently } from './fleet-rules.ts';
+import { hasTooManyVersions } from './rules/key-rules.ts';
+import { isActiveSubscription, type Snapshot } from './rules/snapshot.ts';
 import type { Subscription } from './subscription.ts';
 
 const PAUSE_MS = 60_000;
@@ -66,4 +68,33 @@ export class VersionWatch {
     this.#member.changed('subscriptions');
     task.wake();
   }
+}
+
+/**
+ * Reads the newest version if the last read is `ageMs` old. For an invited customer's feed, it accepts that version if it changes something
+ * and the user need not decide on it. Returns whether it did.
+ */
+export async function followVersions(subscription: Subscription, snapshot: Snapshot, ageMs: number): Promise<boolean> {
+  const { member, versions } = subscription;
+  const { version } = versions.newest;
+  if (isActiveSubscription(snapshot) && versions.isOlderThan(ageMs))
+    await member.throttles.listings(member.closing, () => refreshVersions(subscription));
+  const { newest } = versions;
+  if (newest.version !== version) member.changed('subscriptions');
+
+  const { fleet, listing } = subscription.record;
+  if (fleet === undefined || !isActiveSubscription(snapshot) || !canAcceptAutomatically(fleet, listing, newest)) return false;
+  if (subscription.newVersion(snapshot) === null && !fillsColumnsDifferently(listing, newest)) return false;
+  if (hasTooManyVersions(snapshot)) return false;
+  await subscription.save({ listing: newest });
+  return true;
+}
+
+/** Reads the newest version. If the accepted one has tests that its order lacks, a new request with them follows at once. */
+async function refreshVersions(subscription: Subscription): Promise<void> {
+  if ((await subscription.versions.refresh()) !== null) return;
+  const listing = await subscription.versions.findLostTests(subscription.record.listing);
+  if (listing === null) return;
+  await subscription.save({ listing });
+  subscription.task.wake();
 }

@@ -6,12 +6,16 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { z } from 'zod';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
-import type { TradingHome } from '../../platform/member/home/ports.ts';
+import type { LocalHome, TradingHome } from '../../platform/member/home/ports.ts';
+import { documentFamily } from '../../platform/rules/documents/documents.ts';
+import { ifWritable } from '../../platform/system/atomic-file.ts';
 import { readCalendar } from '../listings/catalogue/read-calendar.ts';
 import { type KnownListing, readListing } from '../listings/catalogue/read-listings.ts';
 import { checkedOrder } from '../listings/orders/prepare-order.ts';
+import { acceptedShape } from '../listings/orders/record.ts';
 import type { SubscriptionSnapshot } from '../listings/rules/buyer-rules.ts';
 import { recordsWithin } from '../listings/rules/deadline.ts';
 import type { FeedRequest } from '../listings/rules/feed-books.ts';
@@ -19,7 +23,6 @@ import { linkOf } from '../listings/rules/link.ts';
 import { absentColumns, type Listing, withPublishedTests } from '../listings/rules/listing.ts';
 import { chainPrice } from '../listings/rules/order.ts';
 import { type Calendar, fixedCalendar } from '../periods/rules/calendar.ts';
-import { readBoughtVersion } from './bought-versions.ts';
 import { versionChanges } from './operations/subscriptions.ts';
 
 export class Versions {
@@ -92,6 +95,29 @@ export class Versions {
     this.#known.set(version, listing);
     return listing;
   }
+}
+
+/** An earlier version. Views and exports check each delivery against the version under which it was bought, even offline. */
+const versionDocument = documentFamily('subscribed-version-', z.strictObject({ version: z.literal(1), listing: acceptedShape.listing }));
+
+export function keepVersion({ documents }: LocalHome, listing: Listing): Promise<void> {
+  return documents.save(versionDocument(`${listing.listingId}-${listing.version}`), { version: 1, listing });
+}
+
+/**
+ * Returns one version of a listing. If the home lacks it, it is fetched from the storage nodes and stored.
+ * @throws the errors of {@link readListing}
+ */
+export async function readBoughtVersion(
+  home: TradingHome,
+  { listing: { listingId }, secret }: KnownListing,
+  version: number,
+): Promise<Listing> {
+  const stored = await home.record(versionDocument(`${listingId}-${version}`));
+  if (stored !== undefined) return stored.listing;
+  const { listing } = await readListing(home, linkOf({ listingId, secret }), version);
+  await ifWritable(() => keepVersion(home, listing));
+  return listing;
 }
 
 /**

@@ -6,7 +6,6 @@ import { stat } from 'node:fs/promises';
 import { AppError } from '../../base/app-error.ts';
 import { archiveOf } from '../../platform/home/archive.ts';
 import type { ReadingHome } from '../../platform/member/home/ports.ts';
-import type { MemberContext } from '../../platform/member/work/member-context.ts';
 import { SERIES_READ_MAX } from '../../platform/operations/viewer.ts';
 import { hasReceived } from '../../platform/tables/received-files.ts';
 import type { Chunk, Range } from '../../platform/tables/viewer/subject.ts';
@@ -130,8 +129,8 @@ export function findingsWithin(subscriptions: readonly SubscriptionWithSnapshot[
  * Describes the period that contains `atMs`.
  * `cause` is always null, because a buyer lacks the readings that would explain why a period was not sold.
  */
-export async function subscriptionPeriod(member: MemberContext, subscription: Subscription, atMs: number): Promise<ViewerPeriod | null> {
-  const [view] = (await periodPage(member, subscription, await subscription.snapshot(), { atMs })).items;
+export async function subscriptionPeriod(subscription: Subscription, atMs: number): Promise<ViewerPeriod | null> {
+  const [view] = (await periodPage(subscription, await subscription.snapshot(), { atMs })).items;
   if (view === undefined) return null;
   const { startMs, endMs, state, offerId } = view;
   return { startMs, endMs, state, reason: view.finding?.why ?? view.reason, offerIds: offerId === null ? [] : [offerId], cause: null };

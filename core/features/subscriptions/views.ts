@@ -25,7 +25,7 @@ import { sealedForOf } from '../listings/rules/seals/purpose.ts';
 import { isOff } from '../periods/rules/calendar.ts';
 import { periodAt, periodRange } from '../periods/rules/periods.ts';
 import { findingsOf } from './findings.ts';
-import { readMachineState, subscriptionSubject } from './health.ts';
+import { currentWarnings, readMachineState, subscriptionSubject } from './health.ts';
 import { monthlyCosts } from './monthly-costs.ts';
 import type { DeliveryView, SubscriptionView } from './operations/subscriptions.ts';
 import { failedDeliveries, lastEndedPeriod, type Snapshot, stateOf } from './rules/snapshot.ts';
@@ -116,7 +116,7 @@ export function subscriptionView(member: MemberContext, subscription: Subscripti
       notInTable: snapshot.gaps.size,
       months: monthlyCosts(runs, cadence.periodSeconds),
       warnings: [
-        ...subscription.warnings(snapshot).values(),
+        ...currentWarnings(subscription, snapshot).values(),
         ...(needsRun ? [say`Deliveries arrive only while "vouchsafe run" is running.`] : []),
       ],
       obstacle,
@@ -125,7 +125,7 @@ export function subscriptionView(member: MemberContext, subscription: Subscripti
       machineState: health.cause === 'ended' ? null : await readMachineState(member, subscription),
       recent: isBrief
         ? recentStates(subscription, snapshot)
-        : (await periodPage(member, subscription, snapshot, { limit: RECENT_COUNT })).items.reverse(),
+        : (await periodPage(subscription, snapshot, { limit: RECENT_COUNT })).items.reverse(),
     };
   });
 }
@@ -179,7 +179,7 @@ function versionView({ openHome }: MemberContext, listing: Listing) {
 export function periodsView(member: MemberContext, subscription: Subscription, page: PageRequest): Promise<Page<DeliveryView>> {
   return member.openHome.index.reading(async () => {
     const { snapshot } = await settledSnapshot(subscription);
-    const periods = await periodPage(member, subscription, snapshot, page);
+    const periods = await periodPage(subscription, snapshot, page);
     await addCoverageAndRounding(subscription, snapshot, periods.items, page.withColumns === true);
     return periods;
   });
@@ -189,12 +189,8 @@ export function periodsView(member: MemberContext, subscription: Subscription, p
  * Adds to each paid period how complete its readings are (coverage) and which columns were rounded, if its data is stored locally.
  * An error is shown as the period's `reason`.
  */
-async function addCoverageAndRounding(
-  { collector, contents, record }: Subscription,
-  snapshot: Snapshot,
-  views: DeliveryView[],
-  withColumns: boolean,
-) {
+async function addCoverageAndRounding(subscription: Subscription, snapshot: Snapshot, views: DeliveryView[], withColumns: boolean) {
+  const { collector, contents, record } = subscription;
   const { cadence } = snapshot.subscribed;
   for (const view of views.filter(({ state }) => state === 'paid').slice(0, MEASURED_MAX)) {
     const paid = snapshot.books.settledFor(periodAt(cadence, view.startMs)) as PaidPeriod;
@@ -212,12 +208,8 @@ async function addCoverageAndRounding(
   }
 }
 
-export async function periodPage(
-  member: MemberContext,
-  subscription: Subscription,
-  snapshot: Snapshot,
-  page: PageRequest,
-): Promise<Page<DeliveryView>> {
+export async function periodPage(subscription: Subscription, snapshot: Snapshot, page: PageRequest): Promise<Page<DeliveryView>> {
+  const { member } = subscription;
   const { offset = 0, limit = PAGE_MAX } = page;
   const { subscribed, books } = snapshot;
   const only = page.atMs === undefined ? undefined : periodAt(subscribed.cadence, page.atMs);
@@ -242,7 +234,7 @@ export async function periodPage(
     const offer = byPeriod.get(period);
     const offerId = paid?.offerId ?? offer?.offerId ?? null;
     const outcome =
-      paid === undefined ? unpaidOutcome(subscription, snapshot, period, offer) : await paidOutcome(member, subscription, paid, later);
+      paid === undefined ? unpaidOutcome(subscription, snapshot, period, offer) : await paidOutcome(subscription, paid, later);
     if (hasTests && offerId === null && outcome.state === 'missing' && nextOfferId !== null)
       outcome.reason = (await whyWithheld(member.openHome, nextOfferId, period)) ?? outcome.reason;
     if (offerId !== null) nextOfferId = paid?.isSent ? null : offerId;
@@ -288,15 +280,10 @@ function lastPeriodBeforeStop({ subscribed, books }: Snapshot): number {
 
 type Outcome = Pick<DeliveryView, 'state' | 'reason'>;
 
-async function paidOutcome(
-  { openHome }: MemberContext,
-  { collector, record, receiver }: Subscription,
-  paid: PaidPeriod,
-  later: Set<string>,
-): Promise<Outcome> {
+async function paidOutcome({ member, collector, record, receiver }: Subscription, paid: PaidPeriod, later: Set<string>): Promise<Outcome> {
   const { offerId, subscriptionId, period } = paid;
   if (later.has(subscriptionId)) return { state: 'paid', reason: say`A later subscription has received this period.` };
-  const absence = await whyAbsent(openHome, offerId, sealedForOf(record.listing, period));
+  const absence = await whyAbsent(member.openHome, offerId, sealedForOf(record.listing, period));
   const reason = absence === null ? null : (collector.failures.get(offerId) ?? absence);
   return { state: 'paid', reason: collector.gaps.get(period) ?? reason ?? receiver.refusals.reasonOf(period) };
 }

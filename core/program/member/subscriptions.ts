@@ -10,12 +10,10 @@ import type { MemberContext } from '../../platform/member/work/member-context.ts
 /** Pass `sharedStore` if other features use the alarms too, because a store keeps them in memory. */
 export async function openSubscriptions(member: MemberContext, sharedStore?: AlarmStore): Promise<Subscriptions> {
   const store = sharedStore ?? (await openAlarmStore(member));
-  return loadSubscriptions(member, {
-    create(subscription) {
-      const keys = new ChannelKeys(member, subscription);
-      const alarms = new DeliveryAlarms(member, subscription, store);
-      const receiver = new Receiver(member, subscription, keys, () => limitsByPosition(alarms.limits));
-      return { keys, receiver, alarms };
-    },
+  return loadSubscriptions(member, (subscription) => {
+    const keys = new ChannelKeys(member, subscription);
+    const alarms = new DeliveryAlarms(member, subscription, store);
+    const receiver = new Receiver(member, subscription, keys, () => limitsByPosition(alarms.limits));
+    return { keys, receiver, alarms };
   });
 }

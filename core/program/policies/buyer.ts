@@ -3,8 +3,7 @@
 import { isAsDelivered } from '../../features/listings/purchases/delivery-check.ts';
 import { sealedPurchase } from '../../features/listings/purchases/sealed-purchase.ts';
 import { FALSE_DELIVERY } from '../../features/listings/rules/delivery.ts';
-import { agreedSize, requireSize } from '../../features/subscriptions/purchases/agreed-size.ts';
-import { sealedListingOf } from '../../features/subscriptions/purchases/sealed-listing.ts';
+import { agreedSize, requireSize, sealedListingOf } from '../../features/subscriptions/purchases/agreed.ts';
 import type { LocalHome, TradingHome } from '../../platform/member/home/ports.ts';
 import { deliveredPeriod, deliveryIn } from '../../platform/rules/market/delivery-claim.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';

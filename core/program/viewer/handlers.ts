@@ -137,7 +137,7 @@ export function openViewer(member: MemberContext, features: Features): Feature<'
       'viewer.period': ({ subject: { kind, id }, atMs }) =>
         allowingStaleIndex(async () => {
           if (kind === 'feed') return feedPeriod(...(await features.feeds()).find(id), atMs);
-          return kind === 'subscription' ? subscriptionPeriod(member, (await features.subscriptions()).find(id), atMs) : null;
+          return kind === 'subscription' ? subscriptionPeriod((await features.subscriptions()).find(id), atMs) : null;
         }),
     },
     begin() {

@@ -64,14 +64,8 @@ export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWo
   return {
     save: (work) => documents.save(saleDocument(work.offerId), work),
     stages: {
-      drafted: {
-        waitsFor: 'me',
-        step: async (work) => ({ ...work, state: 'proved', ...(await ports.prove(work)) }),
-      },
-      proved: {
-        waitsFor: 'me',
-        step: async (work) => ({ ...work, state: 'granted', ...(await makeGrant(tools, ports, work.offerId)) }),
-      },
+      drafted: { waitsFor: 'me', step: async (work) => ({ ...work, state: 'proved', ...(await ports.prove(work)) }) },
+      proved: { waitsFor: 'me', step: async (work) => ({ ...work, state: 'granted', ...(await makeGrant(tools, ports, work.offerId)) }) },
       granted: {
         waitsFor: 'proxies',
         step: async (work) => {

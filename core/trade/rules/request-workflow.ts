@@ -82,10 +82,7 @@ export function requestMachine(
   return {
     save: (work) => documents.save(requestDocument(work.requestId), work),
     stages: {
-      drafted: {
-        waitsFor: 'me',
-        step: async (work) => ({ ...work, state: 'proved', statement: await prove(work) }),
-      },
+      drafted: { waitsFor: 'me', step: async (work) => ({ ...work, state: 'proved', statement: await prove(work) }) },
       proved: {
         waitsFor: 'me',
         step: async (work) => {

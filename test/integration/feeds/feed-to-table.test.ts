@@ -280,8 +280,7 @@ test('--keep-days drops only old periods that are in the table, and never fetche
   const table = join(net.folder, 'mill');
   const change = (...options: string[]) => buyer.cli('subscription', 'change', subscriptionId, ...options);
   const rowsInHome = async () => (await buyer.cli('view', 'subscription', subscriptionId, '--series', 'kw')).series[0].count;
-  const drop = () =>
-    inHome(({ member }, open) => dropExpired(member, open.find(subscriptionId), open.all, startOf(26).getTime(), member.closing));
+  const drop = () => inHome(({ member }, open) => dropExpired(open.find(subscriptionId), open.all, startOf(26).getTime(), member.closing));
   const { listingId } = await buyer.cli('subscription', 'stop', subscriptionId);
   const limits = ['--budget', '1', '--from', startOf(1).toISOString(), '--until', startOf(100).toISOString()];
   const later = await buyer.cli('subscription', 'add', listingId, ...limits);

@@ -21,7 +21,7 @@ import type { Invitations } from '../../shares/invitations/invitations.ts';
 import type { SubscriptionWithSnapshot } from '../../subscriptions/findings.ts';
 import type { FleetRecord, Machine } from '../../subscriptions/fleet-records.ts';
 import { absentIn } from '../../subscriptions/fleet-rules.ts';
-import { restingState, subscriptionSubject } from '../../subscriptions/health.ts';
+import { currentWarnings, restingState, subscriptionSubject } from '../../subscriptions/health.ts';
 import { isActiveSubscription, type Snapshot, stateOf } from '../../subscriptions/rules/snapshot.ts';
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts';
 import { settledSnapshot } from '../../subscriptions/views.ts';
@@ -158,7 +158,7 @@ type MachineFacts = Awaited<ReturnType<typeof readMachine>>;
 async function readMachine(context: FleetContext, machine: Machine) {
   const { member, subscriptions, statuses } = context;
   const all = subscriptionsOf(subscriptions, machine);
-  const idleStates = all.map((subscription) => restingState(member, subscription));
+  const idleStates = all.map((subscription) => restingState(subscription));
   const withSnapshots: (SubscriptionWithSnapshot & Awaited<ReturnType<typeof settledSnapshot>>)[] = [];
   for (const [index, subscription] of all.entries())
     withSnapshots.push({ subscription, ...(idleStates[index] ?? (await settledSnapshot(subscription, { waits: false }))) });
@@ -246,6 +246,7 @@ async function describeMachine(
   // An invited customer has checked the maker's own code instead, so its machines show no partner code.
   const hasCode = customer === null && isActiveSubscription(snapshot);
   const isPaying = !snapshot.subscribed.isFree && isActiveSubscription(snapshot);
+  const errorTexts = error && health.cause !== 'error' ? [error.what, error.remedy] : [];
   return {
     ...common,
     title: record.listing.title,
@@ -258,7 +259,7 @@ async function describeMachine(
     conversions: conversionsOf(record.listing).map(({ title: column, from }) => ({ title: column, from })),
     budget: isPaying ? String(budget) : null,
     budgetLeft: isPaying ? String(left > 0n ? left : 0n) : null,
-    warnings: [...subscription.warnings(snapshot).values(), ...(error && health.cause !== 'error' ? [error.what, error.remedy] : [])],
+    warnings: [...currentWarnings(subscription, snapshot).values(), ...errorTexts],
   };
 }
 

@@ -29,6 +29,13 @@ export interface Snapshot extends SubscriptionSnapshot {
   readonly gaps: ReadonlyMap<number, LocalizedText | null>;
 }
 
+/** The protected field keeps a literal, or a changed copy, from having this type. */
+declare class Verified {
+  protected readonly isVerified: true;
+}
+/** A snapshot whose read has asked the chain itself, and shared no earlier answer. Only `Subscription.verifiedSnapshot` makes one. */
+export type VerifiedSnapshot = Snapshot & Verified;
+
 /** The user is warned when only this fraction of the budget or of the time is left. */
 const WARNING_FRACTION = 0.1;
 const WARNING_SECONDS_MAX = 7 * 86_400;

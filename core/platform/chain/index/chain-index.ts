@@ -241,6 +241,11 @@ export class ChainIndex {
     }
   }
 
+  /** Runs `work` outside the caller's {@link reading}, so it shares neither its catch-up nor its options. */
+  afresh<Result>(work: () => Result): Result {
+    return this.#readings.run(undefined, work);
+  }
+
   get isReading(): boolean {
     return this.#reading !== undefined;
   }

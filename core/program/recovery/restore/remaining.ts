@@ -6,6 +6,7 @@
 import { hash } from 'node:crypto';
 import type { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { isBlamedOn } from '../../../base/error-traits.ts';
 import { say } from '../../../base/sentence.ts';
 import { createChainHistory } from '../../../platform/chain/readers/chain-history.ts';
 import { viewOfError } from '../../../platform/hosting/link.ts';
@@ -85,7 +86,7 @@ async function fetchAll(member: MemberContext, signal: AbortSignal, onProgress: 
       // Continue if the key service (`pkg`) and at least one storage node (`proxies`) respond, because one unreachable node must not block
       // the datasets that the others have.
       const { pkg, proxies } = await openHome.reachableServices();
-      if (!pkg || !proxies.includes(true) || error.code.startsWith('DISK_')) throw error;
+      if (!pkg || !proxies.includes(true) || isBlamedOn(error, 'disk')) throw error;
     },
   });
   if (failure !== undefined) throw failure;

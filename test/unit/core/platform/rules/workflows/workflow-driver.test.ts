@@ -50,7 +50,7 @@ test('keeps the previous state if a step fails, and resumes from that state', as
 test('does not run the step for a state that could not be saved', async () => {
   const log: string[] = [];
   const machine = { ...machineOf(log), save: () => Promise.reject(new Error('disk full')) };
-  await expect(advance(machine, { state: 'one', steps: 0 })).rejects.toThrow('disk full');
+  await expect(advance<Work>(machine, { state: 'one', steps: 0 })).rejects.toThrow('disk full');
   expect(log).toEqual(['step one']);
 });
 

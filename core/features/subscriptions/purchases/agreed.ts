@@ -1,6 +1,7 @@
 /**
- * Finds how large the data of an order or a subscription may be. Shares and fleets buy through those two.
- * The bound comes from the buyer's own records, so it also holds for a purchase that resumes after a crash.
+ * Finds what the buyer of an order or a subscription has agreed to: how large the data may be, and whether it must be sealed
+ * (docs/spec/shares.md#sealed-shares). Shares and fleets buy through those two. The buyer's own records decide, because the network's
+ * operator could forge the chain, and because a purchase can resume after a crash.
  */
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
@@ -8,6 +9,7 @@ import type { SizeBound } from '../../../dataset/table/size-limit.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { deliveryIn } from '../../../platform/rules/market/delivery-claim.ts';
 import { statedIn } from '../../../trade/rules/offer-description.ts';
+import { requestDocument } from '../../../trade/rules/request-workflow.ts';
 import { orderDocument, requestsOf } from '../../listings/orders/record.ts';
 import { periodNumber } from '../../listings/rules/listing.ts';
 import { orderIn } from '../../listings/rules/order.ts';
@@ -53,4 +55,17 @@ export function requireSize(bound: SizeBound | undefined, fileBytes: bigint, off
     consequence: 'The data was not downloaded.',
     remedy: 'Ask the owner why the data is so large. If a feed has new columns, accept its new version.',
   });
+}
+
+/**
+ * Returns the id of the listing that a request orders if that listing is sealed, and otherwise null.
+ * `published` is the request's description on the chain, which is used if the home has no copy.
+ */
+export async function sealedListingOf(openHome: LocalHome, requestId: Hex, published: string): Promise<Hex | null> {
+  const order = orderIn((await openHome.documents.load(requestDocument(requestId)))?.words ?? published);
+  if (order === null || order.share?.seal !== undefined) return order?.listing ?? null;
+  // The request does not ask for a seal.
+  // Check the stored subscriptions too, because a subscription adopts every request that the chain shows for its listing.
+  const subscriptions = await openHome.records(subscriptionDocument);
+  return subscriptions.some(({ listing }) => listing.listingId === order.listing && listing.sealedData) ? order.listing : null;
 }
