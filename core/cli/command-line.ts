@@ -41,8 +41,7 @@ import { sourceCommand } from './sources/source-commands.ts';
 import { subscriptionCommand } from './subscriptions/subscription-commands.ts';
 import { systemServiceCommand } from './system-service/commands.ts';
 import { evidenceCommand } from './trades/evidence-commands.ts';
-import { offerCommand } from './trades/owner-commands.ts';
-import { purchaseCommand } from './trades/purchase-commands.ts';
+import { offerCommand, purchaseCommand } from './trades/trade-commands.ts';
 
 /** Defines all commands. A command's implementation is imported only when the command runs, so help and usage errors appear quickly. */
 export function commandLine(): Command {

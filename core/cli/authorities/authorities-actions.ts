@@ -1,21 +1,25 @@
 /**
- * Implements `vouchsafe authorities list`, `change` and `split`. An *authority* is one company's service that admits members and issues
- * their decryption keys. Each authority holds a *share* of the network's master secret, and a majority must work together. `split` divides
- * the secret of a single key service (PKG) among several companies.
+ * Implements `vouchsafe authorities ...`. An *authority* is one company's service that admits members and issues their decryption keys.
+ * Each authority holds a *share* of the network's master secret, and a majority must work together. `split` divides the secret of a single
+ * key service (PKG) among several companies. One company proposes a change, and it takes effect only with enough approvals.
  */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { ownNodeOf } from '../../network/authority/own-node.ts';
+import { english } from '../../base/sentence.ts';
+import { ownNodeOf, setOwnNode } from '../../network/authority/own-node.ts';
+import type { ProposalView } from '../../network/operations/operator-views.ts';
 import { networkIn } from '../../platform/network-file/renewal.ts';
 import type { AuthoritiesChange } from '../../program/operator/changes/authorities.ts';
 import type { PkgSplit } from '../../program/operator/changes/pkg-split.ts';
 import { type SurveyedAuthority, surveyAuthorities } from '../../program/operator/inspection/authorities.ts';
-import type { HomeOptions } from '../homes/unlock.ts';
-import { argumentInvalid } from '../input/arguments.ts';
+import { type HomeOptions, newLockOf } from '../homes/unlock.ts';
+import { parseReach, type ReachOptions } from '../hosting/reach-options.ts';
+import { argumentInvalid, hexArgument, reasonArgument, wholeNumber } from '../input/arguments.ts';
 import { withOperator } from '../network/with-operator.ts';
+import { command } from '../output/command-hints.ts';
 import { iso } from '../output/formats.ts';
-import { addResult, print, warn } from '../output/output.ts';
+import { addEntries, addResult, formatMs, print, printFields, warn } from '../output/output.ts';
 
 export async function list({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
   const survey = await surveyAuthorities(home);
@@ -83,4 +87,68 @@ async function propose(options: HomeOptions & AuthoritiesChange, split: boolean)
 function describeState({ answers, hasShare, ability }: SurveyedAuthority): string {
   if (!answers) return 'does not answer';
   return hasShare ? { able: 'works', unknown: 'answers', unable: 'cannot work' }[ability] : 'has no share';
+}
+
+export async function init(options: HomeOptions & ReachOptions & { readonly name: string; readonly port: string }): Promise<void> {
+  const { home, name } = options;
+  const plan = { name, port: wholeNumber(options.port, '--port'), ...parseReach(options) };
+  await newLockOf(options, 'New passphrase for the folder of the company: ');
+  const authority = await withOperator(options, (call) => call('ownNetwork.initAuthority', plan));
+  addResult('authorities init', authority);
+  printFields({ company: authority.name, address: authority.address });
+  print('', `Run the authority with: ${command('network start', home)}`);
+  print('Then give the whole address to the company that invites you.');
+  print(`List its invitation with: ${command('authorities approve', home)}`);
+}
+
+/** Shows or sets the blockchain node that the company's authority trusts. */
+export async function node(url: string | undefined, { home, reset }: { readonly home: string; readonly reset?: boolean }): Promise<void> {
+  if (url !== undefined && reset) throw argumentInvalid('specify either an address or --reset');
+  const isChange = url !== undefined || reset;
+  if (isChange) await setOwnNode(home, url ?? null);
+  const own = await ownNodeOf(home);
+  addResult('authorities node', { node: own });
+  printFields({ node: own ?? 'the nodes in the network file' });
+  if (isChange) print('Restart the authority to apply this setting.');
+}
+
+const stateLabels = {
+  waiting: 'waits for you',
+  approved: 'approved by you',
+  refused: 'refused by you',
+  done: 'carried out',
+  dropped: 'dropped',
+  expired: 'expired',
+};
+
+/** Approves or refuses the proposal whose id is `text`. If `text` is undefined, lists the proposals instead. */
+export async function approve(
+  text: string | undefined,
+  options: HomeOptions & { readonly refuse?: boolean; readonly reason?: string },
+): Promise<void> {
+  if (text === undefined && options.refuse) throw argumentInvalid('--refuse needs the id of a proposal');
+  if (text === undefined && options.reason !== undefined) throw argumentInvalid('--reason needs the id of a proposal');
+  const id = text === undefined ? undefined : hexArgument(text, 32, 'the id of a proposal');
+  if (id !== undefined) {
+    const outcome = options.refuse ? 'refused' : 'approved';
+    const reason = options.reason === undefined ? {} : { reason: reasonArgument(options.reason) };
+    const decided = await withOperator(options, (call) => call('ownNetwork.decideProposal', { id, outcome, ...reason }));
+    addResult('authorities approve', decided);
+    return printProposal(decided);
+  }
+  const approvals = await withOperator(options, (call) => call('ownNetwork.proposals', {}));
+  addEntries('authorities approve', approvals);
+  approvals.forEach(printProposal);
+  if (!approvals.some(({ state }) => state === 'waiting')) print('No proposal needs your decision.');
+}
+
+function printProposal({ id, state, words, proposer, signed, waitsFor, needed, untilMs, remarks }: ProposalView): void {
+  print(`${id}  ${stateLabels[state]}`);
+  for (const line of english(words).split('\n')) print(`  ${line}`);
+  const terms = `${needed} ${needed === 1 ? 'approval' : 'approvals'} by ${formatMs(untilMs)}`;
+  const progress = ` It ${state === 'expired' ? 'needed' : 'needs'} ${terms}. Approved by: ${signed.join(', ') || 'nobody'}.`;
+  print(`  Proposed by ${proposer}.${state === 'done' || state === 'dropped' ? '' : progress}`);
+  const awaited = state === 'waiting' ? ['you', ...waitsFor] : waitsFor;
+  if (awaited.length > 0) print(`  Waiting for: ${awaited.join(', ')}.`);
+  for (const remark of remarks) print(`  ${english(remark)}`);
 }

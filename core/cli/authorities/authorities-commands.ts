@@ -3,8 +3,12 @@
  * Each company runs an *authority*, a service that holds a share of the network's master secret.
  * Any majority of the authorities can act as the private key generator (PKG), which admits members and issues their keys.
  */
+
 import { Command } from 'commander';
 import { folderCommand, homeCommand } from '../homes/home-command.ts';
+import { lazyActions } from '../lazy-actions.ts';
+
+const actions = lazyActions(() => import('./authorities-actions.ts'));
 
 export function authoritiesCommand(): Command {
   const authorities = new Command('authorities').description('approve changes together with the other companies that run your network');
@@ -20,7 +24,7 @@ export function authoritiesCommand(): Command {
     .option('--host <name>', 'public host name or IP address of this machine (default: serve only this machine)')
     .option('--certificate <file>', 'certificate chain for --host (PEM); by default Vouchsafe creates a certificate')
     .option('--private-key <file>', 'private key of the certificate (PEM)')
-    .action(async (options) => (await import('./company-actions.ts')).init(options));
+    .action(actions.init);
 
   folderCommand(
     authorities,
@@ -30,21 +34,21 @@ export function authoritiesCommand(): Command {
   )
     .argument('[url]', 'JSON-RPC address of a blockchain server that your company runs')
     .option('--reset', 'read the blockchain from the servers in the network file again')
-    .action(async (url, options) => (await import('./company-actions.ts')).node(url, options));
+    .action(actions.node);
 
   folderCommand(
     authorities,
     'list',
     "show whether each company's authority service is working, and how many of these services the network can do without",
     'folder of your company or network',
-  ).action(async (options) => (await import('./authorities-actions.ts')).list(options));
+  ).action(actions.list);
 
   operator('change', 'propose to add, remove or replace the authority services that run the network together')
     .option('--add <addresses...>', 'addresses of the authority services to add, as `authorities init` prints them')
     .option('--remove <names...>', 'names of the authority services to remove')
     .option('--name <name>', "new name of your company's authority service")
     .option('--renew', "replace each authority service's piece of the network's secret key, even if no service is added or removed")
-    .action(async (options) => (await import('./authorities-actions.ts')).change(options));
+    .action(actions.change);
 
   operator(
     'split',
@@ -52,13 +56,13 @@ export function authoritiesCommand(): Command {
   )
     .requiredOption('--add <addresses...>', 'addresses of the authority services to add, as `authorities init` prints them')
     .option('--name <name>', 'name of your company (default: the name of the network)')
-    .action(async (options) => (await import('./authorities-actions.ts')).split(options));
+    .action(actions.split);
 
   operator('approve', 'list the changes that the companies running the network have proposed, or approve one')
     .argument('[proposal]', 'id of the proposal; without it the command lists the proposals')
     .option('--refuse', 'refuse the proposal')
     .option('--reason <text>', 'your reason, which the other companies see; you can also add a reason to your own proposal')
-    .action(async (id, options) => (await import('./approval-actions.ts')).approve(id, options));
+    .action(actions.approve);
 
   return authorities;
 }

@@ -1,22 +1,25 @@
 /**
- * Implements `vouchsafe storage-node init` and `network upgrade --storage-node`, which create a storage node and add it to a network.
- * A storage node, called a *proxy* in the code, stores encrypted datasets and delivers them to buyers.
- * The *threshold* is the number of storage nodes that a delivery needs.
+ * Implements `vouchsafe storage-node init|storage` and `network upgrade --storage-node`, which create a storage node, move its files, and add
+ * it to a network. A storage node, called a *proxy* in the code, keeps encrypted datasets on its disk or in an S3-compatible bucket, and
+ * delivers them to buyers. The *threshold* is the number of storage nodes that a delivery needs.
  */
 
 import { join } from 'node:path';
 import { tryParseJson } from '../../base/json.ts';
 import { storageQuorum } from '../../base/quorums.ts';
 import { say } from '../../base/sentence.ts';
+import { readServiceDescription } from '../../platform/hosting/service-description.ts';
 import { retiredProxies } from '../../platform/rules/network/network-proxies.ts';
 import { textFile } from '../../platform/system/text-file.ts';
 import { changeProxies } from '../../program/operator/changes/proxies.ts';
-import { createProxy, type ProxyFile, proxyFileSchema } from '../../program/storage-node/node-home.ts';
+import { createProxy, type NodeStorage, openNodeStorage, type ProxyFile, proxyFileSchema } from '../../program/storage-node/node-home.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../homes/unlock.ts';
 import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
+import { readBucketAccess } from '../input/bucket-credentials.ts';
+import type { BucketOptions } from '../input/bucket-options.ts';
 import { waitForServices } from '../network/network-file-actions.ts';
 import { command } from '../output/command-hints.ts';
-import { addResult, print, printFields } from '../output/output.ts';
+import { addResult, print, printFields, printMessage } from '../output/output.ts';
 import { parseReach, type ReachOptions } from './reach-options.ts';
 
 export async function init(options: HomeOptions & ReachOptions & { readonly network: string; readonly port: string }): Promise<void> {
@@ -63,4 +66,59 @@ async function proxyFileAt(path: string): Promise<ProxyFile> {
   const { data } = proxyFileSchema.safeParse(tryParseJson(await textFile(path, say`the file of a storage node`)));
   if (data !== undefined) return data;
   throw argumentInvalid(`${path} is not a proxy.json that \`vouchsafe storage-node init\` wrote`);
+}
+
+interface StorageOptions extends HomeOptions, BucketOptions {
+  readonly endpoint: string;
+  readonly bucket: string;
+}
+
+export function show(options: HomeOptions): Promise<void> {
+  return inProxyHome(options, async (storage) => {
+    const location = await describeStorage(options.home, storage);
+    addResult('storage-node storage show', location);
+    printFields(location);
+  });
+}
+
+export function toDisk(options: HomeOptions): Promise<void> {
+  return inProxyHome(options, (storage) => move(options.home, storage, null));
+}
+
+export function toBucket(options: StorageOptions): Promise<void> {
+  const { home, endpoint, bucket: name } = options;
+  return inProxyHome(options, async (storage) => {
+    const access = await readBucketAccess(endpoint, options);
+    await move(home, storage, { ...access, name });
+  });
+}
+
+async function move(home: string, storage: NodeStorage, choice: Parameters<NodeStorage['move']>[0]): Promise<void> {
+  const before = await storage.bucket();
+  const { files, lost } = await storage.move(choice, (sha256) => printMessage(`copied: ${sha256}`));
+  const location = await describeStorage(home, storage);
+  addResult('storage-node storage s3', { ...location, files, lost });
+  printFields({ ...location, files });
+  for (const sha256 of lost) printMessage(`Missing or damaged before the move, and not copied: ${sha256}`);
+  if (before !== null && (before.name !== choice?.name || before.endpoint !== choice.endpoint))
+    printMessage(`Nothing was deleted from the bucket ${before.name} at ${before.endpoint}.`);
+  const saved = choice?.awsProfile === undefined ? 'the credentials' : 'the name of the AWS profile';
+  printMessage(
+    `Save a new backup of this node.${choice === null ? '' : ` The backup contains ${saved}, but not the files in the bucket.`}`,
+  );
+}
+
+/** Describes where the proxy stores its files. The result contains no credentials. */
+async function describeStorage(home: string, storage: NodeStorage): Promise<Record<string, string>> {
+  const bucket = await storage.bucket();
+  if (bucket === null) return { storage: 'disk', folder: join(home, 'ciphertexts') };
+  const { endpoint, region, name, prefix, awsProfile } = bucket;
+  return { storage: 's3', endpoint, region, bucket: name, prefix, ...(awsProfile !== undefined && { awsProfile }) };
+}
+
+async function inProxyHome(options: HomeOptions, work: (storage: NodeStorage) => Promise<void>): Promise<void> {
+  const { service } = await readServiceDescription(options.home);
+  if (service !== 'proxy') throw argumentInvalid(`the folder ${options.home} is the home of a ${service}, not of a proxy`);
+  await using storage = await openNodeStorage(options.home, await lockOf(options));
+  await work(storage);
 }

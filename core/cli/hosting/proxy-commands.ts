@@ -10,7 +10,6 @@ import { lazyActions } from '../lazy-actions.ts';
 import { metricsOption } from './metrics-option.ts';
 
 const actions = lazyActions(() => import('./proxy-actions.ts'));
-const storageActions = lazyActions(() => import('./storage-actions.ts'));
 const home = 'folder of the storage node';
 
 export function proxyCommand(): Command {
@@ -37,13 +36,11 @@ export function proxyCommand(): Command {
     .option('--per-pseudonym <size>', 'quota for the files of each member account (pseudonym)')
     .action(async (options) => (await import('./quota-actions.ts')).quota(options));
   const storage = proxy.command('storage').description('show or change where a storage node keeps encrypted files; stop the node first');
-  homeCommand(storage, 'show', 'show where the files are', { home }).action(storageActions.show);
+  homeCommand(storage, 'show', 'show where the files are', { home }).action(actions.show);
   const s3 = homeCommand(storage, 's3', 'move the files to a bucket of an S3-compatible service, or change its credentials', { home })
     .requiredOption('--endpoint <url>', 'URL of the S3-compatible service')
     .requiredOption('--bucket <name>', 'name of an existing bucket');
-  bucketOptions(s3).action(storageActions.toBucket);
-  homeCommand(storage, 'disk', "copy the files from the bucket into the node's home, and keep them there", { home }).action(
-    storageActions.toDisk,
-  );
+  bucketOptions(s3).action(actions.toBucket);
+  homeCommand(storage, 'disk', "copy the files from the bucket into the node's home, and keep them there", { home }).action(actions.toDisk);
   return proxy;
 }

@@ -137,10 +137,10 @@ function addSuppliedCommands(supplied: Command): void {
     .argument('[machines...]', 'names of the machines (default: all)')
     .option('--from <time>', 'only periods from this day or time on')
     .option('--until <time>', 'only periods until this day or time')
-    .action(async (fleet, names, options) => (await import('./sent-actions.ts')).listSent(fleet, names, options));
+    .action(customer.listSent);
   exportOptions(about('export', 'write the readings that you have sent to one file, in whole periods, including replaced revisions'))
     .option('--machines <names...>', 'only these machines')
-    .action(async (fleet, file, options) => (await import('./sent-actions.ts')).exportSent(fleet, file, options));
+    .action(customer.exportSent);
   machines('pause', 'pause sending; the source keeps collecting readings').action(customer.pause);
   withPausedOptions(machines('resume', 'resume sending; you are asked whether to send the periods of the pause')).action(customer.resume);
   machines('end', 'stop sending, unless you add the machine again; the maker keeps the data that it has received').action(customer.end);

@@ -1,14 +1,14 @@
 /**
  * Implements `vouchsafe fleet supplied ...`.
  * A customer *supplies* a machine maker's *fleet* by sending its machines' readings to the maker's table.
- * These commands list, pause, resume or end the sending, confirm it after a restore, and answer the maker's request for new columns.
+ * These commands show what was sent, pause, resume or end the sending, confirm it after a restore, and answer the maker's requests.
  */
 
 import { english } from '../../base/sentence.ts';
 import { statusNote } from '../../features/alarms/operations/machine-status.ts';
 import { recordsAsked } from '../../features/channels/operations/messages.ts';
 import { extremesOf } from '../../features/feeds/rules/template-extremes.ts';
-import { pauseNote, recordsNote, type SupplyView } from '../../features/fleets/operations/invited-fleets.ts';
+import { pauseNote, recordsNote, type SentPeriodView, type SupplyView } from '../../features/fleets/operations/invited-fleets.ts';
 import { nameKey } from '../../features/fleets/rules/invitation.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
 import { type PausedOptions, sendsPaused } from '../feeds/paused-periods.ts';
@@ -16,8 +16,10 @@ import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, timeArgument } from '../input/arguments.ts';
 import { announce, answerNeeded, ask, askYesOrNo, confirms } from '../input/questions.ts';
 import { command } from '../output/command-hints.ts';
-import { addEntries, addResult, formatMs, print, printMessage, warn } from '../output/output.ts';
+import { addEntries, addResult, alignedRows, formatMs, print, printMessage, warn } from '../output/output.ts';
+import { printProgress } from '../output/progress.ts';
 import { confirmWithDecision, type SinceBackupOption } from '../shares/since-backup.ts';
+import { type ExportOptions, parseExport, parseRange, reportExport } from '../subscriptions/period-export.ts';
 import { describeSentColumns, flagsFor, type MatchFlags, matchMachine, requireAgreement } from './machine-columns.ts';
 import { findSupply } from './supply-action.ts';
 import { printSupply, stopLine } from './supply-output.ts';
@@ -190,4 +192,29 @@ export function machineIn({ machines, fleet }: SupplyView, typed: string) {
   const found = machines.find(({ name }) => nameKey(name) === nameKey(typed));
   if (found === undefined) throw argumentInvalid(`you supply no machine "${typed}" to the fleet "${fleet}"`);
   return found;
+}
+
+function parseSelection(fleet: string, names: readonly string[]) {
+  return { supply: nameArgument(fleet), machines: names.length === 0 ? undefined : names.map((name) => nameArgument(name)) };
+}
+
+export async function listSent(fleet: string, names: readonly string[], options: ExportOptions): Promise<void> {
+  const asked = { ...parseSelection(fleet, names), ...parseRange(options) };
+  const items = (await withMember(options, (call) => call('supply.sent', asked))).items.toReversed();
+  addEntries('fleet supplied sent', items);
+  if (items.length === 0) return print('Nothing was sent.');
+  for (const line of alignedRows([['period from', 'machine', 'revision', 'rows', 'sent', 'state'], ...items.map(formatRow)])) print(line);
+}
+
+function formatRow({ startMs, machine, revision, rows, sentAtMs, state, reason, isRecorded, isKept }: SentPeriodView): string[] {
+  const notes = [state === 'reported' ? 'reported by the maker' : state];
+  if (isRecorded) notes.push('recorded on the chain');
+  if (!isKept) notes.push('readings not on this computer');
+  const text = reason === null ? notes.join(', ') : `${notes.join(', ')}: ${english(reason)}`;
+  return [formatMs(startMs), machine, String(revision), String(rows ?? '-'), sentAtMs === null ? '-' : formatMs(sentAtMs), text];
+}
+
+export async function exportSent(fleet: string, file: string, options: ExportOptions & { machines?: string[] }): Promise<void> {
+  const asked = { ...parseSelection(fleet, options.machines ?? []), ...(await parseExport(file, options)) };
+  await withMember(options, async (call) => reportExport(file, await call('supply.export', asked, { onProgress: printProgress })));
 }

@@ -2,10 +2,12 @@
  * Implements the commands that show a member's past and pending actions.
  * `vouchsafe activity` lists the events of one offer, and `history` those of all the member's trades.
  * `people` lists and names other members, and `outbox` lists the transactions that are not yet recorded on the chain.
+ * `queue` lists or cancels work that was started while the network was unreachable, and is sent once the connection is back.
  */
 
 import { resolve } from 'node:path';
 import { roundedCoins } from '../../base/coins.ts';
+import { english } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { suppliedMachineName } from '../../features/fleets/operations/invited-fleets.ts';
 import { type ActivityView, activityKind, kindLabel } from '../../program/operations/history.ts';
@@ -133,4 +135,22 @@ export async function listOutbox(options: HomeOptions): Promise<void> {
   addEntries('outbox', steps);
   for (const { name, state, since } of steps) print(`${state.padEnd(7)}  since ${formatMs(since)}  ${kindLabel(name)}`);
   print(steps.length === 0 ? 'No step is waiting.' : `To finish these steps, run: ${command('run', options.home)}`);
+}
+
+export async function listQueue(options: HomeOptions): Promise<void> {
+  const entries = await withMember(options, (call) => call('queue.list', {}));
+  addEntries('queue list', entries);
+  for (const { id, state, kind, sinceMs, title, error } of entries) {
+    print(`${id}  ${state.padEnd(7)}  since ${formatMs(sinceMs)}  ${kind}  ${visibleLine(title)}`);
+    if (error !== null) print(`  ${visibleLine(english(error.what))}`);
+  }
+  print(
+    entries.length === 0 ? 'Nothing is queued.' : `Queued work is sent when you are online and this runs: ${command('run', options.home)}`,
+  );
+}
+
+export async function cancelQueued(id: string, options: HomeOptions): Promise<void> {
+  const entry = await withMember(options, (call) => call('queue.cancel', { id }));
+  addResult('queue cancel', entry);
+  print(`The ${entry.kind} is cancelled, and will not be sent.`);
 }

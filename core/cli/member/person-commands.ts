@@ -11,7 +11,6 @@ import { addRestoreCommand } from './backup-commands.ts';
 
 const actions = lazyActions(() => import('./person-actions.ts'));
 const historyActions = lazyActions(() => import('./history-actions.ts'));
-const queueActions = lazyActions(() => import('./queue-actions.ts'));
 
 const withApplication = (command: Command) =>
   command
@@ -120,10 +119,10 @@ export function addPersonCommands(program: Command): void {
     .action(historyActions.namePerson);
   homeCommand(program, 'outbox', 'list your actions that the network has not recorded yet').action(historyActions.listOutbox);
   const queue = program.command('queue').description('list or cancel the work that waits until you are back online');
-  homeCommand(queue, 'list', 'list the work that will be sent when you are back online').action(queueActions.listQueue);
+  homeCommand(queue, 'list', 'list the work that will be sent when you are back online').action(historyActions.listQueue);
   homeCommand(queue, 'cancel', 'cancel a queued action, unless Vouchsafe has already signed it for sending; works offline')
     .argument('<entry>', 'the id from `queue list`')
-    .action(queueActions.cancelQueued);
+    .action(historyActions.cancelQueued);
   homeCommand(program, 'status', "show which of the network's services answer, any warnings, and whether your data flows")
     .option('--dismiss <company>', 'dismiss the warning about this company, then show the status')
     .action(async (options) => (await import('./status-action.ts')).showStatus(options));

@@ -5,9 +5,10 @@
  */
 
 import { isAppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
 import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
-import type { DeliveryView, SubscriptionView } from '../../features/subscriptions/operations/subscriptions.ts';
+import type { DeliveryView, FoundSubscriptionView, SubscriptionView } from '../../features/subscriptions/operations/subscriptions.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
 import { parseRecordWithin } from '../feeds/feed-options.ts';
@@ -15,17 +16,17 @@ import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, describeTime, hexArgument, parseCoins, timeArgument } from '../input/arguments.ts';
 import { coverageLines, describeDeadline, describeHours, describeRows, describeSlots } from '../listings/listing-text.ts';
 import { command } from '../output/command-hints.ts';
-import { counted, iso } from '../output/formats.ts';
+import { coins, counted, iso } from '../output/formats.ts';
 import { describeFlow } from '../output/health-text.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output/output.ts';
 import { partyNames } from '../output/party-names.ts';
 import { periodState, sumField } from '../output/price-text.ts';
 import { printProgress } from '../output/progress.ts';
+import { describeTerms } from '../requests/catalogue-actions.ts';
 import { printBeforeFirstTrade } from '../trades/trust-text.ts';
 import { compactedNote, type DestinationOptions, keepDaysWarning, parseDestination } from './destination.ts';
 import { type AcceptingOptions, acceptListing, explainTerms } from './listing-consent.ts';
 import { type ExportOptions, parseExport, reportExport } from './period-export.ts';
-import { describePeriodPrice, newVersionLines } from './version-output.ts';
 
 interface LimitOptions extends DestinationOptions {
   readonly budget?: string;
@@ -198,4 +199,73 @@ async function report(
   warn(...warnings.map(english), ...(obstacle === null ? [] : [english(obstacle.what), english(obstacle.remedy)]));
   if (view.keepDays !== null) warn(keepDaysWarning);
   return periods;
+}
+
+type FoundOptions = HomeOptions & { readonly link?: string };
+
+/** After a restore, the chain may have unfinished subscriptions that this home does not know, also those of its delegates. */
+export function found(options: FoundOptions): Promise<void> {
+  return withMember(options, async (call) => {
+    const views = await call('subscription.found', { listing: options.link });
+    if (views.length === 0) print('No unfinished subscription of yours is missing from this home.');
+    for (const view of views) {
+      const cost = view.price === '0' ? 'free' : `${roundedCoins(view.spent)} of ${roundedCoins(view.budget)} coins`;
+      print(`${view.subscriptionId}  ${cost}  ${view.title ?? view.listingId}`, ...steps(view, options).map((line) => `  ${line}`));
+    }
+    addEntries('subscription found', views);
+  });
+}
+
+/** Says how to continue a found subscription. The lines show the placeholder LINK, because a real link holds a secret. */
+function steps(view: FoundSubscriptionView, { home, link }: FoundOptions): string[] {
+  const { subscriptionId, listingId, delegate, problem, price, nextMs, untilMs } = view;
+  if (nextMs === null || untilMs === null) return [english(problem ?? ''), 'If the feed is unlisted, add: --link LINK'];
+  const hasLink = link?.toLowerCase().includes(listingId.slice(2));
+  const terms = `It pays ${coins(price)} coins for each period until ${describeTime(untilMs)}.`;
+  if (delegate === null)
+    return [
+      terms,
+      `Continue it: ${command(`subscription continue ${subscriptionId}${hasLink ? ' --link LINK' : ''} --into FOLDER`, home)}`,
+    ];
+  const limits = `--price ${coins(price)} --budget ${coins(view.budgetLeft)} --from ${iso(nextMs)} --until ${iso(untilMs)}`;
+  return [
+    terms,
+    ...(delegate.isEnded
+      ? []
+      : [`A delegate runs it. If its computer is lost, end it first: ${command(`delegate end ${delegate.number}`, home)}`]),
+    `Buy the remaining periods: ${command(`subscription add ${hasLink ? 'LINK' : listingId} ${limits} --into FOLDER`, home)}`,
+  ];
+}
+
+const describePeriodPrice = (price: string) => (price === '0' ? 'free' : `${coins(price)} coins for each period`);
+
+/** Lists how a feed's new version differs, and the command that accepts it. */
+function newVersionLines(view: SubscriptionView, home: string): string[] {
+  const { newVersion: next } = view;
+  if (next === null) return [];
+  const { version, changes, price, terms } = next;
+  const lines = [
+    `Price: ${describePeriodPrice(price)} (${changes.includes('price') ? `yours: ${describePeriodPrice(view.price)}` : 'unchanged'})`,
+  ];
+  if (changes.includes('title')) lines.push(`Name: ${next.title}`);
+  if (next.addedColumns.length > 0) lines.push(`Added columns: ${next.addedColumns.join(', ')}`);
+  if (changes.includes('conditions') || changes.includes('tests'))
+    lines.push('New conditions:', ...conditionLines(next), 'Your conditions:', ...conditionLines(view));
+  lines.push(
+    `The terms of use ${changes.includes('terms') ? 'change' : 'stay'}. ${terms === null ? 'There are none.' : describeTerms(terms.hash as Hex, home)}`,
+  );
+  const args = [`subscription accept ${view.subscriptionId} ${version}`];
+  if (changes.includes('price')) args.push(`--price ${coins(price)}`);
+  if (changes.includes('price') && view.price === '0') args.push('--budget COINS');
+  if (changes.includes('terms') && terms !== null) args.push(`--terms ${terms.hash}`);
+  lines.push('It applies to every period that you have not bought, also to past ones.');
+  lines.push(`To accept it: ${command(args.join(' '), home)}`);
+  return [`The feed has a new version, ${version}:`, ...lines.map((line) => `  ${line}`)];
+}
+
+function conditionLines(version: Pick<SubscriptionView, 'conditions' | 'testedConditions' | 'everyReading'>): string[] {
+  return [
+    ...describeSlots(version),
+    version.everyReading ? '  Every reading is proved before you buy.' : '  The readings are checked on delivery.',
+  ];
 }

@@ -76,7 +76,7 @@ export function subscriptionCommand(): Command {
     'after you have restored your home: find your unfinished subscriptions on the blockchain, and show how to continue them',
   )
     .option('--link <link>', 'the link of the feed, if it is unlisted')
-    .action(async (options) => (await import('./found-actions.ts')).found(options));
+    .action(actions.found);
   const continueFound = about('continue', 'continue a subscription that `subscription found` lists, with the same price, budget and end')
     .option('--link <link>', 'the link of the feed, if it is unlisted')
     .option(...into)

@@ -65,7 +65,7 @@ it('suggests a command that --help leaves out', async () => {
 
 it.each(['--help', 'dataset --help', 'dataset import', 'network mistyped'])('loads only the command definitions for: %s', async (line) => {
   const loaded = await loadedBy(line.split(' '), fromSource);
-  expect(loaded).toContainEqual(expect.stringContaining('/core/cli/trades/owner-commands.ts'));
+  expect(loaded).toContainEqual(expect.stringContaining('/core/cli/trades/trade-commands.ts'));
   expect(loaded.filter((url) => !/\/core\/(?:cli|base)\/|\/core-files\.ts$|\/node_modules\/commander\//.test(url))).toEqual([]);
 });
 
