@@ -4,6 +4,7 @@ import type { Clock } from '../../../../core/base/ports.ts';
 import { ServiceConnection as RealConnection } from '../../../../core/platform/http/connection/service-connection.ts';
 import { TooLateError } from '../../../../core/platform/http/connection/several-hosts.ts';
 import { newsPaths } from '../../../../core/platform/rules/nodes/news.ts';
+import { systemClock } from '../../../../core/platform/system/system-clock.ts';
 
 export * from '../../../../core/platform/http/connection/service-connection.ts';
 
@@ -15,7 +16,7 @@ export class ServiceConnection extends RealConnection {
 
   constructor(options: ConstructorParameters<typeof RealConnection>[0]) {
     super(options);
-    this.#clock = options.clock;
+    this.#clock = options.clock ?? systemClock;
   }
 
   override exchange(request: Parameters<RealConnection['exchange']>[0]): ReturnType<RealConnection['exchange']> {
