@@ -19,9 +19,8 @@ import { columnMappingOf } from '../../core/proofs/conditions/column-mapping.ts'
 import { columnsAsked } from '../../core/proofs/conditions/columns-asked.ts';
 import type { Requirement } from '../../core/proofs/conditions/requirement.ts';
 import { tryColumns } from '../../core/proofs/conditions/trial.ts';
-import { describedOffer, statedIn } from '../../core/trade/rules/offer-description.ts';
+import { concealedIn, describedOffer, roundingOf, statedIn } from '../../core/trade/rules/offer-description.ts';
 import { offerNotes } from '../../core/trade/rules/offer-notes.ts';
-import { concealedIn, roundingOf } from '../../core/trade/rules/stated-rounding.ts';
 import { testKeys } from '../kit/crypto/folder-keys.ts';
 import { exportedCells } from '../kit/tables/exported-cells.ts';
 import {

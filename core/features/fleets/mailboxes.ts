@@ -9,10 +9,15 @@ import { assert } from '../../base/assert.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { say, sentenceOf } from '../../base/sentence.ts';
 import type { TradingHome } from '../../platform/member/home/ports.ts';
-import { type CatalogueSources, catalogueSources, sendToProxies } from '../../platform/member/home/storage-nodes.ts';
+import {
+  type CatalogueSources,
+  cachingVerifier,
+  catalogueSources,
+  readFromQuorum,
+  sendToProxies,
+} from '../../platform/member/home/storage-nodes.ts';
 import type { CatalogueProxy } from '../../platform/rules/market/ports.ts';
 import { failureToReport } from '../../platform/rules/messages/service-ports.ts';
-import { cachingVerifier, readFromQuorum } from '../../trade/market/catalogue/read-entries.ts';
 import { getLetters, getMailboxStates, putLetter } from './mailbox-requests.ts';
 import {
   addressOf,

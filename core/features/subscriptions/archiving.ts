@@ -12,8 +12,7 @@ import type { MemberContext } from '../../platform/member/work/member-context.ts
 import { hasDocument } from '../../platform/rules/documents/documents.ts';
 import { isServed } from '../../platform/rules/market/market.ts';
 import type { FinishedDelivery } from '../../platform/tables/archiving.ts';
-import { dropCiphertexts, isFinished } from '../../trade/buyer/bought-ciphertexts.ts';
-import { unarchivedPurchases } from '../../trade/buyer/purchases.ts';
+import { dropCiphertexts, isFinished, unarchivedPurchases } from '../../trade/buyer/purchases.ts';
 import { type BoughtWork, boughtDocument } from '../../trade/rules/purchase-workflow.ts';
 import type { Subscription } from './subscription.ts';
 

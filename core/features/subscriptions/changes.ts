@@ -6,7 +6,7 @@
 import { say } from '../../base/sentence.ts';
 import type { Caller } from '../../platform/member/work/progress.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
-import { requirementProblem } from '../../trade/market/requests/requirement-check.ts';
+import { requirementProblem } from '../../trade/buyer/requests/request-check.ts';
 import { agreeToListing, cannotBuy, readAcceptedListing } from '../listings/orders/accepted-listing.ts';
 import { checkedOrder } from '../listings/orders/prepare-order.ts';
 import { isStoppedOnChain, limitsOf } from '../listings/rules/buyer-rules.ts';

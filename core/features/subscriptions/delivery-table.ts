@@ -9,7 +9,7 @@ import { toBigEndian, toHex } from '../../base/bytes.ts';
 import { createKeyedQueue } from '../../base/task-queue.ts';
 import type { LocalHome, ReadingHome } from '../../platform/member/home/ports.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
-import { nameAtPayment } from '../../trade/buyer/owner-names.ts';
+import { nameAtPayment } from '../../trade/buyer/origin.ts';
 import { statedIn } from '../../trade/rules/offer-description.ts';
 import { EMPTY_ROOT } from '../feeds/rules/revisions.ts';
 import type { GrowingTarget, PaidDelivery, WrittenCheck } from '../feeds/tables/shapes.ts';

@@ -11,7 +11,7 @@ import type { Caller } from '../../platform/member/work/progress.ts';
 import { recordedBy } from '../../platform/operations/confirmed-names.ts';
 import { madeOffline } from '../../platform/operations/offline.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
-import { nameOfPurchase } from '../../trade/buyer/owner-names.ts';
+import { nameOfPurchase } from '../../trade/buyer/origin.ts';
 import type { FeedStretch } from '../feeds/tables/deliveries.ts';
 import type { WrittenCheck } from '../feeds/tables/shapes.ts';
 import { cannotBuy } from '../listings/orders/accepted-listing.ts';

@@ -13,7 +13,7 @@ import type { Handlers, MemberContext } from '../../platform/member/work/member-
 import type { Caller } from '../../platform/member/work/progress.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
 import type { Task } from '../../platform/scheduler/task.ts';
-import { requirementProblem } from '../../trade/market/requests/requirement-check.ts';
+import { requirementProblem } from '../../trade/buyer/requests/request-check.ts';
 import { agreeToListing, cannotBuy, readAcceptedListing } from '../listings/orders/accepted-listing.ts';
 import { checkedOrder } from '../listings/orders/prepare-order.ts';
 import { limitsOf } from '../listings/rules/buyer-rules.ts';

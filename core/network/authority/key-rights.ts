@@ -13,7 +13,7 @@ import { enrolmentRevoked } from '../../platform/hosting/request-authentication.
 import type { ChainEntity } from '../../platform/rules/chain/chain-reader.ts';
 import { isServed } from '../../platform/rules/market/market.ts';
 import { identityOfDataset } from '../../trade/rules/header-check.ts';
-import { requireStatedPrice } from '../../trade/rules/stated-price.ts';
+import { requireStatedPrice } from '../../trade/rules/offer-description.ts';
 import type { AuthorityContext } from './context.ts';
 
 /** Checks that the requester, `entity`, is allowed to get the key of `identityText`. Throws otherwise. */

@@ -88,12 +88,31 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
   const fees = handlersOnly(async () => (await import('../../platform/member/membership/fees/handlers.ts')).feeHandlers(member));
   const datasets = handlersOnly(async () => (await import('../handlers/datasets.ts')).datasetHandlers(member, await watched()));
   const quality = handlersOnly(async () => (await import('../handlers/quality.ts')).qualityHandlers(member));
-  const catalogue = handlersOnly(async () => (await import('../handlers/catalogue.ts')).catalogueHandlers(member));
+  const catalogue = handlersOnly(async () => {
+    const { searchedNames } = await import('../../features/listings/partners/searched-names.ts');
+    return (await import('../../trade/market/catalogue/handlers.ts')).catalogueHandlers(member, searchedNames);
+  });
   const previews = handlersOnly(async () => (await import('../handlers/previews.ts')).previewHandlers(member));
   const offers = handlersOnly(async () => (await import('../handlers/offers.ts')).offerHandlers(member));
   const deletions = handlersOnly(async () => (await import('../handlers/deletions.ts')).deletionHandlers(member));
-  const requests = handlersOnly(async () => (await import('../handlers/requests.ts')).requestHandlers(member));
-  const purchases = handlersOnly(async () => (await import('../handlers/purchases.ts')).purchaseHandlers(member));
+  const requests = handlersOnly(async (): Promise<Pick<Handlers, keyof Subjects['requests'] & OperationName>> => {
+    const { orderIn } = await import('../../features/listings/rules/order.ts');
+    const { exportPurchases } = await import('../history/trades/request-export.ts');
+    const { requestHandlers } = await import('../../trade/buyer/requests/handlers.ts');
+    return {
+      // Orders and subscriptions have their own lists.
+      ...requestHandlers(member, (description) => orderIn(description) === null),
+      'requirement.export': (request, caller) => exportPurchases(member, request, caller),
+    };
+  });
+  const purchases = handlersOnly(async () => {
+    const { refuseFirstTrade } = await import('../first-market/views.ts');
+    const { requireOfferView } = await import('../history/trades/offer-views.ts');
+    return (await import('../../trade/buyer/handlers.ts')).purchaseHandlers(member, {
+      refuseFirstTrade: (offerId) => refuseFirstTrade(member.openHome, offerId),
+      offerView: (offerId, caller) => requireOfferView(member, offerId, { side: 'consumer' }, caller),
+    });
+  });
   const received = handlersOnly(async () => (await import('../handlers/received.ts')).receivedHandlers(member));
   const trades = handlersOnly(async () => (await import('../history/trades/handlers.ts')).tradeHandlers(member));
   const protection = handlersOnly(async () => {

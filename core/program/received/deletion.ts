@@ -15,8 +15,7 @@ import { whileOnline } from '../../platform/rules/chain/while-online.ts';
 import { deliveryIn } from '../../platform/rules/market/delivery-claim.ts';
 import { hasReceived } from '../../platform/tables/received-files.ts';
 import { deleteSummaries } from '../../platform/tables/viewer/summaries.ts';
-import { dropCiphertexts } from '../../trade/buyer/bought-ciphertexts.ts';
-import { loadPurchase } from '../../trade/buyer/purchases.ts';
+import { dropCiphertexts, loadPurchase } from '../../trade/buyer/purchases.ts';
 import type { OfferView } from '../../trade/operations/offers.ts';
 import { labelDocument, nothingReceived } from './labels.ts';
 

@@ -16,10 +16,9 @@ import { whileOnline } from '../../platform/rules/chain/while-online.ts';
 import { outlierNotes } from '../../platform/rules/market/stated-outliers.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { askedColumns } from '../../proofs/conditions/as-requested.ts';
-import { loadOrigin, originDocument, provedPositions, type StoredOrigin } from '../../trade/buyer/origin.ts';
-import { nameOfPurchase } from '../../trade/buyer/owner-names.ts';
+import { loadOrigin, nameOfPurchase, originDocument, provedPositions, type StoredOrigin } from '../../trade/buyer/origin.ts';
 import { type KnownRequest, requestOfPurchase } from '../../trade/market/requests/published-requests.ts';
-import { concealedIn } from '../../trade/rules/stated-rounding.ts';
+import { concealedIn } from '../../trade/rules/offer-description.ts';
 
 export interface Origin extends StoredOrigin, KnownRequest {
   /** The name that the owner had at payment, or otherwise has now. */

@@ -8,15 +8,20 @@ import { fromHex, type Hex } from '../../base/bytes.ts';
 import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
 import { TOO_LARGE } from '../../dataset/table/size-limit.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
+import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
 import type { TableKey } from '../../platform/tables/payload-file.ts';
 import { hasReceived } from '../../platform/tables/received-files.ts';
+import type { ColumnMapping } from '../../proofs/conditions/column-mapping.ts';
+import { hasTests, type Requirement, SLOTS_MAX } from '../../proofs/conditions/requirement.ts';
+import { promisesTests } from '../../proofs/quality/promise.ts';
+import { firstFailed } from '../../proofs/quality/table-tests.ts';
 import { isAsPreviewed } from '../market/previews/previews.ts';
 import { conditionsOf } from '../market/requests/published-requests.ts';
+import { failedTestReason, falseColumnReason, TESTS_WITHOUT_COLUMNS } from '../rules/failed-tests.ts';
 import { statedIn } from '../rules/offer-description.ts';
 import type { Refusal, StoredSale } from '../rules/purchase-workflow.ts';
 import type { SaleFacts } from '../rules/seals/sale-facts.ts';
-import { checkDeliveredTests } from './offered-tests.ts';
 import { loadOrigin, saveOrigin, savePositions } from './origin.ts';
 import type { BuyerPolicy } from './policy.ts';
 
@@ -87,4 +92,33 @@ export async function requireSameData(openHome: LocalHome, facts: SaleFacts, wat
     consequence: 'Nothing was paid.',
     remedy: 'Do not buy this offer.',
   });
+}
+
+/** What received data lacks. Both findings are indexes: of the first false further slot, and of the first failed test. */
+interface DeliveredTests {
+  readonly findings: { readonly falseColumn?: number; readonly failedTest?: number };
+  /** Set only if the sold offer has broken a promise, because the judges refund nothing else. */
+  readonly reason: string | null;
+}
+
+/** Checks the further columns and the tests of received data, in the same order as a judge. */
+async function checkDeliveredTests(
+  openHome: LocalHome,
+  { offerId, requestText, offerText }: SaleFacts,
+  requirement: Requirement,
+  mapping: ColumnMapping | null,
+  options: TransferOptions,
+): Promise<DeliveredTests> {
+  if (!hasTests(requirement)) return { findings: {}, reason: null };
+  const isPromised = promisesTests(requirement, requestText, offerText);
+  if (mapping === null) return { findings: {}, reason: isPromised ? TESTS_WITHOUT_COLUMNS : null };
+  const tables = await openHome.tables;
+  const hasFurtherColumns = requirement.slots.length > SLOTS_MAX;
+  const [falseColumn] = hasFurtherColumns ? await tables.falseReceivedColumns(offerId, requirement, mapping, options) : [];
+  if (falseColumn !== undefined)
+    return { findings: { falseColumn }, reason: isPromised ? falseColumnReason(requirement, falseColumn) : null };
+  const positions = mapping.columns.map(({ position }) => position);
+  const failedTest = firstFailed(await tables.evaluateReceivedTests(offerId, requirement, positions, options));
+  if (failedTest === null) return { findings: {}, reason: null };
+  return { findings: { failedTest }, reason: isPromised ? failedTestReason(requirement, failedTest) : null };
 }

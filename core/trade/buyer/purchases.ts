@@ -7,7 +7,11 @@
  */
 
 import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import { say } from '../../base/sentence.ts';
 import { archivedDocuments } from '../../platform/home/home-store.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../platform/member/home/ports.ts';
@@ -15,9 +19,11 @@ import { guarded, tradeTools } from '../../platform/member/home/trade-tools.ts';
 import { sha256OfFile } from '../../platform/proving/artifact-files.ts';
 import { isEarlierMarket } from '../../platform/rules/authorities/split.ts';
 import { whileOnline } from '../../platform/rules/chain/while-online.ts';
+import { documentFamily, hasDocument } from '../../platform/rules/documents/documents.ts';
 import { describedHash } from '../../platform/rules/market/messages.ts';
 import { supervision, transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
 import { advance } from '../../platform/rules/workflows/workflow.ts';
+import { writing } from '../../platform/system/atomic-file.ts';
 import type { Exported, ExportTarget } from '../../platform/tables/export/export-table.ts';
 import { hasReceived } from '../../platform/tables/received-files.ts';
 import type { Offered } from '../../proofs/conditions/as-requested.ts';
@@ -25,25 +31,24 @@ import { hasTests } from '../../proofs/conditions/requirement.ts';
 import { requireAgreed } from '../datasets/terms-of-use.ts';
 import { requireJudges } from '../market/judge-check.ts';
 import { conditionsOf, requestOfPurchase, requirePublishedRequest } from '../market/requests/published-requests.ts';
+import { datasetDocument } from '../rules/datasets/dataset-record.ts';
 import { requireFreeElsewhere } from '../rules/exclusivity.ts';
+import { requireStatedPrice } from '../rules/offer-description.ts';
 import {
   type BoughtPorts,
   type BoughtWork,
   type BuyingRule,
   boughtDocument,
   boughtMachine,
+  offerChanged,
   type PublishedSale,
   unknownHere,
 } from '../rules/purchase-workflow.ts';
 import { readSaleFacts, type SaleFacts } from '../rules/seals/sale-facts.ts';
-import { requireStatedPrice } from '../rules/stated-price.ts';
-import { dropCiphertexts, isFinished } from './bought-ciphertexts.ts';
 import { sendComplaint } from './complaints.ts';
 import { checkData, requireSameData } from './data-check.ts';
-import { requireOfferedTests } from './offered-tests.ts';
-import { requireOfferAsRead } from './offers-read.ts';
-import { provedPositions } from './origin.ts';
-import { checkNameAtPayment } from './owner-names.ts';
+import { requireOfferedTests } from './described-offer.ts';
+import { checkNameAtPayment, provedPositions } from './origin.ts';
 import type { ChooseBuyerPolicy } from './policy.ts';
 import { requireTestSupport } from './test-support.ts';
 
@@ -253,4 +258,48 @@ function notReceived(offerId: string): AppError {
     consequence: 'Nothing was copied or changed.',
     remedy: 'Receive the data first. You can then copy it as often as you like.',
   });
+}
+
+/** The offer that the buyer has read. It is stored, because an owner can replace an open offer, and a purchase may resume much later. */
+const readDocument = documentFamily('read-offer-', z.strictObject({ version: z.literal(1), described: hexOfLength(32) }));
+
+/** Records that the user has seen an offer. `described` is the hash of the offer's description (see `describedHash`). */
+export function noteOfferRead({ documents }: LocalHome, offerId: string, described: Hex): Promise<void> {
+  return documents.save(readDocument(offerId), { version: 1, described });
+}
+
+/**
+ * Checks that an offer has not changed since the user saw it.
+ * If the offer was never shown to the user, the check succeeds, because a script may buy an offer by its id alone.
+ * @throws AppError `OFFER_CHANGED`
+ */
+export async function requireOfferAsRead({ documents }: LocalHome, offerId: string, described: Hex): Promise<void> {
+  const read = await documents.load(readDocument(offerId));
+  if (read !== undefined && read.described !== described) throw offerChanged();
+}
+
+/** Whether a purchase is paid, and its data was checked and stored. */
+export function isFinished(work: BoughtWork | undefined): boolean {
+  return work?.state === 'ended' && work.outcome === 'paid' && work.received;
+}
+
+/**
+ * Deletes the encrypted files (ciphertexts) of these purchases, which are needless once the data is decrypted and stored.
+ * A ciphertext is kept if another running purchase needs it, or if the member owns that dataset.
+ */
+export async function dropCiphertexts(
+  openHome: LocalHome,
+  ended: readonly Pick<BoughtWork, 'offerId' | 'datasetId'>[],
+  signal?: AbortSignal,
+): Promise<void> {
+  const offerIds = new Set(ended.map(({ offerId }) => offerId));
+  const works = await openHome.records(boughtDocument);
+  const running = works.filter(({ offerId, state }) => state !== 'ended' && !offerIds.has(offerId));
+  const needed = new Set(running.map(({ datasetId }) => datasetId));
+  for (const { datasetId } of ended) {
+    signal?.throwIfAborted();
+    if (needed.has(datasetId) || (await hasDocument(openHome.documents, datasetDocument(datasetId)))) continue;
+    const path = openHome.folders.ciphertextPath(datasetId);
+    await writing(path, () => rm(path, { force: true }));
+  }
 }

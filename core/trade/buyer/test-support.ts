@@ -4,19 +4,13 @@
  */
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
-import { type Sentence, say } from '../../base/sentence.ts';
+import type { Sentence } from '../../base/sentence.ts';
 import type { TradingHome } from '../../platform/member/home/ports.ts';
 import { checkQualityKeys } from '../../platform/member/home/trade-tools.ts';
 import { qualityKeysAt } from '../../platform/rules/network/quality-keys.ts';
 import type { Watch } from '../../platform/rules/workflows/watch.ts';
 import { hasTests, provedTests, type Requirement } from '../../proofs/conditions/requirement.ts';
 import { requireJudges } from '../market/judge-check.ts';
-
-/** Checks the judges before a request with tests is stored. It does not read the chain. @throws AppError `SERVICE_UNREACHABLE` */
-export async function requireJudgesForTests(openHome: TradingHome, requirement: Requirement): Promise<void> {
-  const market = openHome.network.contracts.tradeMarket;
-  if (market !== undefined && hasTests(requirement)) await requireJudges(openHome.pkg.listed(), market, say`Nothing was published.`);
-}
 
 /**
  * Runs before a request is published, and again before each payment.

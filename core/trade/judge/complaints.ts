@@ -24,9 +24,10 @@ import { type Documents, documentFamily, hexIdsIn } from '../../platform/rules/d
 import { marketOutcomes, type TradeOffer, type TradeReader } from '../../platform/rules/market/market.ts';
 import { type BoxedComplaint, type Judgement, QUESTION_OFFERS_MAX } from '../../platform/rules/market/messages.ts';
 import type { Network } from '../../platform/rules/network/network-file.ts';
+import { requireStatedPrice } from '../rules/offer-description.ts';
 import { boxComplaint, complaintSchema, openComplaint } from '../rules/seals/complaint.ts';
-import { fitsSeal, hasTag, readSaleFacts, saleFactsSchema } from '../rules/seals/sale-facts.ts';
-import { requireStatedPrice } from '../rules/stated-price.ts';
+import { hasTag } from '../rules/seals/inner-key.ts';
+import { fitsSeal, readSaleFacts, saleFactsSchema } from '../rules/seals/sale-facts.ts';
 
 /** `facts` are those with which the complaint's keys were confirmed. `dueAt` is the time at which the sale times out. */
 const storedSchema = z.strictObject({

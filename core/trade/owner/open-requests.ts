@@ -5,7 +5,7 @@
 
 import type { Hex } from '../../base/bytes.ts';
 import { memoized, revisionsOf } from '../../platform/member/home/memo.ts';
-import { isOwn, type MemberContext, whileOnline } from '../../platform/member/work/member-context.ts';
+import { isOwn, type MemberContext, timeNow, whileOnline } from '../../platform/member/work/member-context.ts';
 import { matches, pageOf } from '../../platform/operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import { isEarlierMarket } from '../../platform/rules/authorities/split.ts';
@@ -16,7 +16,7 @@ import {
   requirePublishedRequest,
   verifyOpenRequests,
 } from '../market/requests/published-requests.ts';
-import { publishedRequestView, timeNow } from '../market/requests/views.ts';
+import { publishedRequestView } from '../market/requests/views.ts';
 import { fits, type MatchView, matchingVerdicts, matchView, type OpenRequestView, requestTexts } from '../operations/requests.ts';
 import { isNewest } from '../rules/datasets/versions.ts';
 import { type DatasetUses, loadDatasetUses } from './dataset-uses.ts';

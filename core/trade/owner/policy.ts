@@ -25,10 +25,8 @@ import { lineageOf } from '../datasets/lineage.ts';
 import { termsOfDataset } from '../datasets/terms-of-use.ts';
 import { claimOf } from '../market/previews/previews.ts';
 import { type DatasetWork, isReadableByOperator, requirePlainDataset } from '../rules/datasets/dataset-record.ts';
-import { describedOffer, SEAL_BYTES } from '../rules/offer-description.ts';
+import { describedOffer, roundingOf, SEAL_BYTES, statedPrice } from '../rules/offer-description.ts';
 import type { SaleKind, SaleWork } from '../rules/sale-record.ts';
-import { statedPrice } from '../rules/stated-price.ts';
-import { roundingOf } from '../rules/stated-rounding.ts';
 
 export interface OwnerPolicy {
   ofSale(sale: SaleKind): Promise<SalePolicy>;

@@ -16,8 +16,15 @@ import { datasetNameOf } from '../datasets/offer-parts.ts';
 import { overlapFinder } from '../datasets/overlaps.ts';
 import { planPart } from '../datasets/parts.ts';
 import { hasBacklog } from '../datasets/restore-backlog.ts';
-import { datasetsPreviewed, levelsSent, ownPreview, plannedPreview } from '../market/previews/previews.ts';
-import { joinPreviews, ownPreviewView, type PreviewWithSources } from '../market/previews/views.ts';
+import {
+  datasetsPreviewed,
+  joinPreviews,
+  levelsSent,
+  ownPreview,
+  ownPreviewView,
+  type PreviewWithSources,
+  plannedPreview,
+} from '../market/previews/previews.ts';
 import type { PreviewView } from '../operations/previews.ts';
 import type { Footprint } from '../rules/overlap.ts';
 import { tableOfDataset } from './converted-dataset.ts';

@@ -8,7 +8,7 @@ import { outlierNotes, type StatedOutliers } from '../../platform/rules/market/s
 import type { ColumnMapping } from '../../proofs/conditions/column-mapping.ts';
 import type { Requirement } from '../../proofs/conditions/requirement.ts';
 import { unitDoubt } from '../../proofs/conditions/unit-doubt.ts';
-import { listedIn, type StatedRounding } from './stated-rounding.ts';
+import { listedIn, type StatedRounding } from './offer-description.ts';
 
 export interface OfferNotes {
   /** The reasons why the proof may not mean what the buyer requested. */

@@ -45,8 +45,8 @@ import { fromBalance } from './from-balance.ts';
 import { readHeader } from './header-check.ts';
 import { endOf, readOffer, type SeenOffer } from './offer-end.ts';
 import { type Complaint, complaintSchema, signComplaint } from './seals/complaint.ts';
-import { openInnerKey } from './seals/inner-key.ts';
-import { fitsSeal, hasTag, type SaleFacts, saleFactsSchema } from './seals/sale-facts.ts';
+import { hasTag, openInnerKey } from './seals/inner-key.ts';
+import { fitsSeal, type SaleFacts, saleFactsSchema } from './seals/sale-facts.ts';
 
 const proxyIndexes = z.array(z.int().min(1)).max(255);
 /** How the buyer got the data's key. `verified` lists the proxies whose fragments gave that key, by their number in the offer's market. */

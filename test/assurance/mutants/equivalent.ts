@@ -41,7 +41,7 @@ export const equivalentMutants: Record<Target['name'], Record<string, string>> =
     'purchase-workflow.ts: { keyDelivery } → true': alwaysTrue,
     'sale-record.ts: { listed } → true': alwaysTrue,
     'sale-record.ts: { preview } → true': alwaysTrue,
-    'stated-price.ts: { exclusiveUntil: String(exclusiveUntil) } → true': alwaysTrue,
+    'offer-description.ts: { exclusiveUntil: String(exclusiveUntil) } → true': alwaysTrue,
     "dataset-workflow.ts: work.state === 'committed' → true": narrowsType,
     "dataset-workflow.ts: work.state === 'encrypted' → true": narrowsType,
     "dataset-workflow.ts: work.state === 'uploaded' → true": narrowsType,

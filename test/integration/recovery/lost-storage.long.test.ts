@@ -20,8 +20,7 @@ import { advanceSale, draftSale } from '../../../core/program/policies/owner-ste
 import { restoreHome } from '../../../core/program/recovery/restore/restore.ts';
 import { createProxy } from '../../../core/program/storage-node/node-home.ts';
 import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
-import { noteOfferRead } from '../../../core/trade/buyer/offers-read.ts';
-import { saveBought } from '../../../core/trade/buyer/purchases.ts';
+import { noteOfferRead, saveBought } from '../../../core/trade/buyer/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
 import { complain } from '../../kit/networks/judges.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';

@@ -23,8 +23,8 @@ import { advanceTable, importTable, requireReadyDataset } from '../../../core/tr
 import { noteRecipient } from '../../../core/trade/owner/recipients.ts';
 import { datasetDocument, isReadableByOperator } from '../../../core/trade/rules/datasets/dataset-record.ts';
 import { saleDocument } from '../../../core/trade/rules/sale-record.ts';
+import { hasTag } from '../../../core/trade/rules/seals/inner-key.ts';
 import * as recipient from '../../../core/trade/rules/seals/recipient.ts';
-import { hasTag } from '../../../core/trade/rules/seals/sale-facts.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 import { publishUnsealed } from '../../kit/networks/unsealed-dataset.ts';
 

@@ -72,15 +72,13 @@ import { advanceTable, importTable, proveReadings } from '../../../core/trade/da
 import { agreeToTerms, attachTerms } from '../../../core/trade/datasets/terms-of-use.ts';
 import { Judge } from '../../../core/trade/judge/judge.ts';
 import { readCatalogue, unlistDataset } from '../../../core/trade/market/catalogue/entries.ts';
-import { ownPreview } from '../../../core/trade/market/previews/previews.ts';
-import { ownPreviewView } from '../../../core/trade/market/previews/views.ts';
+import { ownPreview, ownPreviewView } from '../../../core/trade/market/previews/previews.ts';
 import { requirePublishedRequest } from '../../../core/trade/market/requests/published-requests.ts';
 import { advanceSale as advanceSaleUnder } from '../../../core/trade/owner/offers.ts';
 import { plainSale, type SalePolicy } from '../../../core/trade/owner/policy.ts';
 import { planPreview } from '../../../core/trade/owner/preview-plan.ts';
 import { datasetDocument } from '../../../core/trade/rules/datasets/dataset-record.ts';
-import type { DatasetFiles } from '../../../core/trade/rules/datasets/dataset-workflow.ts';
-import { datasetMachine } from '../../../core/trade/rules/datasets/dataset-workflow.ts';
+import { type DatasetFiles, datasetMachine } from '../../../core/trade/rules/datasets/dataset-workflow.ts';
 import { TESTS_WITHOUT_COLUMNS } from '../../../core/trade/rules/failed-tests.ts';
 import { statedIn } from '../../../core/trade/rules/offer-description.ts';
 import { saleDocument } from '../../../core/trade/rules/sale-record.ts';

@@ -11,7 +11,13 @@ import { say } from '../../../base/sentence.ts';
 import { previewHash } from '../../../dataset/table/preview.ts';
 import { type Preview, readPreview } from '../../../dataset/table/preview-shape.ts';
 import type { LocalHome, TradingHome } from '../../../platform/member/home/ports.ts';
-import { type CatalogueSources, catalogueSources, PROXY_READ_TIMEOUT_MS } from '../../../platform/member/home/storage-nodes.ts';
+import {
+  type CatalogueSources,
+  cachingVerifier,
+  catalogueSources,
+  PROXY_READ_TIMEOUT_MS,
+  readFromQuorum,
+} from '../../../platform/member/home/storage-nodes.ts';
 import { ENTRIES_MAX } from '../../../platform/rules/market/catalogue.ts';
 import type { CatalogueProxy } from '../../../platform/rules/market/ports.ts';
 import { outlierNotes } from '../../../platform/rules/market/stated-outliers.ts';
@@ -20,7 +26,6 @@ import { resultsOf } from '../../../platform/rules/messages/service-ports.ts';
 import { receivedBytes } from '../../../platform/system/link.ts';
 import { responseTimeout } from '../../../platform/system/timeout.ts';
 import { withTestRecords } from '../../../trade/buyer/requests/request-check.ts';
-import { cachingVerifier, readFromQuorum } from '../../../trade/market/catalogue/read-entries.ts';
 import { periodRange } from '../../periods/rules/periods.ts';
 import { getListing, getListingPage, getListingPreview } from '../node-requests.ts';
 import type { CadenceView, EntryView, PricedView } from '../operations/listings.ts';

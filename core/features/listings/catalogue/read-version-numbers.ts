@@ -6,11 +6,15 @@
 
 import type { Hex } from '../../../base/bytes.ts';
 import type { TradingHome } from '../../../platform/member/home/ports.ts';
-import { type CatalogueSources, catalogueSources, PROXY_READ_TIMEOUT_MS } from '../../../platform/member/home/storage-nodes.ts';
+import {
+  type CatalogueSources,
+  catalogueSources,
+  PROXY_READ_TIMEOUT_MS,
+  readFromQuorum,
+} from '../../../platform/member/home/storage-nodes.ts';
 import type { CatalogueProxy } from '../../../platform/rules/market/ports.ts';
 import { receivedBytes } from '../../../platform/system/link.ts';
 import { responseTimeout } from '../../../platform/system/timeout.ts';
-import { readFromQuorum } from '../../../trade/market/catalogue/read-entries.ts';
 import { getListingVersions } from '../node-requests.ts';
 import { VERSIONS_ASKED_MAX } from '../rules/version-numbers.ts';
 

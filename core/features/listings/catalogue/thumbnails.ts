@@ -6,7 +6,7 @@
 import { memoizedByKey } from '../../../platform/member/home/memo.ts';
 import type { TradingHome } from '../../../platform/member/home/ports.ts';
 import type { RequestOf, ResponseOf } from '../../../platform/operations/table.ts';
-import { describePreview } from '../../../trade/market/previews/views.ts';
+import { describePreview } from '../../../trade/market/previews/previews.ts';
 import { readListing, readListingPreview } from './read-listings.ts';
 
 type Thumbnail = NonNullable<ResponseOf<'listing.thumbnail'>>;

@@ -2,8 +2,7 @@
 import { AppError } from '../../../base/app-error.ts';
 import type { TradingHome } from '../../../platform/member/home/ports.ts';
 import type { Requirement } from '../../../proofs/conditions/requirement.ts';
-import { prepareRequest } from '../../../trade/buyer/requests/request-check.ts';
-import { requireJudgesForTests } from '../../../trade/buyer/test-support.ts';
+import { prepareRequest, requireJudgesForTests } from '../../../trade/buyer/requests/request-check.ts';
 import { orderedConditions } from '../rules/listed-tests.ts';
 
 type Ordered = Parameters<typeof orderedConditions>[0];

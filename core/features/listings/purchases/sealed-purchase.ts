@@ -12,9 +12,8 @@ import type { TransferOptions } from '../../../platform/rules/messages/service-p
 import { readTableDocument } from '../../../platform/tables/table-folder.ts';
 import { saveOrigin } from '../../../trade/buyer/origin.ts';
 import type { BuyerPolicy, Purchase } from '../../../trade/buyer/policy.ts';
-import type { Stated } from '../../../trade/rules/offer-description.ts';
+import { roundingOf, type Stated } from '../../../trade/rules/offer-description.ts';
 import { openInnerKey } from '../../../trade/rules/seals/inner-key.ts';
-import { roundingOf } from '../../../trade/rules/stated-rounding.ts';
 import { partnerKeyOf } from '../rules/seals/partner-key.ts';
 import type { SealedFor } from '../rules/seals/purpose.ts';
 

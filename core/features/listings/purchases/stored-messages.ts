@@ -5,7 +5,7 @@ import { say } from '../../../base/sentence.ts';
 import { archiveOf } from '../../../platform/home/archive.ts';
 import type { ArchivedMessage, ReceivedFeed } from '../../../platform/home/archive-messages.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
-import { nameAtPayment } from '../../../trade/buyer/owner-names.ts';
+import { nameAtPayment } from '../../../trade/buyer/origin.ts';
 import { periodRange } from '../../periods/rules/periods.ts';
 import type { SubscriptionSnapshot } from '../rules/buyer-rules.ts';
 import { messageIdOf, SentPeriods } from '../rules/sent-periods.ts';

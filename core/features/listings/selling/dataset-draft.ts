@@ -21,13 +21,13 @@ import { inNewestEdition, mapTests, type Requirement, SLOTS_MAX, testsAsked } fr
 import { isMet, type KnownColumn, tryColumns } from '../../../proofs/conditions/trial.ts';
 import { describeTest } from '../../../proofs/quality/sentences.ts';
 import { firstFailed } from '../../../proofs/quality/table-tests.ts';
+import { requirementProblem } from '../../../trade/buyer/requests/request-check.ts';
 import { requireDataset, requireKnownZone } from '../../../trade/datasets/datasets.ts';
 import { lineageOf } from '../../../trade/datasets/lineage.ts';
 import { makePart, planPart } from '../../../trade/datasets/parts.ts';
 import { requireVersion2Dataset, termsView } from '../../../trade/datasets/terms-of-use.ts';
 import { describeDataset, proposedEntryContent } from '../../../trade/market/catalogue/entries.ts';
 import { ownPreview } from '../../../trade/market/previews/previews.ts';
-import { requirementProblem } from '../../../trade/market/requests/requirement-check.ts';
 import { originalOf } from '../../../trade/owner/contents.ts';
 import { readKnownColumns } from '../../../trade/owner/requested-part.ts';
 import { type DatasetWork, isReadableByOperator, requirePlainDataset } from '../../../trade/rules/datasets/dataset-record.ts';

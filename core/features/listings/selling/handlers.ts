@@ -9,7 +9,7 @@ import { renewFirst } from '../../../platform/member/membership/identity/renewal
 import type { Handlers, MemberContext } from '../../../platform/member/work/member-context.ts';
 import { requireUpgraded } from '../../../platform/network-file/upgraded.ts';
 import { matches, pageOf } from '../../../platform/operations/page.ts';
-import { describePreview } from '../../../trade/market/previews/views.ts';
+import { describePreview } from '../../../trade/market/previews/previews.ts';
 import { entryTexts } from '../../../trade/operations/catalogue.ts';
 import { readCalendar } from '../catalogue/read-calendar.ts';
 import { listingEntryView, readListing, readListingPreview } from '../catalogue/read-listings.ts';

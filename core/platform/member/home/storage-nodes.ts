@@ -3,8 +3,9 @@
  * Every node holds its own copy. A change is sent to all of them, and succeeds once a quorum has accepted it.
  */
 
-import type { AppError } from '../../../base/app-error.ts';
+import { AppError } from '../../../base/app-error.ts';
 import { storageQuorum } from '../../../base/quorums.ts';
+import { say } from '../../../base/sentence.ts';
 import { requireUpgraded } from '../../network-file/upgraded.ts';
 import type { Documents } from '../../rules/documents/documents.ts';
 import type { CatalogueDeployment } from '../../rules/market/catalogue.ts';
@@ -45,4 +46,35 @@ export async function sendToProxies(
   for await (const response of resultsOf(proxies, send, (accepted) => accepted >= quorum))
     if ('failure' in response) failures.push(response.failure);
   return proxies.length - failures.length >= quorum ? undefined : failureToReport(failures);
+}
+
+/** Returns a signature check that skips the items in `verified` or `before`. It adds each valid item to `verified`. */
+export function cachingVerifier<Item>(verify: (item: Item) => boolean, verified: Set<string>, before?: ReadonlySet<string>) {
+  return (item: Item): boolean => {
+    const text = JSON.stringify(item);
+    if (!verified.has(text) && (before?.has(text) || verify(item))) verified.add(text);
+    return verified.has(text);
+  };
+}
+
+/** Returns each proxy's items. `read` returns null for a proxy that lies or is too slow. @throws AppError `CATALOGUE_UNREACHABLE` */
+export async function readFromQuorum<Item>(
+  { proxies, retired = [], quorum }: CatalogueSources,
+  read: (proxy: CatalogueProxy) => Promise<Item[] | null>,
+): Promise<Map<CatalogueProxy, Item[]>> {
+  const all = [...proxies, ...retired];
+  const held = new Map<CatalogueProxy, Item[]>();
+  const answered = () => proxies.filter((proxy) => held.has(proxy)).length;
+  // A change may have reached only `quorum` proxies. If that many fail to answer, the reader could miss it.
+  const hasQuorum = () => answered() > proxies.length - quorum;
+  let cause: AppError | undefined;
+  for await (const response of resultsOf(all, read, hasQuorum)) {
+    if ('failure' in response) cause = response.failure;
+    else if (response.value !== null) held.set(all[response.position] as CatalogueProxy, response.value);
+  }
+  if (hasQuorum()) return held;
+
+  const what = say`Too few storage nodes sent their copy of the catalogue: ${answered()} of ${proxies.length}.`;
+  const remedy = cause?.sentences.remedy ?? say`Try again later. If the problem persists, tell the operator of the network.`;
+  throw new AppError('CATALOGUE_UNREACHABLE', { what, consequence: 'Nothing was changed.', remedy }, { cause });
 }

@@ -12,6 +12,7 @@ import type { HealthEntryView } from '../../operations/health.ts';
 import type { NetworkStatusView } from '../../operations/network.ts';
 import type { ErrorView, Language, RoleName, TaskView, Topic } from '../../operations/shapes.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../operations/table.ts';
+import { whileOnline } from '../../rules/chain/while-online.ts';
 import { isTransient } from '../../scheduler/retry-policy.ts';
 import type { Scheduler } from '../../scheduler/scheduler.ts';
 import type { Notice } from '../../scheduler/task.ts';
@@ -141,4 +142,10 @@ export function isQueued({ agenda, openHome }: MemberContext, name: JobName): bo
 /** Returns a callback that reports `done / total` as the progress of `step`. */
 export function progressOf(step: string, onProgress: (progress: Progress) => void): (done: number, total: number) => void {
   return (done, total) => onProgress({ step, fraction: total === 0 ? null : Math.min(1, done / total) });
+}
+
+/** Returns the chain's time or the local time, whichever is later. */
+export async function timeNow({ openHome }: MemberContext): Promise<bigint> {
+  const chainTime = await whileOnline(() => openHome.trade.timeSeconds(), 0n);
+  return BigInt(Math.max(Number(chainTime), Math.floor(openHome.clock.nowMs() / 1000)));
 }

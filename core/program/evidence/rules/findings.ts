@@ -12,7 +12,7 @@ import { type RequirementSlot, SLOTS_MAX, testCheckOf } from '../../../proofs/co
 import { unitDoubt } from '../../../proofs/conditions/unit-doubt.ts';
 import { falseColumnWarning } from '../../../trade/rules/failed-tests.ts';
 import { statedIn } from '../../../trade/rules/offer-description.ts';
-import { hasTag } from '../../../trade/rules/seals/sale-facts.ts';
+import { hasTag } from '../../../trade/rules/seals/inner-key.ts';
 import type { Evidence } from './document.ts';
 import { assuranceSentences, breaksPromise, developmentKeyLimit, unknownTestsLimit } from './tests.ts';
 import type { RecordedTrade } from './trade.ts';

@@ -22,7 +22,7 @@ import { tradeBinding, tradeOfferId, tradeRequestId } from '../../../proofs/cond
 import type { Requirement } from '../../../proofs/conditions/requirement.ts';
 import { datasetIdOf } from '../../../proofs/identifiers.ts';
 import { type Groth16Proof, snarkjsProof } from '../../../proofs/proof.ts';
-import { matchesStatedPrice } from '../../../trade/rules/stated-price.ts';
+import { matchesStatedPrice } from '../../../trade/rules/offer-description.ts';
 import type { ChainedProof, Evidence, Steps } from './document.ts';
 import { evidenceOfOtherNetwork } from './refusals.ts';
 import { readTestGuarantee, recordedAssurance, type TestGuarantee } from './tests.ts';

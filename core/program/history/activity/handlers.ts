@@ -25,7 +25,7 @@ import { deliveryIn } from '../../../platform/rules/market/delivery-claim.ts';
 import { depositOf } from '../../../platform/rules/market/market.ts';
 import { writeFileAtomically } from '../../../platform/system/atomic-file.ts';
 import { datasetNameOf, tradedIdsOf } from '../../../trade/datasets/offer-parts.ts';
-import { loadPublishedRequest } from '../../../trade/market/requests/views.ts';
+import { loadPublishedRequest } from '../../../trade/market/requests/published-requests.ts';
 import type { OfferView } from '../../../trade/operations/offers.ts';
 import { requestTexts } from '../../../trade/operations/requests.ts';
 import { firstOffer, hasFirstMarket } from '../../first-market/chain-state.ts';

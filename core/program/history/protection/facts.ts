@@ -20,7 +20,7 @@ import type { OfferView } from '../../../trade/operations/offers.ts';
 import { type DatasetWork, datasetDocument, isReadableByOperator } from '../../../trade/rules/datasets/dataset-record.ts';
 import type { BoughtWork, KeyDelivery } from '../../../trade/rules/purchase-workflow.ts';
 import { saleDocument } from '../../../trade/rules/sale-record.ts';
-import { hasTag } from '../../../trade/rules/seals/sale-facts.ts';
+import { hasTag } from '../../../trade/rules/seals/inner-key.ts';
 import { withSeal } from '../trades/offer-views.ts';
 import { eventsOfSteps, readTimeline, type TradeEvents } from './events.ts';
 import { readTradeTests, type TradeTests, withTestRecords } from './tests.ts';

@@ -3,7 +3,7 @@
  * in the *agenda*, the member's queue of background jobs. A job can be cancelled only until its transaction is signed, which shows in the
  * *outbox*, where every signed transaction is stored before it is sent.
  */
-import type { Hex } from '../../../base/bytes.ts';
+
 import { orderIn } from '../../../features/listings/rules/order.ts';
 import type { QueueEntryView } from '../../../features/shares/operations/queue.ts';
 import type { JobView } from '../../../platform/member/work/agenda/agenda.ts';
@@ -11,12 +11,11 @@ import { workId } from '../../../platform/member/work/agenda/job-reports.ts';
 import type { Job } from '../../../platform/member/work/agenda/stored-jobs.ts';
 import { blockingErrorOf, isQueued, type MemberContext, whileOnline } from '../../../platform/member/work/member-context.ts';
 import { loadPurchase } from '../../../trade/buyer/purchases.ts';
-import { loadOwnRequest } from '../../../trade/buyer/requests/own-requests.ts';
 import { datasetNameOf } from '../../../trade/datasets/offer-parts.ts';
 import { sales } from '../../../trade/owner/offers.ts';
 import { isDraft } from '../../../trade/owner/withdrawal.ts';
 import { datasetDocument } from '../../../trade/rules/datasets/dataset-record.ts';
-import { requirementOf } from '../../../trade/rules/request-workflow.ts';
+import { requestDocument, requirementOf } from '../../../trade/rules/request-workflow.ts';
 import { saleDocument } from '../../../trade/rules/sale-record.ts';
 
 interface UnsentStep extends Pick<QueueEntryView, 'kind' | 'title'> {
@@ -111,7 +110,7 @@ async function unsentStep(member: MemberContext, job: Job): Promise<UnsentStep |
   if (kind === 'offer') return unsentOffer(member, id);
   if (kind === 'purchase') return unsentPurchase(member, job);
   if (kind === 'requirement') {
-    const work = await loadOwnRequest(member, id as Hex);
+    const work = await member.openHome.documents.load(requestDocument(id));
     if (work === undefined || work.state === 'published') return undefined;
     return { kind: 'request', title: requirementOf(work).title ?? '', transaction: `publish-${id.slice(2)}` };
   }
@@ -138,7 +137,7 @@ async function unsentOffer(member: MemberContext, offerId: string): Promise<Unse
 async function unsentPurchase(member: MemberContext, { id, decided }: Job): Promise<UnsentStep | undefined> {
   const offer = decided.accept || decided.confirm ? await indexedOffer(member, id) : undefined;
   if (offer === undefined) return undefined;
-  const request = await loadOwnRequest(member, offer.requestId);
+  const request = await member.openHome.documents.load(requestDocument(offer.requestId));
   if (request !== undefined && orderIn(request.words) !== null) return undefined;
   const title = (request && requirementOf(request).title) ?? '';
   const state = (await loadPurchase(member.openHome, id))?.state ?? 'found';

@@ -25,8 +25,7 @@ import { submitOrAcceptDone } from '../../../platform/rules/workflows/workflow.t
 import { isTransient } from '../../../platform/scheduler/retry-policy.ts';
 import { datasetIdOf } from '../../../proofs/identifiers.ts';
 import { loadPurchase } from '../../../trade/buyer/purchases.ts';
-import { closeRequest } from '../../../trade/buyer/requests/close-request.ts';
-import { requests } from '../../../trade/buyer/requests/publish-request.ts';
+import { closeRequest, requests } from '../../../trade/buyer/requests/publish-request.ts';
 import { loadDeletion, newDeletion, saveDeletion, unfinishedDeletions } from '../../../trade/datasets/deletion-records.ts';
 import { deletionFinder } from '../../../trade/datasets/node-deletion.ts';
 import { withdrawOffer } from '../../../trade/owner/withdrawal.ts';

@@ -1,9 +1,10 @@
 /**
- * Drafts, publishes and loads a buyer's own requests for data. A request is first saved as a draft in the home, the member's data folder.
+ * Drafts, publishes, closes and loads a buyer's own requests for data. A request is first saved as a draft in the home, the member's data folder.
  * Publishing then proves that its conditions (the requirement) can be met, and sends it to the market contract.
  * Every step is safe to repeat after a crash.
  */
 
+import { setTimeout as wait } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
@@ -23,7 +24,8 @@ import { exampleFor } from '../../../proofs/conditions/example.ts';
 import { tradeBinding } from '../../../proofs/conditions/identifiers.ts';
 import { inNewestEdition, type Requirement, serializeRequest } from '../../../proofs/conditions/requirement.ts';
 import { requirementStatement } from '../../../proofs/conditions/statements.ts';
-import { marketOfRequest } from '../../market/requests/published-requests.ts';
+import { marketOfRequest, requirePublishedRequest } from '../../market/requests/published-requests.ts';
+import { isPast } from '../../rules/deadline.ts';
 import { unknownHere } from '../../rules/purchase-workflow.ts';
 import {
   draftRequest,
@@ -36,8 +38,8 @@ import {
   type StoredTerms,
 } from '../../rules/request-workflow.ts';
 import { recipientOf } from '../../rules/seals/recipient.ts';
-import { requireJudgesForTests, requireTestSupport } from '../test-support.ts';
-import { prepareRequest } from './request-check.ts';
+import { requireTestSupport } from '../test-support.ts';
+import { prepareRequest, requireJudgesForTests } from './request-check.ts';
 
 /** Saves a draft of a request, without publishing it. @throws AppError `REQUIREMENT_*`, `TERMS_INVALID`, `IDENTITY_NOT_LIVE`, `SERVICE_UNREACHABLE` */
 export async function saveRequestDraft(
@@ -117,4 +119,18 @@ export function isMarketClosed(openHome: LocalHome, work: RequestWork): boolean 
 /** Lists the user's own requests. */
 export function requests(openHome: LocalHome): Promise<RequestWork[]> {
   return openHome.records(requestDocument);
+}
+
+/**
+ * Closes a request, unless it has already ended. Its open offers end as unsold, and sales in progress continue.
+ * @throws AppError `REQUIREMENT_UNKNOWN`, `CHAIN_*`
+ */
+export async function closeRequest(openHome: TradingHome, { requestId, pseudonymIndex }: RequestWork): Promise<void> {
+  const { request } = await requirePublishedRequest(openHome, requestId);
+  if (isPast(request.deadline, await openHome.trade.timeSeconds())) return;
+  const { outbox, keysOf } = tradeTools(openHome, {}, request.market);
+  const call = { contract: 'tradeMarket', method: 'close', arguments: [requestId] } as const;
+  await outbox.performAgain(`close-${requestId.slice(2)}`, keysOf(pseudonymIndex).account, call);
+  // The contract sets the deadline to the current second, so the request counts as closed only once that second has passed.
+  await wait(1000);
 }

@@ -5,13 +5,16 @@
  * Every action is safe to repeat, because the storage nodes (proxies) hold the whole catalogue, and an action keeps no progress of its own.
  */
 
-import { AppError } from '../../../base/app-error.ts';
+import { z } from 'zod';
+import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { visibleText } from '../../../base/visible-text.ts';
 import { nameByColumns } from '../../../dataset/table/exported.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../../platform/member/home/ports.ts';
 import { catalogueSources, sendToProxies } from '../../../platform/member/home/storage-nodes.ts';
+import { documentFamily, singleDocument } from '../../../platform/rules/documents/documents.ts';
 import {
   type Entry,
   type EntryContent,
@@ -21,12 +24,13 @@ import {
   signEntry,
 } from '../../../platform/rules/market/catalogue.ts';
 import type { TransferOptions } from '../../../platform/rules/messages/service-ports.ts';
+import { ifWritable } from '../../../platform/system/atomic-file.ts';
 import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../../proofs/conditions/requirement.ts';
 import { requireDataset, requireKnownZone } from '../../datasets/datasets.ts';
+import { hasBacklog } from '../../datasets/restore-backlog.ts';
 import { requireReadyDataset } from '../../datasets/tables.ts';
 import { requireVersion2Dataset, termsOfDataset, uploadTerms } from '../../datasets/terms-of-use.ts';
 import type { DatasetWork } from '../../rules/datasets/dataset-record.ts';
-import { ownEntryDocument } from './entry-notes.ts';
 import { readEntries } from './read-entries.ts';
 
 export interface ListedDataset extends EntryContent {
@@ -154,4 +158,32 @@ async function replaceEntry(openHome: TradingHome, dataset: OwnedDataset, words:
 export function notSentError(failure: AppError, consequence: Sentence): AppError {
   const what = say`Too few storage nodes accepted the change. ${failure.sentences.what}`;
   return new AppError('STORAGE_NODES_TOO_FEW', { what, consequence, remedy: failure.sentences.remedy });
+}
+
+/** Only the storage nodes hold the catalogue. The home notes its own entries, so that "Who has this data?" knows them offline too. */
+export const ownEntryDocument = documentFamily(
+  'own-entry-',
+  z.strictObject({ version: z.literal(1), datasetId: hexOfLength(32), title: z.string(), atMs: z.int(), isRemoved: z.boolean() }),
+);
+const entriesNotedDocument = singleDocument('entries-noted', z.strictObject({ version: z.literal(1) }));
+
+/** A home of 0.7.0, or a restored one, has entries without a note. This reads the catalogue once for them, as soon as it is reachable. */
+export async function noteEarlierEntries(openHome: TradingHome, works: readonly DatasetWork[]): Promise<void> {
+  const { documents } = openHome;
+  if (await documents.load(entriesNotedDocument)) return;
+  const recorded = works.filter(({ state, version }) => state === 'ready' && version === 2);
+  try {
+    const entries = recorded.length === 0 ? undefined : await readEntries(catalogueSources(openHome, 0));
+    for (const work of recorded) {
+      const { datasetId } = work;
+      const entry = entries?.get(entryName(work));
+      if (entry === undefined || (await documents.load(ownEntryDocument(datasetId)))) continue;
+      const title = entryContentIn(entry.words)?.title ?? '';
+      await documents.save(ownEntryDocument(datasetId), { version: 1, datasetId, title, atMs: entry.serial, isRemoved: title === '' });
+    }
+  } catch (error) {
+    if (isAppError(error, 'CATALOGUE_UNREACHABLE')) return;
+    throw error;
+  }
+  if (!(await hasBacklog(documents))) await ifWritable(() => documents.save(entriesNotedDocument, { version: 1 }));
 }

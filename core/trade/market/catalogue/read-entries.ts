@@ -3,11 +3,15 @@
  * Each entry is signed by its owner and the newest one wins, so a single proxy can neither forge an entry nor bring back a withdrawn one.
  * To withdraw an entry, the owner signs a newer entry with an empty description (`words`). The code calls such a withdrawal "taken back".
  */
+
 import { z } from 'zod';
-import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import { say } from '../../../base/sentence.ts';
-import { type CatalogueSources, PROXY_READ_TIMEOUT_MS } from '../../../platform/member/home/storage-nodes.ts';
+import {
+  type CatalogueSources,
+  cachingVerifier,
+  PROXY_READ_TIMEOUT_MS,
+  readFromQuorum,
+} from '../../../platform/member/home/storage-nodes.ts';
 import { type Documents, singleDocument } from '../../../platform/rules/documents/documents.ts';
 import {
   ENTRIES_MAX,
@@ -19,7 +23,6 @@ import {
   PAGE_ENTRIES,
 } from '../../../platform/rules/market/catalogue.ts';
 import type { CatalogueProxy } from '../../../platform/rules/market/ports.ts';
-import { resultsOf } from '../../../platform/rules/messages/service-ports.ts';
 import { ifWritable } from '../../../platform/system/atomic-file.ts';
 import { receivedBytes } from '../../../platform/system/link.ts';
 import { responseTimeout } from '../../../platform/system/timeout.ts';
@@ -51,37 +54,6 @@ export async function readEntries(sources: CatalogueSources, only?: Hex): Promis
   // Failures are ignored, because the next member who reads the catalogue sends the withdrawals again.
   await Promise.allSettled([...held].map(([proxy, entries]) => forwardTakenBack(proxy, entries, newest, timeout)));
   return newest;
-}
-
-/** Returns a signature check that skips the items in `verified` or `before`. It adds each valid item to `verified`. */
-export function cachingVerifier<Item>(verify: (item: Item) => boolean, verified: Set<string>, before?: ReadonlySet<string>) {
-  return (item: Item): boolean => {
-    const text = JSON.stringify(item);
-    if (!verified.has(text) && (before?.has(text) || verify(item))) verified.add(text);
-    return verified.has(text);
-  };
-}
-
-/** Returns each proxy's items. `read` returns null for a proxy that lies or is too slow. @throws AppError `CATALOGUE_UNREACHABLE` */
-export async function readFromQuorum<Item>(
-  { proxies, retired = [], quorum }: CatalogueSources,
-  read: (proxy: CatalogueProxy) => Promise<Item[] | null>,
-): Promise<Map<CatalogueProxy, Item[]>> {
-  const all = [...proxies, ...retired];
-  const held = new Map<CatalogueProxy, Item[]>();
-  const answered = () => proxies.filter((proxy) => held.has(proxy)).length;
-  // A change may have reached only `quorum` proxies. If that many fail to answer, the reader could miss it.
-  const hasQuorum = () => answered() > proxies.length - quorum;
-  let cause: AppError | undefined;
-  for await (const response of resultsOf(all, read, hasQuorum)) {
-    if ('failure' in response) cause = response.failure;
-    else if (response.value !== null) held.set(all[response.position] as CatalogueProxy, response.value);
-  }
-  if (hasQuorum()) return held;
-
-  const what = say`Too few storage nodes sent their copy of the catalogue: ${answered()} of ${proxies.length}.`;
-  const remedy = cause?.sentences.remedy ?? say`Try again later. If the problem persists, tell the operator of the network.`;
-  throw new AppError('CATALOGUE_UNREACHABLE', { what, consequence: 'Nothing was changed.', remedy }, { cause });
 }
 
 /** Reads the entries of one proxy. Returns null if an entry is forged, or if the proxy sends too many pages or is too slow. */

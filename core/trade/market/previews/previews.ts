@@ -1,5 +1,5 @@
 /**
- * Makes, sends, fetches and checks the previews of offers (docs/spec/trade.md). A preview is a chart, and perhaps some rows, that a
+ * Makes, sends, fetches, shows and checks the previews of offers (docs/spec/trade.md). A preview is a chart, and perhaps some rows, that a
  * buyer sees before paying. The owner puts its level of detail and its hash (the *claim*) into the offer, and uploads it to the storage
  * nodes, encrypted for the buyer. After delivery, the buyer recomputes the preview from the data.
  * Invariant: a buyer sees a preview only if it has the hash that the offer names.
@@ -7,13 +7,25 @@
 
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
+import { assert } from '../../../base/assert.ts';
 import { fromHex, type Hex, utf8 } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { createSharedTasks } from '../../../base/shared-tasks.ts';
 import { sealBox } from '../../../crypto/message-box.ts';
+import { cellText } from '../../../dataset/table/csv.ts';
 import type { CutChoice } from '../../../dataset/table/cut-choice.ts';
+import { decimalText } from '../../../dataset/table/facts.ts';
+import { greater, lesser } from '../../../dataset/table/integers.ts';
 import { previewHash } from '../../../dataset/table/preview.ts';
-import { PREVIEW_VERSION, type Preview, type PreviewLevel, previewLevel } from '../../../dataset/table/preview-shape.ts';
+import {
+  GRID_STEPS,
+  PREVIEW_VERSION,
+  type Preview,
+  type PreviewLevel,
+  previewLevel,
+  readPreview,
+} from '../../../dataset/table/preview-shape.ts';
+import type { Column } from '../../../dataset/table/table.ts';
 import { memoizedByKey } from '../../../platform/member/home/memo.ts';
 import type { LocalHome, TradingHome } from '../../../platform/member/home/ports.ts';
 import { tradeTools } from '../../../platform/member/home/trade-tools.ts';
@@ -22,6 +34,7 @@ import type { TradeOffer, TradeRequest } from '../../../platform/rules/market/ma
 import { bindingClaimIn, openPreview, type PreviewClaim, previewLabel } from '../../../platform/rules/market/preview-claim.ts';
 import { failureToReport, resultsOf, transientErrors } from '../../../platform/rules/messages/service-ports.ts';
 import { requireDataset, requireKnownZone } from '../../datasets/datasets.ts';
+import type { PreviewView } from '../../operations/previews.ts';
 import type { SaleWork } from '../../rules/sale-record.ts';
 import { requireKey } from '../../rules/seals/recipient.ts';
 
@@ -181,4 +194,88 @@ export async function isAsPreviewed(openHome: LocalHome, offerId: string, descri
   const claim = bindingClaimIn(description);
   if (claim === null) return true;
   return previewHash(await (await openHome.tables).receivedPreview(offerId, claim.level, signal ? { signal } : {})) === claim.hash;
+}
+
+/** Converts the stored integers of a preview to numbers and times. Each *run* of rows has its lowest, mean and highest value. */
+export function describePreview({ level, rows, width, time, columns, shown }: Preview): PreviewView {
+  const textOf = (column: Pick<Column, 'kind' | 'decimals'>, cell: string | null = null) =>
+    cell === null || column.kind === 'text' ? cell : cellText(column, BigInt(cell));
+  const timeOf = (cell?: string | null) => time && textOf({ kind: 'time', decimals: time.decimals }, cell);
+  return {
+    level,
+    rows,
+    first: timeOf(time?.first),
+    last: timeOf(time?.last),
+    width,
+    shown: shown.length,
+    columns: columns.map((column, position) => {
+      const { title, kind, unit, decimals } = column;
+      const stored = kind === 'number' ? shown[position]?.runs : undefined;
+      const grid = decimalText(gridOf(stored ?? []), decimals);
+      const runs = stored?.map(([count, least, mean, greatest], run) => ({
+        time: timeOf(time?.starts[run]),
+        count,
+        least: textOf(column, least),
+        mean: textOf(column, mean),
+        greatest: textOf(column, greatest),
+        grid,
+      }));
+      return { title, kind, unit, step: kind === 'text' ? null : decimalText(1n, decimals), runs: runs ?? null };
+    }),
+    sample: (shown[0]?.sample ?? []).map((_, row) =>
+      columns.slice(0, shown.length).map((column, position) => textOf(column, shown[position]?.sample[row])),
+    ),
+  };
+}
+
+/**
+ * Returns the grid to which a column's runs were rounded, which a preview does not store (docs/spec/trade.md#previews).
+ * The result is exact unless a run hides its values. It may then be coarser than the real grid, but never finer.
+ */
+function gridOf(runs: Preview['shown'][number]['runs']): bigint {
+  const figures = runs.flatMap(([, ...rounded]) => rounded.flatMap((figure) => (figure === null ? [] : BigInt(figure))));
+  if (figures.every((figure) => figure === 0n)) return 1n;
+  const range = figures.reduce(greater) - figures.reduce(lesser);
+  let grid = 1n;
+  // Rounding outwards can widen the range by one step.
+  while (grid * (GRID_STEPS + 1n) < range) grid *= 10n;
+  // Hidden values count towards the range too. The only limit is then that the grid divides every figure.
+  if (runs.some(([count, least]) => count > 0 && least === null))
+    while (figures.every((figure) => figure % (grid * 10n) === 0n)) grid *= 10n;
+  return grid;
+}
+
+/** Converts a preview that this program has made. */
+export function ownPreviewView(text: string): PreviewView {
+  const preview = readPreview(text);
+  assert(preview !== null, 'a preview that this program made must be readable');
+  return describePreview(preview);
+}
+
+/** A preview with the origin of each column, by which the columns of different previews are matched. */
+export interface PreviewWithSources {
+  readonly preview: PreviewView;
+  /** The title that each column has in the imported file. Null for the time column. */
+  readonly sources: readonly (string | null)[];
+}
+
+/** Adds to a preview the runs and sample rows that other previews show of its columns. */
+export function joinPreviews({ preview, sources }: PreviewWithSources, others: readonly PreviewWithSources[]): PreviewView {
+  const columns = preview.columns.map((column, position) => {
+    // Without times, the runs of different previews cannot be placed on one axis.
+    if (column.runs === null || preview.first === null) return column;
+    const more = others.flatMap((other) => other.preview.columns[other.sources.indexOf(sources[position] ?? null)]?.runs ?? []);
+    const timed = [...column.runs, ...more].filter(({ time }) => time !== null);
+    return { ...column, runs: byTime(timed, ({ time }) => time) };
+  });
+  const rows = others.flatMap((other) =>
+    other.preview.sample.map((cells) => sources.slice(0, preview.shown).map((source) => cells[other.sources.indexOf(source)] ?? null)),
+  );
+  return { ...preview, columns, sample: byTime([...preview.sample, ...rows], (cells) => cells[sources.indexOf(null)]) };
+}
+
+/** Sorts items by their times, and drops repeated ones. Items without a time keep their order at the end. */
+function byTime<Item>(items: readonly Item[], timeOf: (item: Item) => string | null | undefined): Item[] {
+  const msOf = (item: Item) => (timeOf(item) ? Date.parse(timeOf(item) as string) : Number.MAX_VALUE);
+  return [...new Map(items.map((item) => [JSON.stringify(item), item])).values()].sort((left, right) => msOf(left) - msOf(right));
 }

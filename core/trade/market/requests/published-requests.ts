@@ -8,6 +8,7 @@ import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import type { LocalHome, ReadingHome } from '../../../platform/member/home/ports.ts';
+import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import { loadPoseidon } from '../../../platform/proving/poseidon.ts';
 import { noContract } from '../../../platform/rules/chain/chain.ts';
 import type { IndexedRequest } from '../../../platform/rules/chain/chain-index.ts';
@@ -175,4 +176,14 @@ export async function verifyOpenRequests({ index }: ReadingHome, open: readonly 
     requirement: passed.has(request) ? requirementOf(request) : null,
     needsUpdate: newer.has(request),
   }));
+}
+
+/** Reads a request. Returns undefined if the request is unknown, or if its description does not match its recorded hash. */
+export async function loadPublishedRequest({ openHome }: MemberContext, requestId: Hex): Promise<RequestWithDescription | undefined> {
+  try {
+    return await requirePublishedRequest(openHome, requestId);
+  } catch (error) {
+    if (isAppError(error, 'REQUIREMENT_UNKNOWN') || isAppError(error, 'REQUIREMENT_CONTRADICTS_CHAIN')) return undefined;
+    throw error;
+  }
 }

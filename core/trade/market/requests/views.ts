@@ -2,7 +2,7 @@
  * Builds what the app and the command line show about a buyer's published request for data: its conditions (the requirement), its price and
  * deadline, and its number of offers. These functions work for any member's request, and also offline.
  */
-import { isAppError } from '../../../base/app-error.ts';
+
 import type { Hex } from '../../../base/bytes.ts';
 import { orStoredIndex } from '../../../platform/member/home/stored-index.ts';
 import { isOwn, type MemberContext, secondsView, whileOnline } from '../../../platform/member/work/member-context.ts';
@@ -10,23 +10,7 @@ import { isEarlierMarket } from '../../../platform/rules/authorities/split.ts';
 import { depositOf } from '../../../platform/rules/market/market.ts';
 import type { RequirementView } from '../../operations/requests.ts';
 import { isPast } from '../../rules/deadline.ts';
-import { type CheckedRequest, type RequestWithDescription, requirePublishedRequest } from './published-requests.ts';
-
-/** Reads a request. Returns undefined if the request is unknown, or if its description does not match its recorded hash. */
-export async function loadPublishedRequest({ openHome }: MemberContext, requestId: Hex): Promise<RequestWithDescription | undefined> {
-  try {
-    return await requirePublishedRequest(openHome, requestId);
-  } catch (error) {
-    if (isAppError(error, 'REQUIREMENT_UNKNOWN') || isAppError(error, 'REQUIREMENT_CONTRADICTS_CHAIN')) return undefined;
-    throw error;
-  }
-}
-
-/** Returns the chain's time or the local time, whichever is later. */
-export async function timeNow({ openHome }: MemberContext): Promise<bigint> {
-  const chainTime = await whileOnline(() => openHome.trade.timeSeconds(), 0n);
-  return BigInt(Math.max(Number(chainTime), Math.floor(openHome.clock.nowMs() / 1000)));
-}
+import type { CheckedRequest } from './published-requests.ts';
 
 export async function publishedRequestView(
   member: MemberContext,

@@ -48,3 +48,11 @@ export async function openInnerKey(buyerKey: MessageKey, offerId: bigint, descri
     throw error;
   });
 }
+
+/** The one form of a tagged seal. It is matched as text, so that every reader cuts the same bytes from the description. */
+export const taggedSeal = /,"seal":\{"version":1,"box":"0x[0-9a-f]{162}","tag":"(0x[0-9a-f]{64})"\}(?=\}$)/;
+
+/** Whether an offer ends with a tagged seal. An offer of a file without an inner key has no seal, and that of a free share has no tag. */
+export function hasTag(offerText: string): boolean {
+  return taggedSeal.test(offerText);
+}

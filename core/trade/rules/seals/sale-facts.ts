@@ -4,6 +4,7 @@
  * Without it, the operator could forge one fact, make good data fail, and collect the inner key from the buyer's complaint.
  * Invariant: a check reads nothing from the chain that is not among the facts.
  */
+
 import { z } from 'zod';
 import { assert } from '../../../base/assert.ts';
 import { equalBytes, fromHex, type Hex, toHex, utf8 } from '../../../base/bytes.ts';
@@ -14,7 +15,7 @@ import type { TradeOffer, TradeReader } from '../../../platform/rules/market/mar
 import type { Network } from '../../../platform/rules/network/network-file.ts';
 import { derived } from '../../../platform/rules/seals/derived.ts';
 import { identityOfDataset } from '../header-check.ts';
-import { offerInnerKey } from './inner-key.ts';
+import { offerInnerKey, taggedSeal } from './inner-key.ts';
 
 export const saleFactsSchema = z.strictObject({
   offerId: decimal,
@@ -70,14 +71,6 @@ export function saleFactsOf(
     ciphertextSize: String(record.ciphertextSize),
     parametersHash: network.pkg.parametersHash,
   };
-}
-
-/** The one form of a tagged seal. It is matched as text, so that every reader cuts the same bytes from the description. */
-const taggedSeal = /,"seal":\{"version":1,"box":"0x[0-9a-f]{162}","tag":"(0x[0-9a-f]{64})"\}(?=\}$)/;
-
-/** Whether an offer ends with a tagged seal. An offer of a file without an inner key has no seal, and that of a free share has no tag. */
-export function hasTag(offerText: string): boolean {
-  return taggedSeal.test(offerText);
 }
 
 function tagOf(innerKey: Uint8Array, facts: SaleFacts): Uint8Array {

@@ -28,8 +28,7 @@ import {
 import { isMet, tryColumns } from '../../../../../core/proofs/conditions/trial.ts';
 import { testsHash } from '../../../../../core/proofs/quality/promise.ts';
 import type { QualityTest } from '../../../../../core/proofs/quality/tests.ts';
-import { describedOffer } from '../../../../../core/trade/rules/offer-description.ts';
-import { roundingOf } from '../../../../../core/trade/rules/stated-rounding.ts';
+import { describedOffer, roundingOf } from '../../../../../core/trade/rules/offer-description.ts';
 
 const hash = await loadPoseidon();
 const testRecords = `0x${'11'.repeat(20)}`;

@@ -19,7 +19,7 @@ vi.mock('../../../../../core/trade/market/requests/published-requests.ts', () =>
   verifyOpenRequests: vi.fn(),
   requirePublishedRequest: async () => ({ request, requirement: { slots: [] } }),
 }));
-vi.mock('../../../../../core/trade/market/requests/views.ts', async (original) => ({
+vi.mock('../../../../../core/platform/member/work/member-context.ts', async (original) => ({
   ...(await original<object>()),
   timeNow: async () => 0n,
 }));

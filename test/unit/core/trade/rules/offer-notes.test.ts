@@ -5,13 +5,19 @@ import { utf8 } from '../../../../../core/base/bytes.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import type { Column } from '../../../../../core/dataset/table/table.ts';
 import { termsHash } from '../../../../../core/platform/rules/market/terms-of-use.ts';
-import { sealedRounding } from '../../../../../core/program/history/trades/described-offer.ts';
 import { columnMappingOf } from '../../../../../core/proofs/conditions/column-mapping.ts';
 import { PUBLISHED_JSON_BYTES_MAX, type Requirement } from '../../../../../core/proofs/conditions/requirement.ts';
-import { describedOffer, SEAL_BYTES, statedIn } from '../../../../../core/trade/rules/offer-description.ts';
+import { sealedRounding } from '../../../../../core/trade/buyer/described-offer.ts';
+import {
+  concealedIn,
+  describedOffer,
+  listedIn,
+  roundingOf,
+  SEAL_BYTES,
+  statedIn,
+  statedPrice,
+} from '../../../../../core/trade/rules/offer-description.ts';
 import { offerNotes } from '../../../../../core/trade/rules/offer-notes.ts';
-import { statedPrice } from '../../../../../core/trade/rules/stated-price.ts';
-import { concealedIn, listedIn, roundingOf } from '../../../../../core/trade/rules/stated-rounding.ts';
 
 const number = (title: string, decimals: number, rounded: boolean, unit = 'bar'): Column => ({
   kind: 'number',

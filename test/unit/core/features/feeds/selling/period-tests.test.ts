@@ -8,8 +8,7 @@ import { chosenTests } from '../../../../../../core/features/feeds/selling/perio
 import { planFeed } from '../../../../../../core/features/feeds/selling/plan.ts';
 import { revisedConditions } from '../../../../../../core/features/feeds/selling/revision.ts';
 import { withheldFor } from '../../../../../../core/platform/rules/market/withheld.ts';
-import { describedOffer } from '../../../../../../core/trade/rules/offer-description.ts';
-import { roundingOf } from '../../../../../../core/trade/rules/stated-rounding.ts';
+import { describedOffer, roundingOf } from '../../../../../../core/trade/rules/offer-description.ts';
 
 const HOUR_MS = 3_600_000;
 const wave = (minute: number) => Number((60 + 9 * Math.sin(minute / 7) + Math.sin(minute * minute)).toFixed(2));

@@ -7,8 +7,7 @@ import { memoryScratch } from '../../../../../../core/dataset/import/rows/scratc
 import { outliersInPart, outliersInRows } from '../../../../../../core/dataset/table/outliers.ts';
 import { outlierNotes, statedOutliers } from '../../../../../../core/platform/rules/market/stated-outliers.ts';
 import { columnMappingOf } from '../../../../../../core/proofs/conditions/column-mapping.ts';
-import { describedOffer, SEAL_BYTES, statedIn } from '../../../../../../core/trade/rules/offer-description.ts';
-import { roundingOf } from '../../../../../../core/trade/rules/stated-rounding.ts';
+import { describedOffer, roundingOf, SEAL_BYTES, statedIn } from '../../../../../../core/trade/rules/offer-description.ts';
 import { textSource } from '../../../../../kit/tables/text-source.ts';
 
 const rows = ['1,1.5', '2,-1.8e17', '-9999,2.5', '3,-1.8e17', '4,3.5', ',4.5'].map((cells, hour) => `2026-01-01T0${hour}:00:00Z,${cells}`);

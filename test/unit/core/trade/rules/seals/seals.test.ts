@@ -4,9 +4,9 @@ import { describe, expect, test } from 'vitest';
 import { type Hex, toHex } from '../../../../../../core/base/bytes.ts';
 import { pseudonymKeys, storedSeed } from '../../../../../../core/crypto/key-derivation.ts';
 import { boxComplaint, type Complaint, openComplaint, signComplaint } from '../../../../../../core/trade/rules/seals/complaint.ts';
-import { openInnerKey } from '../../../../../../core/trade/rules/seals/inner-key.ts';
+import { hasTag, openInnerKey } from '../../../../../../core/trade/rules/seals/inner-key.ts';
 import { recipientOf, withRecipient } from '../../../../../../core/trade/rules/seals/recipient.ts';
-import { fitsSeal, hasTag, type SaleFacts, saleFactsSchema, withSeal } from '../../../../../../core/trade/rules/seals/sale-facts.ts';
+import { fitsSeal, type SaleFacts, saleFactsSchema, withSeal } from '../../../../../../core/trade/rules/seals/sale-facts.ts';
 
 const random = { bytes: randomBytes };
 const filled = (byte: string, length = 32): Hex => `0x${byte.repeat(length)}`;

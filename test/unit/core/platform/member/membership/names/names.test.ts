@@ -17,7 +17,7 @@ import { entityRoles } from '../../../../../../../core/platform/rules/chain/chai
 import { recordReader } from '../../../../../../../core/platform/rules/documents/documents.ts';
 import type { CatalogueProxy } from '../../../../../../../core/platform/rules/market/ports.ts';
 import type { NameEntry } from '../../../../../../../core/platform/rules/membership/confirmed-name.ts';
-import { checkNameAtPayment, demandName, nameAtPayment } from '../../../../../../../core/trade/buyer/owner-names.ts';
+import { checkNameAtPayment, demandName, nameAtPayment } from '../../../../../../../core/trade/buyer/origin.ts';
 import { signedEntry } from '../../../../../../kit/networks/names.ts';
 import { copyScene } from '../../../../../../kit/services/copy-scene.ts';
 import { codeOf, freshPseudonym, MemoryDocuments, network as place } from '../../../../../../kit/services/services-scene.ts';

@@ -1,26 +1,53 @@
 /**
- * The buyer's checks of an offer's quality tests (docs/spec/quality.md).
- * Before the payment, the offer must promise the tests, and their proofs must be recorded if the request demands that.
- * After the delivery, the buyer evaluates the tests on the data, and checks the further columns of a request of version 3.
+ * Reads what an offer says about its data, so that a buyer can decide whether to buy it.
+ * The offer must promise the request's quality tests, and their proofs must be recorded if the request demands that (docs/spec/quality.md).
  */
 
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import type { LocalHome, ReadingHome } from '../../platform/member/home/ports.ts';
+import type { ReadingHome } from '../../platform/member/home/ports.ts';
 import { loadPoseidon } from '../../platform/proving/poseidon.ts';
-import type { PublishedOfferData } from '../../platform/rules/market/market.ts';
-import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
+import type { PublishedOfferData, TradeOffer } from '../../platform/rules/market/market.ts';
+import { describedHash } from '../../platform/rules/market/messages.ts';
+import { claimIn } from '../../platform/rules/market/preview-claim.ts';
 import { qualityKeysAt } from '../../platform/rules/network/quality-keys.ts';
 import { type ColumnMapping, readPublishedMapping } from '../../proofs/conditions/column-mapping.ts';
-import { hasTests, provedTests, type Requirement, SLOTS_MAX, testCheckOf } from '../../proofs/conditions/requirement.ts';
+import { hasTests, provedTests, testCheckOf } from '../../proofs/conditions/requirement.ts';
 import { promisesTests } from '../../proofs/quality/promise.ts';
 import { testSubjects } from '../../proofs/quality/subjects.ts';
-import { firstFailed } from '../../proofs/quality/table-tests.ts';
 import type { RequestWithDescription } from '../market/requests/published-requests.ts';
-import { failedTestReason, falseColumnReason, nameTest, TESTS_WITHOUT_COLUMNS } from '../rules/failed-tests.ts';
-import type { SaleFacts } from '../rules/seals/sale-facts.ts';
+import { nameTest } from '../rules/failed-tests.ts';
+import { type Stated, statedIn } from '../rules/offer-description.ts';
+import { type OfferNotes, offerNotes } from '../rules/offer-notes.ts';
+import { hasTag, sealIn } from '../rules/seals/inner-key.ts';
+
+/** An offer as a buyer sees it. */
+export interface DescribedOffer extends TradeOffer, Stated {
+  /** The offered columns; null if the owner's description does not match the proof. */
+  readonly answer: ColumnMapping | null;
+  readonly described: Hex;
+  readonly isSealed: boolean;
+  /** Null if `answer` is null. */
+  readonly notes: OfferNotes | null;
+  readonly preview: ReturnType<typeof claimIn>;
+  readonly tests: OfferedTests | null;
+}
+
+export const sealedRounding = { hidden: say`The offer is sealed. Its rows, time range and rounding arrive with the data.` };
+
+/** Reads the description of an offer. `known` is the offer's request. */
+export async function readDescribedOffer(openHome: ReadingHome, offer: TradeOffer, known: RequestWithDescription): Promise<DescribedOffer> {
+  const { requirement } = known;
+  const { words, answer: proved } = await openHome.trade.publishedOffer(offer.offerId);
+  const stated = statedIn(words);
+  const mapping = readPublishedMapping(words, requirement, proved, await loadPoseidon());
+  const isSealed = sealIn(words) !== null && !hasTag(words);
+  const notes = mapping && offerNotes(requirement, mapping, isSealed ? sealedRounding : stated.rounding, stated.outliers);
+  const tests = await readOfferedTests(openHome, known, offer.offerId, { words, answer: proved });
+  return { ...offer, ...stated, answer: mapping, described: describedHash(proved, words), isSealed, notes, preview: claimIn(words), tests };
+}
 
 type Published = Pick<PublishedOfferData, 'words' | 'answer'>;
 
@@ -81,33 +108,4 @@ export async function requireOfferedTests(
       consequence: 'Nothing was paid.',
       remedy: 'Do not buy this offer.',
     });
-}
-
-/** What received data lacks. Both findings are indexes: of the first false further slot, and of the first failed test. */
-interface DeliveredTests {
-  readonly findings: { readonly falseColumn?: number; readonly failedTest?: number };
-  /** Set only if the sold offer has broken a promise, because the judges refund nothing else. */
-  readonly reason: string | null;
-}
-
-/** Checks the further columns and the tests of received data, in the same order as a judge. */
-export async function checkDeliveredTests(
-  openHome: LocalHome,
-  { offerId, requestText, offerText }: SaleFacts,
-  requirement: Requirement,
-  mapping: ColumnMapping | null,
-  options: TransferOptions,
-): Promise<DeliveredTests> {
-  if (!hasTests(requirement)) return { findings: {}, reason: null };
-  const isPromised = promisesTests(requirement, requestText, offerText);
-  if (mapping === null) return { findings: {}, reason: isPromised ? TESTS_WITHOUT_COLUMNS : null };
-  const tables = await openHome.tables;
-  const hasFurtherColumns = requirement.slots.length > SLOTS_MAX;
-  const [falseColumn] = hasFurtherColumns ? await tables.falseReceivedColumns(offerId, requirement, mapping, options) : [];
-  if (falseColumn !== undefined)
-    return { findings: { falseColumn }, reason: isPromised ? falseColumnReason(requirement, falseColumn) : null };
-  const positions = mapping.columns.map(({ position }) => position);
-  const failedTest = firstFailed(await tables.evaluateReceivedTests(offerId, requirement, positions, options));
-  if (failedTest === null) return { findings: {}, reason: null };
-  return { findings: { failedTest }, reason: isPromised ? failedTestReason(requirement, failedTest) : null };
 }

@@ -2,9 +2,9 @@
  * Computes an owner's track record, which a buyer sees next to an offer: how many of its sales were paid, by how many buyers, and how many
  * were found faulty. The counts come from public data on the chain.
  */
-import type { Hex } from '../../base/bytes.ts';
-import type { TradingHome } from '../../platform/member/home/ports.ts';
-import { confirmedNames } from '../../platform/member/membership/names/directory.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import type { TradingHome } from '../../home/ports.ts';
+import { confirmedNames } from './directory.ts';
 
 interface PastTrades {
   readonly paid: number;

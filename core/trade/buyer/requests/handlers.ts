@@ -4,33 +4,29 @@
  * It is first saved as a draft, and then published by a job in the agenda, the member's queue of background jobs.
  */
 
-import { AppError, afterEffect, isAppError } from '../../base/app-error.ts';
-import type { Hex } from '../../base/bytes.ts';
-import { DAY_SECONDS } from '../../base/durations.ts';
-import { say } from '../../base/sentence.ts';
-import { orderIn } from '../../features/listings/rules/order.ts';
-import type { CallContext } from '../../platform/hosting/link.ts';
-import type { Handlers, MemberContext } from '../../platform/member/work/member-context.ts';
-import { requireUpgraded } from '../../platform/network-file/upgraded.ts';
-import type { RequestOf } from '../../platform/operations/table.ts';
-import { inNewestEdition } from '../../proofs/conditions/requirement.ts';
-import { closeRequest } from '../../trade/buyer/requests/close-request.ts';
-import { listOwnRequests, loadOwnRequest, requestJob, requestView, storedRequestView } from '../../trade/buyer/requests/own-requests.ts';
-import { requireOwnRequest, saveRequestDraft } from '../../trade/buyer/requests/publish-request.ts';
-import { checkRequest } from '../../trade/buyer/requests/request-check.ts';
-import { findUnreported, unreportedDocument } from '../../trade/buyer/requests/unreported-requests.ts';
-import { timeNow } from '../../trade/market/requests/views.ts';
-import { requirementDescriptionView } from '../../trade/operations/requests.ts';
-import { requestDocument } from '../../trade/rules/request-workflow.ts';
-import { exportPurchases } from '../history/trades/request-export.ts';
+import { z } from 'zod';
+import { AppError, afterEffect, isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { DAY_SECONDS } from '../../../base/durations.ts';
+import { say } from '../../../base/sentence.ts';
+import type { CallContext } from '../../../platform/hosting/link.ts';
+import type { LocalHome } from '../../../platform/member/home/ports.ts';
+import { type Handlers, type MemberContext, timeNow } from '../../../platform/member/work/member-context.ts';
+import { requireUpgraded } from '../../../platform/network-file/upgraded.ts';
+import type { RequestOf } from '../../../platform/operations/table.ts';
+import { documentFamily, hexIdsIn } from '../../../platform/rules/documents/documents.ts';
+import { inNewestEdition } from '../../../proofs/conditions/requirement.ts';
+import { requirementDescriptionView } from '../../operations/requests.ts';
+import { isPast } from '../../rules/deadline.ts';
+import { type RequestWork, requestDocument } from '../../rules/request-workflow.ts';
+import { listOwnRequests, loadOwnRequest, requestJob, requestView, storedRequestView } from './own-requests.ts';
+import { closeRequest, isMarketClosed, requireOwnRequest, saveRequestDraft } from './publish-request.ts';
+import { checkRequest } from './request-check.ts';
 
-/** The list omits the requests that orders and subscriptions have published, because those have their own lists. */
-const isListed = (description: string) => orderIn(description) === null;
-
-export function requestHandlers(member: MemberContext) {
+/** `isListed` gets the description of each request, and says whether the user's list of requests shows it. */
+export function requestHandlers(member: MemberContext, isListed: (description: string) => boolean) {
   const { openHome } = member;
   return {
-    'requirement.export': (request, caller) => exportPurchases(member, request, caller),
     'requirement.mine': (request, { checksStrictly }) => {
       if (checksStrictly) requireUpgraded(openHome);
       return listOwnRequests(member, request, isListed);
@@ -157,7 +153,7 @@ async function close(member: MemberContext, requestId: Hex) {
   return {};
 }
 
-export function unknownRequirement(requestId: Hex): AppError {
+function unknownRequirement(requestId: Hex): AppError {
   return new AppError(
     'REQUIREMENT_UNKNOWN',
     {
@@ -168,4 +164,25 @@ export function unknownRequirement(requestId: Hex): AppError {
     },
     { data: { requestId } },
   );
+}
+
+/**
+ * Remembers the conditions and terms (as JSON) from which a request was drafted, until the user has seen its publication succeed.
+ * A user who repeats a failed or interrupted step therefore gets the same request, even if it was published in the background meanwhile.
+ */
+const unreportedDocument = documentFamily('unreported-request-', z.strictObject({ version: z.literal(1), input: z.string() }));
+
+/** Returns the unreported request that was drafted from `input`. Forgets the requests that can get no more offers. */
+async function findUnreported(openHome: LocalHome, input: string, now: bigint): Promise<RequestWork | undefined> {
+  const { documents } = openHome;
+  for (const requestId of await hexIdsIn(documents, unreportedDocument)) {
+    const work = await documents.load(requestDocument(requestId));
+    if (work === undefined || hasEnded(openHome, work, now)) await documents.remove(unreportedDocument(requestId));
+    else if ((await documents.load(unreportedDocument(requestId)))?.input === input) return work;
+  }
+  return undefined;
+}
+
+function hasEnded(openHome: LocalHome, work: RequestWork, now: bigint): boolean {
+  return (work.state === 'published' && work.isClosed) || isPast(work.terms.deadline, now) || isMarketClosed(openHome, work);
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { TradeRequest } from '../../../../../core/platform/rules/market/market.ts';
-import { requireStatedPrice, statedPrice } from '../../../../../core/trade/rules/stated-price.ts';
+import { requireStatedPrice, statedPrice } from '../../../../../core/trade/rules/offer-description.ts';
 
 const plain = { price: 500n, exclusiveUntil: 0n };
 const exclusive = { ...plain, exclusiveUntil: 99n };

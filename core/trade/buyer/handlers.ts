@@ -8,24 +8,29 @@ import type { Hex } from '../../base/bytes.ts';
 import type { Handlers, MemberContext } from '../../platform/member/work/member-context.ts';
 import type { Caller } from '../../platform/member/work/progress.ts';
 import { ifWritable } from '../../platform/system/atomic-file.ts';
-import { noteOfferRead } from '../../trade/buyer/offers-read.ts';
-import { demandName } from '../../trade/buyer/owner-names.ts';
-import { agreeToTerms } from '../../trade/datasets/terms-of-use.ts';
-import { refuseFirstTrade } from '../first-market/views.ts';
-import { requireOfferView } from '../history/trades/offer-views.ts';
+import { agreeToTerms } from '../datasets/terms-of-use.ts';
+import type { OfferView } from '../operations/offers.ts';
+import { demandName } from './origin.ts';
+import { noteOfferRead } from './purchases.ts';
 
-export function purchaseHandlers(member: MemberContext): Handlers<'purchase.'> {
+/** What the program knows beyond the trade. */
+interface PurchasePorts {
+  /** Throws if the offer is on the first market, where nothing can be bought any more. */
+  refuseFirstTrade(offerId: string): Promise<void>;
+  offerView(offerId: string, caller: Caller): Promise<OfferView>;
+}
+
+export function purchaseHandlers(member: MemberContext, { refuseFirstTrade, offerView }: PurchasePorts): Handlers<'purchase.'> {
   const { openHome } = member;
   /** Buying and confirming each need the user's decision. The purchase stops before a step that the user has not decided on. */
   const resume = async (offerId: string, decided: { readonly accept?: boolean; readonly confirm?: boolean }, caller: Caller) => {
-    await refuseFirstTrade(openHome, offerId);
+    await refuseFirstTrade(offerId);
     if (decided.accept || decided.confirm) openHome.prepareToSign();
     await member.agenda.attend({ kind: 'purchase', id: offerId }, caller, decided);
     member.changed('received');
     // A command's job has just read the chain.
     // The app can queue a purchase while it is offline, so its view may come from an outdated chain index.
-    const view = () => requireOfferView(member, offerId, { side: 'consumer' }, caller);
-    return openHome.index.reading(view, caller.readsFresh ? { freshMs: Infinity } : { orOld: true });
+    return openHome.index.reading(() => offerView(offerId, caller), caller.readsFresh ? { freshMs: Infinity } : { orOld: true });
   };
   return {
     'purchase.read': async ({ offers }) => {

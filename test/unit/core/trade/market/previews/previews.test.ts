@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { previewLines } from '../../../../../../core/cli/trades/preview-actions.ts';
 import { previewOf } from '../../../../../../core/dataset/table/preview.ts';
 import { EMPTY } from '../../../../../../core/dataset/table/table.ts';
-import { ownPreviewView } from '../../../../../../core/trade/market/previews/views.ts';
+import { ownPreviewView } from '../../../../../../core/trade/market/previews/previews.ts';
 import { meanCell } from '../../../../../../core/trade/operations/previews.ts';
 import { tableOf } from '../../../../../kit/tables/small-table.ts';
 

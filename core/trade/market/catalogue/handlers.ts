@@ -3,27 +3,19 @@
  * to datasets. It also serves the statistics about earlier requests, prices and trades that help a buyer decide.
  */
 
-import type { Hex } from '../../base/bytes.ts';
-import { visibleText } from '../../base/visible-text.ts';
-import { searchedNames } from '../../features/listings/partners/searched-names.ts';
-import type { CallContext } from '../../platform/hosting/link.ts';
-import type { Handlers, MemberContext } from '../../platform/member/work/member-context.ts';
-import { requireUpgraded } from '../../platform/network-file/upgraded.ts';
-import { matches, pageOf } from '../../platform/operations/page.ts';
-import { PAGE_ENTRIES } from '../../platform/rules/market/catalogue.ts';
-import { requireDataset } from '../../trade/datasets/datasets.ts';
-import { attachTerms, termsOfDataset, termsText, termsView } from '../../trade/datasets/terms-of-use.ts';
-import {
-  type ListedDataset,
-  listDataset,
-  ownEntryContent,
-  proposedEntryContent,
-  readCatalogue,
-  unlistDataset,
-} from '../../trade/market/catalogue/entries.ts';
-import { pastTrades } from '../../trade/market/past-trades.ts';
-import { pastPrices, pastRequests } from '../../trade/market/requests/past-requests.ts';
-import { entryTexts } from '../../trade/operations/catalogue.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { visibleText } from '../../../base/visible-text.ts';
+import type { CallContext } from '../../../platform/hosting/link.ts';
+import { pastTrades } from '../../../platform/member/membership/names/past-trades.ts';
+import type { Handlers, MemberContext } from '../../../platform/member/work/member-context.ts';
+import { requireUpgraded } from '../../../platform/network-file/upgraded.ts';
+import { matches, pageOf } from '../../../platform/operations/page.ts';
+import { PAGE_ENTRIES } from '../../../platform/rules/market/catalogue.ts';
+import { requireDataset } from '../../datasets/datasets.ts';
+import { attachTerms, termsOfDataset, termsText, termsView } from '../../datasets/terms-of-use.ts';
+import { entryTexts } from '../../operations/catalogue.ts';
+import { pastPrices, pastRequests } from '../requests/past-requests.ts';
+import { type ListedDataset, listDataset, ownEntryContent, proposedEntryContent, readCatalogue, unlistDataset } from './entries.ts';
 
 /**
  * How long the app gets a long catalogue from memory. Storage nodes do not announce changes, and send such a catalogue page by page.
@@ -31,8 +23,10 @@ import { entryTexts } from '../../trade/operations/catalogue.ts';
  */
 const CACHE_MS = 50_000;
 
+/** `searchedNames` returns the names under which the search finds owners. */
 export function catalogueHandlers(
   member: MemberContext,
+  searchedNames: (member: MemberContext) => Promise<ReadonlyMap<string, string>>,
 ): Handlers<'catalogue.' | 'terms.' | 'market.requests' | 'market.prices' | 'market.pastTrades'> {
   const { openHome } = member;
   /**
