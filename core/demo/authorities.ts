@@ -16,12 +16,12 @@ import { createMemberHome } from '../program/home/home-opening.ts';
 import type { NetworkPlan } from '../program/operator/founding/creation.ts';
 import { surveyAuthorities } from '../program/operator/inspection/authorities.ts';
 import { advanceBuying } from '../program/policies/buyer.ts';
-import { advanceSale, draftSale } from '../program/policies/owner-steps.ts';
 import { saveBought } from '../trade/buyer/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../trade/buyer/requests/publish-request.ts';
 import { advanceTable, importTable } from '../trade/datasets/tables.ts';
 import { playCeremony } from './ceremony.ts';
 import { type Company, DemoCompanies, isWaiting } from './companies.ts';
+import { advanceSale, draftSale } from './owner-steps.ts';
 import { DataNotFitting, PRICE, requirementFor, tryOn } from './sale.ts';
 import { demoImport, digestOf, digestOfSent, type StoryListener, type StoryPlan, whenVisible } from './story-parts.ts';
 

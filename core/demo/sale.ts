@@ -21,7 +21,6 @@ import type { Watch } from '../platform/rules/workflows/watch.ts';
 import { inspectTable } from '../platform/tables/import/inspect.ts';
 import { advanceBuying } from '../program/policies/buyer.ts';
 import { ownerPolicy } from '../program/policies/owner.ts';
-import { advanceSale, draftSale } from '../program/policies/owner-steps.ts';
 import { type Requirement, testsAsked } from '../proofs/conditions/requirement.ts';
 import { describeTest } from '../proofs/quality/sentences.ts';
 import { saveBought } from '../trade/buyer/purchases.ts';
@@ -36,6 +35,7 @@ import { offeredData } from '../trade/owner/offered-data.ts';
 import { draftSale as draftSaleUnder, sales, type Trial, tryRequest } from '../trade/owner/offers.ts';
 import { datasetSteps, formatCount, narrator, offerSteps, purchaseSteps, requestSentence, requestSteps } from './narration.ts';
 import { playOperator } from './operator-attempt.ts';
+import { advanceSale, draftSale } from './owner-steps.ts';
 import {
   abbreviateHex,
   demoImport,

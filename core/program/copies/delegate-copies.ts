@@ -4,6 +4,7 @@
  * grants it, reports on the copies, and deletes them on request. A copy is an ordinary dataset, with its own id, seed and record on the
  * chain. A dataset's lineage records where its data came from.
  */
+
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
 import { hexOfLength } from '../../base/hex-shapes.ts';
@@ -21,10 +22,10 @@ import { loadDeletion } from '../../trade/datasets/deletion-records.ts';
 import { confirmImport, knownParts, lineageOf, partsOf } from '../../trade/datasets/lineage.ts';
 import { addDataset, newDataset } from '../../trade/datasets/tables.ts';
 import { attachTerms } from '../../trade/datasets/terms-of-use.ts';
-import { withdrawCorrected } from '../../trade/owner/corrected-offers.ts';
+import { beginDeletion } from '../../trade/owner/deletion/delete-dataset.ts';
 import { sales } from '../../trade/owner/offers.ts';
 import { notedRecipients } from '../../trade/owner/recipients.ts';
-import { beginDeletion } from '../policies/owner-steps.ts';
+import { withdrawCorrected } from '../../trade/owner/withdrawal.ts';
 import type { CopyGrant, CopyReport } from './messages.ts';
 
 const copySchema = z.strictObject({ version: z.literal(1), copyId: hexOfLength(32), sourceId: hexOfLength(32) });
@@ -117,7 +118,7 @@ export async function suspendCopies(member: MemberContext, sourceIds: readonly H
 export function deleteCopies({ openHome, agenda }: MemberContext, sourceIds: readonly Hex[]): Promise<Hex[]> {
   return mutexOf(openHome, async () => {
     const ids = (await heldCopies(openHome)).filter(({ sourceId }) => sourceIds.includes(sourceId)).map(({ datasetId }) => datasetId);
-    for (const id of ids) await beginDeletion(openHome, id);
+    for (const id of ids) await beginDeletion(openHome, member.ownerPolicy, id);
     agenda.resume(ids.map((id) => ({ kind: 'deletion', id })));
     return ids;
   });

@@ -27,25 +27,38 @@ import { isUnconverted } from '../../platform/tables/table-folder.ts';
 import { renamedColumns } from '../../proofs/conditions/as-requested.ts';
 import { loadOrigin } from '../../trade/buyer/origin.ts';
 import { checkReceived, exportReceived, saveBought } from '../../trade/buyer/purchases.ts';
-import { tableColumnView } from '../../trade/datasets/column-view.ts';
 import { termsView } from '../../trade/datasets/terms-of-use.ts';
+import { tableColumnView } from '../../trade/operations/datasets.ts';
 import type { OfferView } from '../../trade/operations/offers.ts';
 import type { ReceivedView } from '../../trade/operations/purchases.ts';
 import { refuseFirstTrade } from '../first-market/views.ts';
 import { listedTrades } from '../history/trades/offer-list.ts';
-import { listedView } from '../history/trades/offer-views.ts';
-import { requireNotDeleted } from '../received/deletion.ts';
+import { listedView, requireOfferView } from '../history/trades/offer-views.ts';
+import { deleteMessage, deleteReceived, requireNotDeleted } from '../received/deletion.ts';
 import { changeLabel, labelDocument, purchaseTags } from '../received/labels.ts';
 import { columnNotes, originOf } from '../received/origin.ts';
 import { type NoteLocalization, type SavedFile, writeOriginNote } from '../received/origin-note.ts';
 
 const OVERLAPS_MAX = 3;
 
-export function receivedHandlers(member: MemberContext): Omit<Handlers<'received.' | 'market.origin'>, 'received.delete'> {
+export function receivedHandlers(member: MemberContext): Handlers<'received.' | 'market.origin'> {
   const { openHome } = member;
   return {
     'received.list': (request) => listReceived(member, request),
     'received.label': (request) => changeLabel(openHome, request).finally(() => member.changed('received')),
+    'received.delete': async ({ offerId }) => {
+      const message = findMessage(openHome, offerId);
+      if (message !== undefined) {
+        await deleteMessage(openHome, message);
+        member.changed('subscriptions');
+        return {};
+      }
+      // Deleting received data must work offline.
+      // We pass an empty caller, so the lookup of the offer does not require the chain, even on the command line.
+      await deleteReceived(openHome, await requireOfferView(member, offerId, { side: 'consumer' }, {}));
+      member.changed('received', 'offers');
+      return {};
+    },
     'received.tags': () => purchaseTags(openHome),
     'received.overlaps': (request) => listOverlaps(member, request),
     'received.check': async ({ offerId }, caller) => {

@@ -13,8 +13,8 @@ import { networkConfirmsDate } from '../../platform/network-file/network-date.ts
 import type { Task } from '../../platform/scheduler/task.ts';
 import { ClockWatch } from '../../platform/system/clock-watch.ts';
 import { unfinishedDeletions } from '../../trade/datasets/deletion-records.ts';
-import { scheduleNewKeys } from '../../trade/datasets/outdated-proofs.ts';
 import { hasBacklog } from '../../trade/datasets/restore-backlog.ts';
+import { scheduleNewKeys } from '../../trade/owner/job-steps.ts';
 import { hasFirstMarket } from '../first-market/chain-state.ts';
 import { windUp } from '../first-market/wind-up.ts';
 import { maintainRoles } from '../identity/roles.ts';

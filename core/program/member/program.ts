@@ -25,12 +25,12 @@ import type { ViewerSubject } from '../../platform/operations/viewer.ts';
 import { Scheduler } from '../../platform/scheduler/scheduler.ts';
 import type { Task } from '../../platform/scheduler/task.ts';
 import { hasBacklog } from '../../trade/datasets/restore-backlog.ts';
+import type { WatchedFiles } from '../../trade/datasets/watched-folder/handlers.ts';
 import { backlogWarning } from '../../trade/operations/datasets.ts';
 import { hasFirstMarket } from '../first-market/chain-state.ts';
 import { offlineQueries } from '../operations/offline.ts';
 import { operations } from '../operations/table.ts';
 import { ownerPolicy } from '../policies/owner.ts';
-import type { WatchedFiles } from '../watched-folder/handlers.ts';
 import { openRouter } from './router.ts';
 import { standaloneHandlers } from './standalone.ts';
 
@@ -108,7 +108,7 @@ export async function openProgram(
   let watched: WatchedFiles | undefined;
   let chainPoll: Task | undefined;
   const openWatched = once(async () => {
-    watched = await (await import('../watched-folder/handlers.ts')).openWatched(member, fault);
+    watched = await (await import('../../trade/datasets/watched-folder/handlers.ts')).openWatched(member, fault);
     return watched;
   });
   const router = openRouter(member, openWatched, fault);

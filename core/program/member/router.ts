@@ -9,8 +9,8 @@ import type { Fleets } from '../../features/fleets/maker/fleets.ts';
 import type { Feature, OnFault } from '../../platform/member/work/feature.ts';
 import type { Handlers, MemberContext } from '../../platform/member/work/member-context.ts';
 import type { OperationName } from '../../platform/operations/table.ts';
+import type { WatchedFiles } from '../../trade/datasets/watched-folder/handlers.ts';
 import { subjects } from '../operations/table.ts';
-import type { WatchedFiles } from '../watched-folder/handlers.ts';
 
 type Running = Pick<Feature<never>, 'begin' | 'close'>;
 
@@ -86,15 +86,22 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
   const identity = handlersOnly(async () => (await import('../identity/handlers.ts')).identityHandlers(member));
   const network = handlersOnly(async () => (await import('../handlers/network.ts')).networkHandlers(member));
   const fees = handlersOnly(async () => (await import('../../platform/member/membership/fees/handlers.ts')).feeHandlers(member));
-  const datasets = handlersOnly(async () => (await import('../handlers/datasets.ts')).datasetHandlers(member, await watched()));
+  const datasetHolders = () => import('../history/trades/dataset-holders.ts');
+  const holders = handlersOnly(async () => (await datasetHolders()).holderHandlers(member));
+  const datasets = handlersOnly(async () =>
+    (await import('../../trade/owner/dataset-handlers.ts')).datasetHandlers(member, await watched(), (await datasetHolders()).reachOf),
+  );
   const quality = handlersOnly(async () => (await import('../handlers/quality.ts')).qualityHandlers(member));
   const catalogue = handlersOnly(async () => {
     const { searchedNames } = await import('../../features/listings/partners/searched-names.ts');
     return (await import('../../trade/market/catalogue/handlers.ts')).catalogueHandlers(member, searchedNames);
   });
   const previews = handlersOnly(async () => (await import('../handlers/previews.ts')).previewHandlers(member));
-  const offers = handlersOnly(async () => (await import('../handlers/offers.ts')).offerHandlers(member));
-  const deletions = handlersOnly(async () => (await import('../handlers/deletions.ts')).deletionHandlers(member));
+  const offers = handlersOnly(async () => {
+    const { requireOfferView } = await import('../history/trades/offer-views.ts');
+    return (await import('../../trade/owner/handlers.ts')).offerHandlers(member, requireOfferView);
+  });
+  const deletions = handlersOnly(async () => (await import('../../trade/owner/deletion/handlers.ts')).deletionHandlers(member));
   const requests = handlersOnly(async (): Promise<Pick<Handlers, keyof Subjects['requests'] & OperationName>> => {
     const { orderIn } = await import('../../features/listings/rules/order.ts');
     const { exportPurchases } = await import('../history/trades/request-export.ts');
@@ -157,7 +164,7 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
       fees,
       fleets,
       health: async () => ({ handlers: health }),
-      holders: datasets,
+      holders,
       identity,
       invitations,
       listings,

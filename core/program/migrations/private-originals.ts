@@ -12,7 +12,7 @@ import { hexIdsIn } from '../../platform/rules/documents/documents.ts';
 import { writing } from '../../platform/system/atomic-file.ts';
 import { HomeFolders } from '../../platform/tables/home-folders.ts';
 import { holdsTable, readTableDocument, setOriginalSent } from '../../platform/tables/table-folder.ts';
-import { importSettingsDocument, withHiddenChanges } from '../../trade/datasets/import-settings.ts';
+import { importSettingsDocument, withHiddenChanges } from '../../trade/datasets/import-presets.ts';
 import { asDraft, type DatasetWork, datasetDocument } from '../../trade/rules/datasets/dataset-record.ts';
 import { lineageDocument } from '../../trade/rules/datasets/lineage.ts';
 import { loadUnlessDamaged, type MigrationContext } from './step.ts';

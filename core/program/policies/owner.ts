@@ -2,6 +2,7 @@
  * Chooses the rules of the owner's policy (core/trade/owner/policy.ts) from each stored record, never from what the chain shows.
  * This is the one list of the features that guard an owner's trade. Each is loaded on first use, so that commands start quickly.
  */
+import { AppError } from '../../base/app-error.ts';
 import { once } from '../../base/once.ts';
 import type { OwnerPolicy } from '../../trade/owner/policy.ts';
 
@@ -9,6 +10,8 @@ const listedOffers = once(() => import('../../features/listings/selling/listed-o
 const sealedOffers = once(() => import('../../features/listings/selling/sealed-offers.ts'));
 const ownListings = once(() => import('../../features/listings/selling/own-listings.ts'));
 const orders = once(() => import('../../features/listings/rules/order.ts'));
+const partners = once(() => import('../../features/listings/selling/partners.ts'));
+const suspension = once(() => import('../../features/listings/selling/suspension.ts'));
 const periods = once(() => import('../../features/feeds/selling/delete-period.ts'));
 
 export const ownerPolicy: OwnerPolicy = {
@@ -18,6 +21,8 @@ export const ownerPolicy: OwnerPolicy = {
     if (listed.seal === undefined) return (await listedOffers()).listedSale(listed);
     return (await sealedOffers()).sealedSale({ ...listed, seal: listed.seal });
   },
+  refusalOfDraft: async (openHome, sale) => ((await (await partners()).breaksShare(openHome, sale)) ? offerForShare() : null),
+  suspendCorrected: async (member, version) => (await suspension()).suspendCorrectedListings(member, version),
   deletion: {
     async dropCaches(openHome, { ofFeed }) {
       if (ofFeed) (await periods()).deletePeriodSummaries(openHome);
@@ -34,3 +39,11 @@ export const ownerPolicy: OwnerPolicy = {
     return requests.filter(({ words }) => orderIn(words) === null);
   },
 };
+
+function offerForShare(): AppError {
+  return new AppError('OFFER_FOR_SHARE', {
+    what: 'You cannot answer this request with an offer, because it belongs to one of your shares. Only the partner whom you confirm for that share gets the data.',
+    consequence: 'Nothing was proved, offered or sent.',
+    remedy: 'Confirm or end the share instead.',
+  });
+}

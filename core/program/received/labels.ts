@@ -8,8 +8,8 @@ import type { LocalHome } from '../../platform/member/home/ports.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import { hasReceived } from '../../platform/tables/received-files.ts';
-import { readName } from '../../trade/datasets/rename-and-archive.ts';
 import { sortedSet, tagsAfter } from '../../trade/datasets/tags.ts';
+import { readName } from '../../trade/rules/datasets/dataset-record.ts';
 
 export const labelDocument = documentFamily(
   'label-',

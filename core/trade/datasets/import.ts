@@ -16,12 +16,11 @@ import type { ImportRequest } from '../operations/datasets.ts';
 import { describeDoubts } from '../operations/doubts.ts';
 import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
 import { proposedMode } from '../rules/datasets/update-rules.ts';
-import { extendPresets, importPresets, savePreset } from './import-presets.ts';
-import { unitsForLater } from './import-settings.ts';
+import { extendPresets, importPresets, savePreset, unitsForLater } from './import-presets.ts';
 import { similarFinder } from './similar.ts';
 import { importWithReport } from './tables.ts';
-import { continuesHistory, type PendingVersion, updateDataset, updateRefusal, withNextVersion } from './updates.ts';
-import { histories } from './versions.ts';
+import { continuesHistory, updateDataset, updateRefusal, withNextVersion } from './updates.ts';
+import { histories, type PendingVersion } from './versions.ts';
 
 type ImportResponse = Pick<ResponseOf<'dataset.import'>, 'report' | 'changes' | 'similar'>;
 

@@ -2,6 +2,8 @@
  * Reads and writes the *lineage* of an owner's datasets: the files, columns and time range from which each dataset comes
  * (core/trade/rules/datasets/lineage.ts). Lineages show which datasets hold the same readings, which matters when a buyer is promised to be the
  * only buyer of those readings. They also link each part (a dataset cut from another one) to its source.
+ * An *offer part* is a part that the program has cut in order to offer or sell it. The owner never chose to make it, so it belongs to
+ * the dataset from which it was cut: it counts towards that dataset's state and trades, and has that dataset's name in every view.
  */
 
 import { existsSync } from 'node:fs';
@@ -11,11 +13,14 @@ import { mapConcurrently } from '../../base/task-queue.ts';
 import { beyondSentences } from '../../dataset/import/beyond-table.ts';
 import { memoized } from '../../platform/member/home/memo.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
+import { hasDocument } from '../../platform/rules/documents/documents.ts';
 import { fileIn } from '../../platform/tables/keyed-folder.ts';
 import { sentOriginal, type TableDocument } from '../../platform/tables/table-folder.ts';
 import { datasetDocument, isPeriodDataset } from '../rules/datasets/dataset-record.ts';
-import { type Lineage, lineageDocument, type Parts, underSources } from '../rules/datasets/lineage.ts';
+import { type Lineage, lineageDocument, offerPartFinder, type Parts, underSources } from '../rules/datasets/lineage.ts';
+import { copyRecordOf, sourceOfCopy } from './copy-records.ts';
 import { datasets, READS_AT_ONCE, requireDataset } from './datasets.ts';
+import { loadDeletion } from './deletion-records.ts';
 
 /** Stores a lineage. Call this before saving the dataset's own document, so that a crash cannot leave a dataset without a lineage. */
 export function saveLineage({ documents }: LocalHome, lineage: Lineage): Promise<void> {
@@ -125,4 +130,37 @@ export async function partsOf(openHome: LocalHome, datasetId: Hex): Promise<Hex[
   const ids = [...parts.keys()].map((id) => ({ datasetId: id }));
   const descendants = underSources(ids, (id) => parts.get(id)?.sourceId, datasetId);
   return descendants.map(({ item }) => item.datasetId).filter((id) => existing.has(id));
+}
+
+const finders = new WeakMap<object, (datasetId: Hex) => Hex[]>();
+
+/** Lists a dataset's offer parts, also the deleted ones. */
+export async function offerPartsOf(openHome: LocalHome, datasetId: Hex): Promise<Hex[]> {
+  const parts = await knownParts(openHome);
+  const find = finders.getOrInsertComputed(parts, () => offerPartFinder(parts));
+  return find(datasetId);
+}
+
+/** Lists the ids under which the chain may know a dataset: its own, those of its offer parts, and those of a delegate's copies. */
+export async function tradedIdsOf(openHome: LocalHome, datasetId: Hex): Promise<Hex[]> {
+  const ids: Hex[] = [];
+  for (const ownId of [datasetId, ...(await offerPartsOf(openHome, datasetId))])
+    ids.push(ownId, ...(await copyRecordOf(openHome, ownId)).copyIds);
+  return ids;
+}
+
+/**
+ * Returns the name under which the owner knows a dataset, an offer part or a delegate's copy, also after its deletion.
+ * Returns undefined for another member's dataset.
+ */
+export async function datasetNameOf(openHome: LocalHome, datasetId: Hex): Promise<string | undefined> {
+  const { documents } = openHome;
+  const ownId = await sourceOfCopy(openHome, datasetId);
+  const work = await documents.load(datasetDocument(ownId));
+  const name = (work ?? (await loadDeletion(documents, ownId)))?.name;
+  const part = name === undefined ? undefined : (await documents.load(lineageDocument(ownId)))?.part;
+  if (!part?.forOffer) return name;
+  // Version 0.7.0 could delete a dataset and keep its offer part. The list then shows that part under its own name.
+  if (work !== undefined && !(await hasDocument(documents, datasetDocument(part.sourceId)))) return name;
+  return (await datasetNameOf(openHome, part.sourceId)) ?? name;
 }

@@ -4,11 +4,16 @@
  * (core/trade/rules/overlap.ts). Deleted datasets count too.
  */
 
+import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
+import { hexOfLength } from '../../base/hex-shapes.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
+import { documentFamily } from '../../platform/rules/documents/documents.ts';
+import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
+import type { Lineage } from '../rules/datasets/lineage.ts';
 import { type Footprint, type Overlap, overlapOf } from '../rules/overlap.ts';
+import { datasetOverview } from './datasets.ts';
 import { lineages } from './lineage.ts';
-import { linkedFilesFinder } from './shared-rows.ts';
 
 /** The datasets that overlap, and those for which this is unknown. */
 export type Overlapping = Readonly<Record<Exclude<Overlap, 'no'>, readonly Hex[]>>;
@@ -32,4 +37,36 @@ export async function overlapFinder(openHome: LocalHome, among?: Iterable<Hex>):
     });
     return { yes, unknown };
   };
+}
+
+/**
+ * Links a file to the earlier files whose rows it repeats, as when a growing log is imported twice. Files are identified by their SHA-256.
+ * An exclusive sale treats the datasets of such files as one, so that the same rows are not sold to another buyer.
+ */
+const linksSchema = z.strictObject({ version: z.literal(1), file: hexOfLength(32), earlier: z.array(hexOfLength(32)) });
+const linksDocument = documentFamily('shared-rows-', linksSchema);
+
+/** A dataset with the titles of its columns, except for the time, and the file that it was imported from. */
+export type FileDataset = DatasetWork & { readonly titles: readonly string[]; readonly file: NonNullable<Lineage['file']> };
+
+/** Lists the datasets whose file is known, newest first. Parts are left out. */
+export async function fileDatasets(openHome: LocalHome): Promise<FileDataset[]> {
+  const known = await lineages(openHome);
+  return (await datasetOverview(openHome)).newestFirst.flatMap((work) => {
+    const { file, columns = [] } = known.get(work.datasetId) ?? {};
+    return file ? [{ ...work, titles: columns.filter((title) => title !== null), file }] : [];
+  });
+}
+
+export function saveSharedRows({ documents }: LocalHome, { file }: FileDataset, earlier: readonly FileDataset[]): Promise<void> {
+  const links = { version: 1 as const, file: file.sha256, earlier: earlier.map((dataset) => dataset.file.sha256) };
+  return documents.save(linksDocument(file.sha256), links);
+}
+
+/** Returns a function that lists the files that have rows in common with a file. */
+async function linkedFilesFinder(openHome: LocalHome): Promise<(file: Hex) => Hex[]> {
+  const links = await openHome.records(linksDocument);
+  const pairs = links.flatMap(({ file, earlier }) => earlier.flatMap((other) => [[file, other] as const, [other, file] as const]));
+  const linked = Map.groupBy(pairs, ([file]) => file);
+  return (file) => (linked.get(file) ?? []).map(([, other]) => other);
 }

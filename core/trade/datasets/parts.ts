@@ -7,6 +7,7 @@
 import { existsSync } from 'node:fs';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
 import { createKeyedQueue } from '../../base/task-queue.ts';
 import { withoutEnding } from '../../dataset/import/formats/file-names.ts';
 import type { CutChoice } from '../../dataset/table/cut-choice.ts';
@@ -18,12 +19,13 @@ import type { LocalHome } from '../../platform/member/home/ports.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
 import { sentOriginal } from '../../platform/tables/table-folder.ts';
+import type { OfferContentsView } from '../operations/parts.ts';
 import { type DatasetWork, isPlainDataset } from '../rules/datasets/dataset-record.ts';
 import type { Lineage } from '../rules/datasets/lineage.ts';
 import type { Footprint } from '../rules/overlap.ts';
 import { datasetOverview, datasets } from './datasets.ts';
 import { requireUndeleted } from './deletion-records.ts';
-import { knownParts, lineageOf, saveLineage } from './lineage.ts';
+import { describeBeyond, knownParts, lineageOf, saveLineage } from './lineage.ts';
 import { addDataset, newDataset } from './tables.ts';
 
 /** A part that may not have been made yet. */
@@ -180,4 +182,27 @@ export function daysOf({ columns, period }: Pick<CutPlan, 'columns' | 'period'>)
   const zone = zoneOf(columns.map(({ column }) => column));
   const dayOf = (ms: number) => new Date(ms + 1000 * (zone?.offsetAt(Math.floor(ms / 1000)) ?? 0)).toJSON().slice(0, 10);
   return period && [...new Set([dayOf(period.firstMs), dayOf(period.lastMs)])].join(' – ');
+}
+
+/** Describes the file from which the source dataset was imported. `beyond` lists what that file holds in addition to the offered part. */
+export async function originalOf(openHome: LocalHome, { source, plan, footprint }: PlannedPart): Promise<OfferContentsView['original']> {
+  const { original, columns, rows } = await (await openHome.tables).document(source.datasetId);
+  if (original === null) return null;
+  const { beyond } = await lineageOf(openHome, source.datasetId);
+  const omittedTitles = columns
+    .filter((_, position) => plan.columns.every((column) => column.source !== position))
+    .map(({ title }) => title);
+  const otherRows = rows - (plan.endRow - plan.firstRow);
+  const isRenamed = plan.columns.some(({ source: at, column }) => column.title !== columns[at]?.title);
+  const isCoarser = plan.every !== null || plan.columns.some(({ source: at, column }) => column.decimals !== columns[at]?.decimals);
+  return {
+    name: original.name,
+    bytes: original.size,
+    isIncluded: footprint.hasOriginal,
+    beyond: [
+      ...describeBeyond({ beyond: beyond && isRenamed ? { ...beyond, isRenamed } : beyond }, omittedTitles),
+      ...(otherRows > 0 ? [say`Rows outside the time range: ${otherRows}.`] : []),
+      ...(isCoarser ? [say`The readings before they were rounded or thinned out.`] : []),
+    ],
+  };
 }

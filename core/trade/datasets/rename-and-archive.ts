@@ -2,27 +2,15 @@
  * Renames an owner's datasets, and archives them, which hides them from the default list.
  * Both changes concern only this home: the catalogue entry and the buyers' copies stay as they are.
  */
+
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import { visibleLine } from '../../base/visible-text.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
-import { DATASET_NAME_LENGTH_MAX, type DatasetWork, datasetDocument } from '../rules/datasets/dataset-record.ts';
+import { type DatasetWork, datasetDocument, readName } from '../rules/datasets/dataset-record.ts';
 import { requireDataset } from './datasets.ts';
 import { partsOf } from './lineage.ts';
 import { otherVersionsOf } from './versions.ts';
-
-/** Returns a typed name without its outer spaces. @throws AppError `DATASET_NAME_INVALID` */
-export function readName(typed: string): string {
-  const name = typed.trim();
-  if (name === '' || name.length > DATASET_NAME_LENGTH_MAX || visibleLine(name) !== name)
-    throw new AppError('DATASET_NAME_INVALID', {
-      what: say`A name needs 1 to ${DATASET_NAME_LENGTH_MAX} visible characters on one line.`,
-      consequence: 'Nothing was changed.',
-      remedy: 'Correct it and try again.',
-    });
-  return name;
-}
 
 /** Renames all versions of a dataset. @throws AppError `DATASET_NAME_INVALID`, `DATASET_BUSY`, `DATASET_UNKNOWN` */
 export async function renameDataset(member: MemberContext, datasetId: Hex, typed: string): Promise<void> {

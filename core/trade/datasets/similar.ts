@@ -8,9 +8,9 @@ import type { FileIdentity } from '../../platform/tables/home-tables.ts';
 import { type SimilarDataset, similarDataset } from '../operations/datasets.ts';
 import type { Lineage } from '../rules/datasets/lineage.ts';
 import { isNewest } from '../rules/datasets/versions.ts';
-import { importSettingsDocument } from './import-settings.ts';
+import { importSettingsDocument } from './import-presets.ts';
 import { lineages } from './lineage.ts';
-import { type FileDataset, fileDatasets } from './shared-rows.ts';
+import { type FileDataset, fileDatasets } from './overlaps.ts';
 import { histories } from './versions.ts';
 
 const SIMILAR_MAX = 5;

@@ -13,11 +13,13 @@ import type { OpenHome } from '../../platform/member/home/open-home.ts';
 import type { LocalHome, TradingHome } from '../../platform/member/home/ports.ts';
 import { provingKeyOf, tradeTools } from '../../platform/member/home/trade-tools.ts';
 import { loadPoseidon } from '../../platform/proving/poseidon.ts';
+import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { supervision, transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
 import { advance } from '../../platform/rules/workflows/workflow.ts';
 import type { ImportChoices, ImportedTable } from '../../platform/tables/home-tables.ts';
 import type { InputFile, Inputs } from '../../platform/tables/import/input-file.ts';
 import { readingsProofs } from '../../proofs/conditions/statements.ts';
+import type { KnownColumn } from '../../proofs/conditions/trial.ts';
 import { datasetIdOf } from '../../proofs/identifiers.ts';
 import {
   DATASET_NAME_LENGTH_MAX,
@@ -29,7 +31,7 @@ import {
 import { datasetMachine } from '../rules/datasets/dataset-workflow.ts';
 import type { Lineage } from '../rules/datasets/lineage.ts';
 import { requireDataset } from './datasets.ts';
-import { importSettingsDocument, settingsOf, withHiddenChanges } from './import-settings.ts';
+import { importSettingsDocument, settingsOf, withHiddenChanges } from './import-presets.ts';
 import { lineageOfTable, saveLineage } from './lineage.ts';
 import { type ProofChain, proveChains } from './proof-chains.ts';
 
@@ -178,4 +180,12 @@ export async function readingsChains(
       },
     };
   });
+}
+
+/** Returns the columns of a whole dataset, each with the statistics (facts) that can be proved about it. */
+export async function readKnownColumns(openHome: LocalHome, work: DatasetWork, options: TransferOptions = {}): Promise<KnownColumn[]> {
+  const tables = await openHome.tables;
+  const { columns } = await tables.document(work.datasetId);
+  const facts = await tables.facts(work, options);
+  return columns.map((column, position) => ({ ...column, facts: facts[position] ?? [] }));
 }

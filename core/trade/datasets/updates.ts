@@ -27,13 +27,13 @@ import { type History, type UpdateMode, versionDocument } from '../rules/dataset
 import { correctionReading } from '../rules/overlap.ts';
 import { isFromSource } from '../rules/same-readings.ts';
 import { requireDataset } from './datasets.ts';
-import { hasFileForEachSensor, importSettingsDocument } from './import-settings.ts';
+import { hasFileForEachSensor, importSettingsDocument } from './import-presets.ts';
 import { keepsOriginal, lineageOf, lineages } from './lineage.ts';
 import { betweenCuts } from './parts.ts';
 import { addImported, newDataset } from './tables.ts';
 import { saveTags, tagsOf } from './tags.ts';
 import { inheritTerms } from './terms-of-use.ts';
-import { histories } from './versions.ts';
+import { histories, type PendingVersion } from './versions.ts';
 
 type Update = NonNullable<ImportRequest['update']>;
 
@@ -41,13 +41,6 @@ interface NextVersion {
   readonly files: Inputs;
   readonly choices: ImportChoices;
   readonly update: Update;
-}
-
-/** A version that is imported into its temporary folder, but not stored yet. */
-export interface PendingVersion {
-  readonly versionId: Hex;
-  readonly earlierId: Hex;
-  readonly changes: Changes;
 }
 
 /** Loads the newest version of a dataset, given the id of any of its versions. @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED` */

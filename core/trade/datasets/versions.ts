@@ -1,6 +1,7 @@
 /** Reads the histories of an owner's datasets (core/trade/rules/datasets/versions.ts). updates.ts makes new versions. */
 
 import type { Hex } from '../../base/bytes.ts';
+import type { Changes } from '../../dataset/table/changes.ts';
 import { memoized } from '../../platform/member/home/memo.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import type { ResponseOf } from '../../platform/operations/table.ts';
@@ -31,4 +32,11 @@ export async function changesIn(openHome: LocalHome, datasetId: Hex, options: Tr
   if (earlier === undefined) return null;
   const { changes } = await (await openHome.tables).compare(earlier.datasetId, datasetId, options);
   return { since: earlier.number, changes };
+}
+
+/** A version that is imported into its temporary folder, but not stored yet. */
+export interface PendingVersion {
+  readonly versionId: Hex;
+  readonly earlierId: Hex;
+  readonly changes: Changes;
 }

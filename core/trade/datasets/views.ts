@@ -5,6 +5,7 @@
  */
 
 import { existsSync } from 'node:fs';
+import { ignoreAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { Sentence } from '../../base/sentence.ts';
 import { isZoneUnknown, zoneOf } from '../../dataset/table/exported.ts';
@@ -12,17 +13,14 @@ import { viewOfError } from '../../platform/hosting/link.ts';
 import { memoized } from '../../platform/member/home/memo.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import { blockingErrorOf, isQueued, type MemberContext } from '../../platform/member/work/member-context.ts';
-import { isUnconverted, notConverted } from '../../platform/tables/table-folder.ts';
-import { type DatasetView, encryptionView, furthestState } from '../operations/datasets.ts';
+import { isUnconverted, notConverted, readTableDocument } from '../../platform/tables/table-folder.ts';
+import { type DatasetView, encryptionView, furthestState, tableColumnView } from '../operations/datasets.ts';
 import { type DatasetWork, datasetDocument } from '../rules/datasets/dataset-record.ts';
 import { lineageDocument } from '../rules/datasets/lineage.ts';
 import { type SaleWork, saleDocument } from '../rules/sale-record.ts';
 import { isFromSource } from '../rules/same-readings.ts';
-import { tableColumnView } from './column-view.ts';
 import { datasets, isRemovable, requireDataset } from './datasets.ts';
-import { describeBeyond, knownParts, lineageOfTable } from './lineage.ts';
-import { offerPartsOf } from './offer-parts.ts';
-import { periodOf } from './table-facts.ts';
+import { describeBeyond, knownParts, lineageOfTable, offerPartsOf } from './lineage.ts';
 import { tagsOf } from './tags.ts';
 import { readableDatasetFinder } from './unsealed-uploads.ts';
 import { histories } from './versions.ts';
@@ -169,3 +167,24 @@ const filesMissing: DatasetView['obstacle'] = {
   remedy: 'Restore the files from a backup.',
   data: {},
 };
+
+/** Reads each table once. Returns null if that fails, because one damaged dataset must not stop a list. Its own page reports the error. */
+function cachedFact<Fact>(read: (openHome: LocalHome, datasetId: Hex) => Promise<Fact>) {
+  const caches = new WeakMap<LocalHome, Map<Hex, Fact>>();
+  return async (openHome: LocalHome, datasetId: Hex): Promise<Fact | null> => {
+    const known = caches.getOrInsert(openHome, new Map());
+    const fact = known.has(datasetId) ? known.get(datasetId) : await read(openHome, datasetId).catch(ignoreAppError);
+    if (fact !== undefined) known.set(datasetId, fact);
+    return fact ?? null;
+  };
+}
+
+/** Reads in this process, because thousands of calls to the table worker cost more than the reading itself. */
+export const rowCountOf = cachedFact(async ({ folders }, datasetId) => (await readTableDocument(folders.ownFiles(datasetId))).rows);
+
+/** The lineage of a restored dataset, or of one from an earlier release, lacks the period. The table is then opened. */
+export async function periodOf(openHome: LocalHome, datasetId: Hex): Promise<DatasetView['period']> {
+  return (await openHome.record(lineageDocument(datasetId)).catch(ignoreAppError))?.period ?? periodOfTable(openHome, datasetId);
+}
+
+const periodOfTable = cachedFact(async ({ tables }, datasetId) => (await (await tables).cutPlan(datasetId, {}, {})).period);

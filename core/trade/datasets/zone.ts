@@ -18,7 +18,7 @@ import { hasUnknownZone } from '../../platform/tables/table-folder.ts';
 import type { ZoneChoice, ZonedTable } from '../../platform/tables/table-zone.ts';
 import type { Lineage } from '../rules/datasets/lineage.ts';
 import { requireDataset } from './datasets.ts';
-import { importSettingsDocument } from './import-settings.ts';
+import { importSettingsDocument } from './import-presets.ts';
 import { lineages, saveLineage } from './lineage.ts';
 import { betweenCuts } from './parts.ts';
 import { otherVersionsOf } from './versions.ts';

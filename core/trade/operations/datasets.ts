@@ -9,10 +9,11 @@
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
-import { visibleText } from '../../base/visible-text.ts';
+import { clipped, visibleText } from '../../base/visible-text.ts';
 import { importOptionsSchema } from '../../dataset/import/options.ts';
 import type { Preset } from '../../dataset/import/preset.ts';
 import { changesShape } from '../../dataset/table/changes.ts';
+import type { Column as TableColumn } from '../../dataset/table/table.ts';
 import { noWindow, standalone, vault } from '../../platform/operations/operation.ts';
 import { pageView, searchRequest } from '../../platform/operations/page.ts';
 import {
@@ -80,7 +81,7 @@ export const presetView = z.strictObject({
   accepted: z.array(z.string()).readonly().exactOptional(),
 });
 export const quietSecondsMax = 604_800;
-/** The watched folder, whose new files are imported automatically as datasets (core/program/watched-folder/watched-folder.ts). */
+/** The watched folder, whose new files are imported automatically as datasets (core/trade/datasets/watched-folder/watched-folder.ts). */
 export const watchedFolderView = z.strictObject({
   /**
    * A file is imported once it has not changed for `quietSeconds`. `uploads` says whether its table is then published too.
@@ -195,6 +196,8 @@ export type DatasetSortKey = z.infer<typeof datasetSortKey>;
 /** The answers to "Who has this data?" by which the list can be filtered. A dataset can have several. */
 export const readerGroups = ['recipients', 'on-offer', 'unsold', 'members', 'operator', 'nobody'] as const;
 export type ReaderGroup = (typeof readerGroups)[number];
+/** How many members have a dataset's readings, and which groups can read them. */
+export type Reach = { readonly members: number; readonly groups: Record<ReaderGroup, boolean> };
 
 /**
  * Returns whether the program continues to record the dataset without any action by the user.
@@ -438,3 +441,9 @@ export const watchOperations = {
   ),
   'watch.end': standalone.action(nothing, watchedFolderView),
 } as const;
+
+/** Converts a column of a dataset. */
+export function tableColumnView({ kind, title, unit, decimals }: TableColumn, source: number): ColumnView {
+  const scale = kind === 'text' ? 0 : Math.min(Math.max(0, decimals), scaleMax);
+  return { source, name: clipped(title, titleLengthMax), unit: kind === 'number' ? clipped(unit, unitLengthMax) : '', type: kind, scale };
+}

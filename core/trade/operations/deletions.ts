@@ -3,9 +3,9 @@
  * several steps, because its open offers must be withdrawn, and each storage node must delete its copy. operation.ts explains the notation.
  */
 import { z } from 'zod';
-import { standalone, vault } from '../../platform/operations/operation.ts';
+import { standalone } from '../../platform/operations/operation.ts';
 import { pageView, searchRequest } from '../../platform/operations/page.ts';
-import { datasetRef, done, errorView, id32, line, offerRef, seconds } from '../../platform/operations/shapes.ts';
+import { datasetRef, done, errorView, id32, line, seconds } from '../../platform/operations/shapes.ts';
 import { exclusiveSale, keptView, namedParts } from './datasets.ts';
 
 /** One storage node's response to the deletion of a dataset. */
@@ -94,6 +94,4 @@ export const deletionOperations = {
     ['datasets'],
     { filtersByDataset: true },
   ),
-  /** Deletes received data from this computer. The purchase and its terms of use stay in the lists. */
-  'received.delete': vault.action(offerRef, done),
 } as const;

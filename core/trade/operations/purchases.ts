@@ -178,6 +178,8 @@ export const receivedOperations = {
     { saveAs: 'received', windowRequest: (request) => request.omit({ path: true }) },
   ),
   'market.origin': vault.query(offerRef, originView, []),
+  /** Deletes received data from this computer. The purchase and its terms of use stay in the lists. */
+  'received.delete': vault.action(offerRef, done),
 } as const;
 
 export const requestExportOperations = {

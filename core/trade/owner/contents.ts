@@ -13,18 +13,16 @@ import { intervalStart } from '../../dataset/table/intervals.ts';
 import { roundingNote } from '../../dataset/table/rounding.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import type { OpenHome } from '../../platform/member/home/open-home.ts';
-import type { LocalHome } from '../../platform/member/home/ports.ts';
 import { whileOnline } from '../../platform/member/work/member-context.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import type { CutContents } from '../../platform/tables/table-cut.ts';
 import { tradeOfferId } from '../../proofs/conditions/identifiers.ts';
 import { provedTests } from '../../proofs/conditions/requirement.ts';
-import { tableColumnView } from '../datasets/column-view.ts';
-import { describeBeyond, lineageOf } from '../datasets/lineage.ts';
-import type { PlannedPart } from '../datasets/parts.ts';
+import { originalOf } from '../datasets/parts.ts';
 import { termsOfDataset } from '../datasets/terms-of-use.ts';
 import { requirePublishedRequest } from '../market/requests/published-requests.ts';
+import { tableColumnView } from '../operations/datasets.ts';
 import type { ContentsView, OfferContentsView } from '../operations/parts.ts';
 import { tableOfDataset } from './converted-dataset.ts';
 import { blockerAmong, overlapping } from './exclusive-offers.ts';
@@ -113,28 +111,5 @@ export async function offerContents(
       ...(hasTerms ? [say`Your terms of use.`] : []),
     ],
     conflict: blocker && (blocker.isSure ? blocker.conflict : 'unknown'),
-  };
-}
-
-/** Describes the file from which the source dataset was imported. `beyond` lists what that file holds in addition to the offered part. */
-export async function originalOf(openHome: LocalHome, { source, plan, footprint }: PlannedPart): Promise<OfferContentsView['original']> {
-  const { original, columns, rows } = await (await openHome.tables).document(source.datasetId);
-  if (original === null) return null;
-  const { beyond } = await lineageOf(openHome, source.datasetId);
-  const omittedTitles = columns
-    .filter((_, position) => plan.columns.every((column) => column.source !== position))
-    .map(({ title }) => title);
-  const otherRows = rows - (plan.endRow - plan.firstRow);
-  const isRenamed = plan.columns.some(({ source: at, column }) => column.title !== columns[at]?.title);
-  const isCoarser = plan.every !== null || plan.columns.some(({ source: at, column }) => column.decimals !== columns[at]?.decimals);
-  return {
-    name: original.name,
-    bytes: original.size,
-    isIncluded: footprint.hasOriginal,
-    beyond: [
-      ...describeBeyond({ beyond: beyond && isRenamed ? { ...beyond, isRenamed } : beyond }, omittedTitles),
-      ...(otherRows > 0 ? [say`Rows outside the time range: ${otherRows}.`] : []),
-      ...(isCoarser ? [say`The readings before they were rounded or thinned out.`] : []),
-    ],
   };
 }

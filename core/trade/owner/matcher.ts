@@ -23,11 +23,11 @@ import { testsAsked } from '../../proofs/conditions/requirement.ts';
 import type { KnownColumn } from '../../proofs/conditions/trial.ts';
 import { datasets, READS_AT_ONCE } from '../datasets/datasets.ts';
 import { knownParts } from '../datasets/lineage.ts';
+import { readKnownColumns } from '../datasets/tables.ts';
 import type { KnownRequest } from '../market/requests/published-requests.ts';
-import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
-import { isPlainDataset, renewedDocument } from '../rules/datasets/dataset-record.ts';
+import { type DatasetWork, isPlainDataset, renewedDocument } from '../rules/datasets/dataset-record.ts';
 import { testsRefusal } from './quality-tests.ts';
-import { BudgetExceeded, type CellBudget, matchOfPart, matchWithTests, readKnownColumns } from './requested-part.ts';
+import { BudgetExceeded, type CellBudget, matchOfPart, matchWithTests } from './requested-part.ts';
 
 /**
  * The result of matching one dataset against a request.

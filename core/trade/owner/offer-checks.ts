@@ -6,7 +6,7 @@
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { formatCoins } from '../../base/coins.ts';
-import { type Sentence, say } from '../../base/sentence.ts';
+import { say } from '../../base/sentence.ts';
 import { withChainErrors } from '../../platform/chain/contracts/contract-events.ts';
 import { gasPrices } from '../../platform/chain/transactions/fees.ts';
 import { membershipRevoked } from '../../platform/member/home/membership-errors.ts';
@@ -102,12 +102,4 @@ export async function requireStillPossible(openHome: TradingHome, policy: SalePo
   if (policy.checksOverlaps)
     await requireNoExclusiveConflict(openHome, request, { datasetId, footprint: await lineageOf(openHome, datasetId) }, acceptsOverlap);
   await requireCoins(openHome, request, owner, proofs);
-}
-
-export function notMetError(what?: Sentence | null): AppError {
-  return new AppError('OFFER_NOT_MET', {
-    what: what ?? say`The data does not meet the request.`,
-    consequence: 'Nothing was proved, offered or sent.',
-    remedy: 'Check which condition fails. Choose other columns, other data or another request.',
-  });
 }

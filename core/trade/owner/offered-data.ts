@@ -13,7 +13,7 @@ import { existingPart, makePart, type PlannedPart, planPart } from '../datasets/
 import { requirePublishedRequest } from '../market/requests/published-requests.ts';
 import type { PartChoice } from '../operations/parts.ts';
 import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
-import { notMetError } from './offer-checks.ts';
+import { notMetError } from '../rules/sale-record.ts';
 import { type OfferChoices, requireOfferable } from './offers.ts';
 import { plainSale } from './policy.ts';
 import { askedCut } from './requested-part.ts';

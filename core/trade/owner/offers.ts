@@ -34,7 +34,7 @@ import type { PassingPeriod } from '../../proofs/quality/trial.ts';
 import { requireDataset, requireKnownZone } from '../datasets/datasets.ts';
 import { lineageOf } from '../datasets/lineage.ts';
 import { proveChains } from '../datasets/proof-chains.ts';
-import { readingsChains, requireReadyDataset } from '../datasets/tables.ts';
+import { readingsChains, readKnownColumns, requireReadyDataset } from '../datasets/tables.ts';
 import { uploadTerms } from '../datasets/terms-of-use.ts';
 import { isDraftUsable, uploadPreview } from '../market/previews/previews.ts';
 import { type KnownRequest, type RequestWithDescription, requirePublishedRequest } from '../market/requests/published-requests.ts';
@@ -44,16 +44,16 @@ import { contextOfDataset } from '../rules/datasets/dataset-workflow.ts';
 import { statedIn } from '../rules/offer-description.ts';
 import { saleMachine } from '../rules/offer-workflow.ts';
 import { contractStatement } from '../rules/request-workflow.ts';
-import { commonSaleFields, type SaleKind, type SaleWork, saleDocument } from '../rules/sale-record.ts';
+import { commonSaleFields, notMetError, type SaleKind, type SaleWork, saleDocument } from '../rules/sale-record.ts';
 import { innerKeyOf } from '../rules/seals/inner-key.ts';
 import { recipientOf, requestHashOf, requireKey } from '../rules/seals/recipient.ts';
 import { saleFactsOf, withSeal } from '../rules/seals/sale-facts.ts';
 import { guardedOutbox, type OfferedReadings, requireNoExclusiveConflict } from './exclusive-offers.ts';
-import { isOfferSent, notMetError, requireCoins, requireOpenRequest, requireStillPossible } from './offer-checks.ts';
+import { isOfferSent, requireCoins, requireOpenRequest, requireStillPossible } from './offer-checks.ts';
 import type { OwnerPolicy, SalePolicy } from './policy.ts';
 import { requireKnownTests, requirePromiseHolds, testChains, withEnoughReadings } from './quality-tests.ts';
 import { needsTag, noteRecipient, requireSameRequest, requireSealable } from './recipients.ts';
-import { askedCut, askedFacts, readKnownColumns, triedCut } from './requested-part.ts';
+import { askedCut, askedFacts, triedCut } from './requested-part.ts';
 
 /** The result of checking a dataset against the conditions of a request. */
 export interface Trial {

@@ -4,6 +4,7 @@
  * paper's trade. They refuse a record that belongs to a feature, so a wrong choice stops the work instead of skipping a guard.
  */
 
+import type { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { Column } from '../../dataset/table/table.ts';
@@ -23,6 +24,7 @@ import { testsHash } from '../../proofs/quality/promise.ts';
 import { requireDataset } from '../datasets/datasets.ts';
 import { lineageOf } from '../datasets/lineage.ts';
 import { termsOfDataset } from '../datasets/terms-of-use.ts';
+import type { PendingVersion } from '../datasets/versions.ts';
 import { claimOf } from '../market/previews/previews.ts';
 import { type DatasetWork, isReadableByOperator, requirePlainDataset } from '../rules/datasets/dataset-record.ts';
 import { describedOffer, roundingOf, SEAL_BYTES, statedPrice } from '../rules/offer-description.ts';
@@ -30,6 +32,10 @@ import type { SaleKind, SaleWork } from '../rules/sale-record.ts';
 
 export interface OwnerPolicy {
   ofSale(sale: SaleKind): Promise<SalePolicy>;
+  /** Returns the reason why a stored draft must be withdrawn, or null. It is called whenever the draft's job starts. */
+  refusalOfDraft(openHome: TradingHome, sale: SaleWork): Promise<AppError | null>;
+  /** Stops the automatic offers of readings that the next version corrects. Returns the ids of the offers to take back. */
+  suspendCorrected(member: MemberContext, version: PendingVersion): Promise<string[]>;
   readonly deletion: DeletionPolicy;
   /** Omits the requests that only one chosen owner can answer, because other owners would lock a deposit in vain. */
   openToAll<Request extends { readonly words: string }>(requests: readonly Request[]): Promise<Request[]>;

@@ -26,8 +26,7 @@ import type { ProofChain } from '../datasets/proof-chains.ts';
 import type { KnownRequest } from '../market/requests/published-requests.ts';
 import type { ReadyDataset } from '../rules/datasets/dataset-record.ts';
 import { falseColumnWarning } from '../rules/failed-tests.ts';
-import type { SaleWork } from '../rules/sale-record.ts';
-import { notMetError } from './offer-checks.ts';
+import { notMetError, type SaleWork } from '../rules/sale-record.ts';
 
 /** A suggested part has at least this many readings, unless the buyer has chosen a minimum. */
 const PART_READINGS_MIN = 30;

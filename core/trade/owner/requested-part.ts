@@ -17,7 +17,6 @@ import { type Requirement, testsAsked } from '../../proofs/conditions/requiremen
 import { claimTest, type KnownColumn } from '../../proofs/conditions/trial.ts';
 import { cellsRead } from '../../proofs/quality/table-tests.ts';
 import type { PartChoice } from '../operations/parts.ts';
-import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
 
 /** How many more cells the matching of one request may read. */
 export interface CellBudget {
@@ -34,14 +33,6 @@ export class BudgetExceeded extends Error {}
 function spend(budget: CellBudget, cells: number): void {
   if (cells > budget.cells) throw new BudgetExceeded();
   budget.cells -= cells;
-}
-
-/** Returns the columns of a whole dataset, each with the statistics (facts) that can be proved about it. */
-export async function readKnownColumns(openHome: LocalHome, work: DatasetWork, options: TransferOptions = {}): Promise<KnownColumn[]> {
-  const tables = await openHome.tables;
-  const { columns } = await tables.document(work.datasetId);
-  const facts = await tables.facts(work, options);
-  return columns.map((column, position) => ({ ...column, facts: facts[position] ?? [] }));
 }
 
 /**

@@ -6,7 +6,7 @@
 import { clipped } from '../../base/visible-text.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import { isMet, type TriedSlot } from '../../proofs/conditions/trial.ts';
-import { tableColumnView } from '../datasets/column-view.ts';
+import { tableColumnView } from '../operations/datasets.ts';
 import type { DryRunView } from '../operations/requests.ts';
 
 export function trialView(slots: readonly TriedSlot[], columns: readonly Column[]): DryRunView {

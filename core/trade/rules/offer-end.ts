@@ -1,5 +1,7 @@
 /** Ends an offer whose deadline has passed. The owner's and the buyer's workflows both do this. */
+
 import { isAppError } from '../../base/app-error.ts';
+import type { Clock } from '../../base/ports.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
 import { type MarketOutcome, marketOutcomes, type TradeOffer } from '../../platform/rules/market/market.ts';
 import type { TradeTools } from '../../platform/rules/market/tools.ts';
@@ -45,4 +47,11 @@ export async function endOf(
   }
   const settled = (await trade.offer(offerId))?.state;
   return marketOutcomes.find((outcome) => outcome === settled);
+}
+
+/** Returns the outcome of a job that waits for the other side. `dueAt` is the time after which the trade can be ended, unless it has passed. */
+export async function untilDeadline({ trade, clock }: Pick<TradeTools, 'trade'> & { readonly clock: Clock }, offerId: string) {
+  const offer = await trade.offer(BigInt(offerId));
+  const isRunning = offer?.state === 'open' || offer?.state === 'sold';
+  return { kind: 'waits', dueAt: isRunning && offer.dueAt >= clock.nowMs() / 1000 ? Number(offer.dueAt) : null } as const;
 }

@@ -26,8 +26,7 @@ import { failureToReport, resultsOf } from '../../platform/rules/messages/servic
 import { type Machine, submitOrAcceptDone } from '../../platform/rules/workflows/workflow.ts';
 import type { ProvedStatement } from '../../proofs/proof.ts';
 import type { ReadyDataset } from './datasets/dataset-record.ts';
-import { contextOfDataset, datasetKeyOf } from './datasets/dataset-workflow.ts';
-import { uploadFiles, uploadToSome } from './datasets/upload.ts';
+import { contextOfDataset, datasetKeyOf, uploadFiles, uploadToSome } from './datasets/dataset-workflow.ts';
 import { fromBalance } from './from-balance.ts';
 import { endOf } from './offer-end.ts';
 import { contractStatement } from './request-workflow.ts';

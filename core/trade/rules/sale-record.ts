@@ -5,7 +5,9 @@
  */
 
 import { z } from 'zod';
+import { AppError } from '../../base/app-error.ts';
 import { decimal, hexOfLength, hexUpTo } from '../../base/hex-shapes.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
 import { previewLevel } from '../../dataset/table/preview-shape.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import { deliverySchema } from '../../platform/rules/market/delivery-claim.ts';
@@ -98,4 +100,14 @@ export function commonSaleFields(sale: SaleWork) {
     ...(isCorrected && { isCorrected }),
   };
   return { version, offerId, requestId, datasetId, pseudonymIndex, positions, ...optional };
+}
+
+export const isDraft = ({ state }: SaleWork): boolean => state !== 'offered' && state !== 'ended';
+
+export function notMetError(what?: Sentence | null): AppError {
+  return new AppError('OFFER_NOT_MET', {
+    what: what ?? say`The data does not meet the request.`,
+    consequence: 'Nothing was proved, offered or sent.',
+    remedy: 'Check which condition fails. Choose other columns, other data or another request.',
+  });
 }

@@ -10,6 +10,7 @@ import { toQuantity, Wallet } from 'ethers';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english, say } from '../../../core/base/sentence.ts';
+import { advanceSale, draftSale } from '../../../core/demo/owner-steps.ts';
 import { accountDocument } from '../../../core/network/authority/account.ts';
 import { createAuthorityHome } from '../../../core/network/authority/home.ts';
 import { loadContractArtifact } from '../../../core/platform/chain/contracts/contract-artifacts.ts';
@@ -26,7 +27,6 @@ import { changeAuthorities } from '../../../core/program/operator/changes/author
 import { needsSplit, splitPkg } from '../../../core/program/operator/changes/pkg-split.ts';
 import { type NetworkOperator, openNetworkOperator, openOwnAuthority } from '../../../core/program/operator/operator.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
-import { advanceSale, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import { restoreHome } from '../../../core/program/recovery/restore/restore.ts';
 import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
 import { saveBought } from '../../../core/trade/buyer/purchases.ts';

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { assert } from '../../../core/base/assert.ts';
 import type { MadeTable } from '../../../core/dataset/readings/table-of-readings.ts';
+import { advanceSale, draftSale } from '../../../core/demo/owner-steps.ts';
 import { addFeedDataset } from '../../../core/features/feeds/selling/closed-periods.ts';
 import { storedListings } from '../../../core/features/listings/listing-records.ts';
 import { deliveryOf } from '../../../core/features/listings/rules/delivery.ts';
@@ -14,7 +15,6 @@ import type { IndexedOffer, IndexedRequest } from '../../../core/platform/rules/
 import { saleStates } from '../../../core/platform/rules/market/market.ts';
 import { listingIdOf } from '../../../core/platform/rules/seals/derived.ts';
 import { unlockMemberHome } from '../../../core/program/home/home-opening.ts';
-import { advanceSale, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import { advanceTable, newDataset } from '../../../core/trade/datasets/tables.ts';
 import { type ChannelFleet, presses, startChannelFleet } from '../../kit/feeds/channel-fleet.ts';
 import { forgeEvents, readChain } from '../../kit/feeds/forging-operator.ts';

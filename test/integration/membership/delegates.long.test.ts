@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
+import { advanceSale, draftSale } from '../../../core/demo/owner-steps.ts';
 import { createDelegateHome, grantDelegate, keepOnly } from '../../../core/features/delegates/creation.ts';
 import { topUp } from '../../../core/features/delegates/maintenance.ts';
 import { payOutEarnings } from '../../../core/features/delegates/own-work.ts';
@@ -15,7 +16,6 @@ import { requireDelegate } from '../../../core/platform/member/membership/delega
 import { createMemberHome } from '../../../core/program/home/home-opening.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
-import { advanceSale, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import { restoreMemberHome } from '../../../core/program/recovery/restore/restore.ts';
 import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';

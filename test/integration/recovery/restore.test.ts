@@ -11,6 +11,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
+import { advanceSale, draftSale } from '../../../core/demo/owner-steps.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import type { MemberContext, MemberEvents, MemberHost } from '../../../core/platform/member/work/member-context.ts';
 import { decisionsFor, kindOf, type MemberKind } from '../../../core/platform/rules/documents/document-kinds.ts';
@@ -21,7 +22,6 @@ import { previewHandlers } from '../../../core/program/handlers/previews.ts';
 import { createMemberHome, unlockMemberHome } from '../../../core/program/home/home-opening.ts';
 import { openProgram } from '../../../core/program/member/program.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
-import { advanceSale, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import { writeOriginNote } from '../../../core/program/received/origin-note.ts';
 import {
   type RestoreProgress,

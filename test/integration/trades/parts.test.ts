@@ -9,6 +9,7 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { csvOf } from '../../../core/dataset/table/csv.ts';
 import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
+import { advanceSale, draftSale } from '../../../core/demo/owner-steps.ts';
 import { draftDespiteExclusive } from '../../../core/demo/sale.ts';
 import { createDelegateHome, grantDelegate } from '../../../core/features/delegates/creation.ts';
 import { ChainProvider } from '../../../core/platform/chain/connection/ethers-provider.ts';
@@ -21,7 +22,6 @@ import { deleteCopies, reportCopies, takeCopy } from '../../../core/program/copi
 import { grantCopy, noteCopies } from '../../../core/program/copies/member-copies.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
-import { advanceSale, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import type { Claim, Requirement } from '../../../core/proofs/conditions/requirement.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
 import { saveCopied } from '../../../core/trade/datasets/copy-records.ts';

@@ -6,12 +6,12 @@ import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vite
 import { AppError } from '../../../core/base/app-error.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
+import { advanceSale, draftSale } from '../../../core/demo/owner-steps.ts';
 import { ChainProvider } from '../../../core/platform/chain/connection/ethers-provider.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
-import { advanceSale, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import { tradeOfferId } from '../../../core/proofs/conditions/identifiers.ts';
 import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
 import type { QualityTest } from '../../../core/proofs/quality/tests.ts';

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { AppError } from '../../../core/base/app-error.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
+import { advanceSale, draftSale } from '../../../core/demo/owner-steps.ts';
 import { createDelegateHome, grantDelegate } from '../../../core/features/delegates/creation.ts';
 import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import type { Call } from '../../../core/platform/member/work/member-context.ts';
@@ -13,7 +14,6 @@ import { reportCopies, takeCopy } from '../../../core/program/copies/delegate-co
 import { grantCopy, noteCopies } from '../../../core/program/copies/member-copies.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
-import { advanceSale, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';

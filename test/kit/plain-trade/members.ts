@@ -36,6 +36,8 @@ const nothing = async () => undefined;
 
 const ownerPolicy: OwnerPolicy = {
   ofSale: async (sale) => plainSale(sale),
+  refusalOfDraft: async () => null,
+  suspendCorrected: async () => [],
   deletion: { dropCaches: nothing, endLocally: nothing, wasOnSale: async () => false, endAtNodes: nothing },
   openToAll: async (requests) => [...requests],
 };

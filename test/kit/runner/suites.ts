@@ -65,7 +65,7 @@ const expensive = [
   'test/unit/core/program/member/job-steps.test.ts',
   'test/unit/core/program/migrations/steps.test.ts',
   'test/unit/core/program/operator/invitee-list.test.ts',
-  'test/unit/core/program/watched-folder/watched-folder.test.ts',
+  'test/unit/core/trade/datasets/watched-folder/watched-folder.test.ts',
   'test/unit/core/trade/datasets/updates.test.ts',
   'test/unit/core/trade/market/catalogue/read-entries.test.ts',
   'test/unit/core/{trade/owner/policy,program/policies/owner}.test.ts',

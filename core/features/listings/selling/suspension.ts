@@ -12,9 +12,8 @@ import type { MemberContext } from '../../../platform/member/work/member-context
 import { copiedDatasets, saveCopied } from '../../../trade/datasets/copy-records.ts';
 import { requireDataset } from '../../../trade/datasets/datasets.ts';
 import { lineageOf, lineages } from '../../../trade/datasets/lineage.ts';
-import { planPart } from '../../../trade/datasets/parts.ts';
-import type { PendingVersion } from '../../../trade/datasets/updates.ts';
-import { originalOf } from '../../../trade/owner/contents.ts';
+import { originalOf, planPart } from '../../../trade/datasets/parts.ts';
+import type { PendingVersion } from '../../../trade/datasets/versions.ts';
 import { sales } from '../../../trade/owner/offers.ts';
 import { overlapOf } from '../../../trade/rules/overlap.ts';
 import { newestListing, type StoredListing, storedListings } from '../listing-records.ts';

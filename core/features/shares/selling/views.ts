@@ -10,7 +10,7 @@ import { viewOfError } from '../../../platform/hosting/link.ts';
 import type { LocalHome, ReadingHome } from '../../../platform/member/home/ports.ts';
 import { confirmedNames } from '../../../platform/member/membership/names/directory.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
-import { datasetNameOf } from '../../../trade/datasets/offer-parts.ts';
+import { datasetNameOf } from '../../../trade/datasets/lineage.ts';
 import { sales } from '../../../trade/owner/offers.ts';
 import { acknowledgedPeriods } from '../../channels/selling/acknowledged.ts';
 import { newestListing } from '../../listings/listing-records.ts';

@@ -24,7 +24,7 @@ import type { EventFilter, IndexedEvent } from '../../../platform/rules/chain/ch
 import { deliveryIn } from '../../../platform/rules/market/delivery-claim.ts';
 import { depositOf } from '../../../platform/rules/market/market.ts';
 import { writeFileAtomically } from '../../../platform/system/atomic-file.ts';
-import { datasetNameOf, tradedIdsOf } from '../../../trade/datasets/offer-parts.ts';
+import { datasetNameOf, tradedIdsOf } from '../../../trade/datasets/lineage.ts';
 import { loadPublishedRequest } from '../../../trade/market/requests/published-requests.ts';
 import type { OfferView } from '../../../trade/operations/offers.ts';
 import { requestTexts } from '../../../trade/operations/requests.ts';

@@ -11,12 +11,11 @@ import { workId } from '../../../platform/member/work/agenda/job-reports.ts';
 import type { Job } from '../../../platform/member/work/agenda/stored-jobs.ts';
 import { blockingErrorOf, isQueued, type MemberContext, whileOnline } from '../../../platform/member/work/member-context.ts';
 import { loadPurchase } from '../../../trade/buyer/purchases.ts';
-import { datasetNameOf } from '../../../trade/datasets/offer-parts.ts';
+import { datasetNameOf } from '../../../trade/datasets/lineage.ts';
 import { sales } from '../../../trade/owner/offers.ts';
-import { isDraft } from '../../../trade/owner/withdrawal.ts';
 import { datasetDocument } from '../../../trade/rules/datasets/dataset-record.ts';
 import { requestDocument, requirementOf } from '../../../trade/rules/request-workflow.ts';
-import { saleDocument } from '../../../trade/rules/sale-record.ts';
+import { isDraft, saleDocument } from '../../../trade/rules/sale-record.ts';
 
 interface UnsentStep extends Pick<QueueEntryView, 'kind' | 'title'> {
   /** The prefix of the name that the step's transaction gets in the outbox. */

@@ -14,29 +14,37 @@ import { sharesOf } from '../../../features/listings/selling/partners.ts';
 import type { IndexTables } from '../../../platform/chain/index/index-tables.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { orStoredIndex } from '../../../platform/member/home/stored-index.ts';
-import { type MemberContext, timeNow, whileOnline } from '../../../platform/member/work/member-context.ts';
+import { type Handlers, type MemberContext, timeNow, whileOnline } from '../../../platform/member/work/member-context.ts';
 import type { IndexedOffer } from '../../../platform/rules/chain/chain-index.ts';
 import { bindingClaimIn } from '../../../platform/rules/market/preview-claim.ts';
 import { copiedDatasets } from '../../../trade/datasets/copy-records.ts';
 import { datasets } from '../../../trade/datasets/datasets.ts';
-import { lineages } from '../../../trade/datasets/lineage.ts';
-import { datasetNameOf, tradedIdsOf } from '../../../trade/datasets/offer-parts.ts';
-import { periodOf } from '../../../trade/datasets/table-facts.ts';
+import { datasetNameOf, lineages, tradedIdsOf } from '../../../trade/datasets/lineage.ts';
 import { termsOfDataset, termsView } from '../../../trade/datasets/terms-of-use.ts';
 import { footprintOfDataset, readableFinder } from '../../../trade/datasets/unsealed-uploads.ts';
 import { histories } from '../../../trade/datasets/versions.ts';
+import { periodOf } from '../../../trade/datasets/views.ts';
 import { noteEarlierEntries, ownEntryDocument } from '../../../trade/market/catalogue/entries.ts';
 import { loadPublishedRequest } from '../../../trade/market/requests/published-requests.ts';
+import type { Reach } from '../../../trade/operations/datasets.ts';
 import { sales } from '../../../trade/owner/offers.ts';
 import { notedRecipients } from '../../../trade/owner/recipients.ts';
-import { isDraft } from '../../../trade/owner/withdrawal.ts';
-import { datasetDocument, isReadableByOperator } from '../../../trade/rules/datasets/dataset-record.ts';
+import { type DatasetWork, datasetDocument, isReadableByOperator } from '../../../trade/rules/datasets/dataset-record.ts';
 import type { Lineage } from '../../../trade/rules/datasets/lineage.ts';
 import { isPast } from '../../../trade/rules/deadline.ts';
 import { statedIn } from '../../../trade/rules/offer-description.ts';
-import type { SaleWork } from '../../../trade/rules/sale-record.ts';
+import { isDraft, type SaleWork } from '../../../trade/rules/sale-record.ts';
+import { isFromSource } from '../../../trade/rules/same-readings.ts';
 import { firstSalesOf } from '../../first-market/views.ts';
-import { type CoveredDataset, type HoldersView, type HolderView, newestFirst, type Step } from '../../operations/holders.ts';
+import {
+  audienceOf,
+  type CoveredDataset,
+  type HoldersView,
+  type HolderView,
+  type holderOperations,
+  newestFirst,
+  type Step,
+} from '../../operations/holders.ts';
 
 type List = Exclude<keyof HoldersView, 'covered' | 'disclosed'>;
 /** One entry of the answer. `sentId` is the dataset that it delivers, which may be a part that the program has cut. */
@@ -55,6 +63,13 @@ const unknown = {
   price: null,
   terms: null,
 };
+
+export function holderHandlers(member: MemberContext): Handlers<keyof typeof holderOperations> {
+  return {
+    'dataset.holders': async ({ datasetId }) => (await datasetHolders(member, [datasetId as Hex]))[0] as HoldersView,
+    'dataset.allHolders': ({ datasetIds }) => datasetHolders(member, datasetIds as Hex[]),
+  };
+}
 
 /** Returns one answer for each dataset. It reads each kind of record once, so the time grows with their sum and not their product. */
 export async function datasetHolders(member: MemberContext, datasetIds: readonly Hex[]): Promise<HoldersView[]> {
@@ -270,4 +285,27 @@ function listedFrom(stored: StoredListing): Trade[] {
     title: partner || null,
     atMs: createdAtMs || null,
   }));
+}
+
+/** Sums up "Who has this data?" for each dataset. Only a delegate knows the listings of its copies, so its last report stands in. */
+export async function reachOf(member: MemberContext, works: readonly DatasetWork[]): Promise<Reach[]> {
+  const known = await lineages(member.openHome);
+  const ownerOf = (id: Hex): string => (known.get(id)?.part?.forOffer ? known.get(id)?.part?.sourceId : undefined) ?? id;
+  const copies = Map.groupBy(await copiedDatasets(member.openHome), ({ datasetId }) => ownerOf(datasetId));
+  const datasetIds = works.map(({ datasetId }) => datasetId);
+  return (await datasetHolders(member, datasetIds)).map(({ covered, recipients, onOffer, unsold, disclosed }) => {
+    const copied = covered.flatMap(({ datasetId }) => copies.get(datasetId) ?? []);
+    // A feed may send the same readings as an import from its source.
+    const fromSource = covered.flatMap(({ datasetId }) => known.get(datasetId as Hex) ?? []).filter(isFromSource);
+    const audiences = disclosed.map(audienceOf);
+    const groups = {
+      recipients: recipients.length > 0,
+      'on-offer': onOffer.length > 0 || copied.some(({ isOnSale }) => isOnSale),
+      unsold: unsold.length > 0,
+      members: audiences.includes('members') || copied.some(({ isPublic }) => isPublic),
+      operator: audiences.includes('operator'),
+      nobody: [recipients, onOffer, unsold, disclosed, copied, fromSource].every((list) => list.length === 0),
+    };
+    return { members: new Set(recipients.map((holder) => holder.member)).size, groups };
+  });
 }

@@ -15,8 +15,7 @@ import { matches, pageOf, type SearchRequest } from '../../../platform/operation
 import type { RequestOf, ResponseOf } from '../../../platform/operations/table.ts';
 import type { IndexedOffer } from '../../../platform/rules/chain/chain-index.ts';
 import { hasReceived } from '../../../platform/tables/received-files.ts';
-import { partsOf } from '../../../trade/datasets/lineage.ts';
-import { datasetNameOf, offerPartsOf } from '../../../trade/datasets/offer-parts.ts';
+import { datasetNameOf, offerPartsOf, partsOf } from '../../../trade/datasets/lineage.ts';
 import { isMyTurn, isOver, offerFilters } from '../../../trade/operations/offer-states.ts';
 import type { OfferView } from '../../../trade/operations/offers.ts';
 import { listedFirstTrades } from '../../first-market/views.ts';

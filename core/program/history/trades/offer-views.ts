@@ -24,7 +24,7 @@ import { type DescribedOffer, readDescribedOffer, readOfferedTests } from '../..
 import { loadOrigin } from '../../../trade/buyer/origin.ts';
 import { loadPurchase } from '../../../trade/buyer/purchases.ts';
 import { sourceOfCopy } from '../../../trade/datasets/copy-records.ts';
-import { datasetNameOf } from '../../../trade/datasets/offer-parts.ts';
+import { datasetNameOf } from '../../../trade/datasets/lineage.ts';
 import { loadPublishedRequest, type RequestWithDescription } from '../../../trade/market/requests/published-requests.ts';
 import type { OfferView } from '../../../trade/operations/offers.ts';
 import { onlySigned } from '../../../trade/operations/purchases.ts';

@@ -10,9 +10,8 @@ import { markListingsUnsent } from '../../../features/listings/selling/own-listi
 import { marketOutcomes } from '../../../platform/rules/market/market.ts';
 import { allDeletions, saveDeletion } from '../../../trade/datasets/deletion-records.ts';
 import { sales } from '../../../trade/owner/offers.ts';
-import { isDraft } from '../../../trade/owner/withdrawal.ts';
 import { type DatasetWork, datasetDocument } from '../../../trade/rules/datasets/dataset-record.ts';
-import { commonSaleFields, type SaleWork, saleDocument } from '../../../trade/rules/sale-record.ts';
+import { commonSaleFields, isDraft, type SaleWork, saleDocument } from '../../../trade/rules/sale-record.ts';
 import type { Comparison } from './report.ts';
 
 export async function compareOwned(comparison: Comparison): Promise<void> {

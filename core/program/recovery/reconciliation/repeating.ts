@@ -27,10 +27,10 @@ import { datasetIdOf } from '../../../proofs/identifiers.ts';
 import { loadPurchase } from '../../../trade/buyer/purchases.ts';
 import { closeRequest, requests } from '../../../trade/buyer/requests/publish-request.ts';
 import { loadDeletion, newDeletion, saveDeletion, unfinishedDeletions } from '../../../trade/datasets/deletion-records.ts';
-import { deletionFinder } from '../../../trade/datasets/node-deletion.ts';
+import { deletionFinder } from '../../../trade/owner/deletion/delete-dataset.ts';
 import { withdrawOffer } from '../../../trade/owner/withdrawal.ts';
 import { datasetDocument } from '../../../trade/rules/datasets/dataset-record.ts';
-import { uploadFiles } from '../../../trade/rules/datasets/upload.ts';
+import { uploadFiles } from '../../../trade/rules/datasets/dataset-workflow.ts';
 import { endOf } from '../../../trade/rules/offer-end.ts';
 import type { RepeatStep, Report } from './report.ts';
 

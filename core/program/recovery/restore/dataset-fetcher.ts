@@ -31,9 +31,9 @@ import { holdsTable, isUnconverted, setOriginalSent } from '../../../platform/ta
 import { datasetIdOf } from '../../../proofs/identifiers.ts';
 import { loadDeletion, newDeletion, saveDeletion } from '../../../trade/datasets/deletion-records.ts';
 import { lineageOf, saveLineage } from '../../../trade/datasets/lineage.ts';
-import { deletionFinder } from '../../../trade/datasets/node-deletion.ts';
 import { daysOf } from '../../../trade/datasets/parts.ts';
-import { periodOf } from '../../../trade/datasets/table-facts.ts';
+import { periodOf } from '../../../trade/datasets/views.ts';
+import { deletionFinder } from '../../../trade/owner/deletion/delete-dataset.ts';
 import {
   type DatasetWork,
   datasetDocument,

@@ -3,8 +3,7 @@
 import type { Hex } from '../../../base/bytes.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { datasets } from '../../datasets/datasets.ts';
-import { partsOf } from '../../datasets/lineage.ts';
-import { offerPartsOf } from '../../datasets/offer-parts.ts';
+import { offerPartsOf, partsOf } from '../../datasets/lineage.ts';
 import { histories } from '../../datasets/versions.ts';
 import type { KeptView } from '../../operations/datasets.ts';
 

@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import { decimal, hexOfLength, hexUpTo } from '../../../base/hex-shapes.ts';
 import { say } from '../../../base/sentence.ts';
+import { visibleLine } from '../../../base/visible-text.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
 import { sealPurposeSchema } from '../../../platform/rules/market/sealed-payload.ts';
 
@@ -111,4 +112,16 @@ export function requirePlainDataset({ sealed, name }: DatasetWork): void {
     consequence: 'Nothing was proved, offered or sent.',
     remedy: 'Use the dataset from which this sealed copy was made, or cut a part (chosen columns and times) from that dataset.',
   });
+}
+
+/** Returns a typed name without its outer spaces. @throws AppError `DATASET_NAME_INVALID` */
+export function readName(typed: string): string {
+  const name = typed.trim();
+  if (name === '' || name.length > DATASET_NAME_LENGTH_MAX || visibleLine(name) !== name)
+    throw new AppError('DATASET_NAME_INVALID', {
+      what: say`A name needs 1 to ${DATASET_NAME_LENGTH_MAX} visible characters on one line.`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Correct it and try again.',
+    });
+  return name;
 }

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { toQuantity, Wallet } from 'ethers';
 import { assert } from '../../../../core/base/assert.ts';
 import { type Hex, toHex } from '../../../../core/base/bytes.ts';
+import { advanceSale, draftSale } from '../../../../core/demo/owner-steps.ts';
 import { abiOf } from '../../../../core/platform/chain/contracts/contract-artifacts.ts';
 import type { OpenHome } from '../../../../core/platform/member/home/open-home.ts';
 import { entityRoles } from '../../../../core/platform/rules/chain/chain-reader.ts';
@@ -13,7 +14,6 @@ import { describedHash } from '../../../../core/platform/rules/market/messages.t
 import { advance } from '../../../../core/platform/rules/workflows/workflow.ts';
 import { poll } from '../../../../core/platform/system/polling.ts';
 import { advanceBuying } from '../../../../core/program/policies/buyer.ts';
-import { advanceSale, draftSale } from '../../../../core/program/policies/owner-steps.ts';
 import type { Requirement } from '../../../../core/proofs/conditions/requirement.ts';
 import { publishRequest, saveRequestDraft } from '../../../../core/trade/buyer/requests/publish-request.ts';
 import { requireDataset } from '../../../../core/trade/datasets/datasets.ts';

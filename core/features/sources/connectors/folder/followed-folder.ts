@@ -10,7 +10,7 @@ import { release } from '../../../../base/release.ts';
 import { listed, say, sentenceOf } from '../../../../base/sentence.ts';
 import { subjectOf } from '../../../../dataset/import/formats/file-names.ts';
 import { checksumOf } from '../../../../dataset/readings/messages/values.ts';
-import { isReadable } from '../../../../platform/tables/import/folder-listing.ts';
+import { isReadable } from '../../../../platform/tables/import/folder-files.ts';
 import { Journal } from '../../journal/journal-reader.ts';
 import type { SourceContext } from '../source-kind.ts';
 import { Claims } from './claims.ts';

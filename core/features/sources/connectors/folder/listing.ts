@@ -2,7 +2,7 @@
 
 import { say } from '../../../../base/sentence.ts';
 import { endingOf, isNamedAsData } from '../../../../dataset/import/formats/file-names.ts';
-import { dataNamesIn, filesNamed, isReadable } from '../../../../platform/tables/import/folder-listing.ts';
+import { dataNamesIn, filesNamed, isReadable } from '../../../../platform/tables/import/folder-files.ts';
 import { addressInvalid } from '../source-kind.ts';
 
 const FILES_MAX = 20_000;

@@ -1,10 +1,12 @@
 /** Tests what becomes of the jobs of an offer and its dataset when the offer is taken back. */
+
 import { expect, test, vi } from 'vitest';
 import { Agenda } from '../../../../../core/platform/member/work/agenda/agenda.ts';
 import type { MemberContext } from '../../../../../core/platform/member/work/member-context.ts';
 import { noContract } from '../../../../../core/platform/rules/chain/chain.ts';
 import type { StoredDocument } from '../../../../../core/platform/rules/documents/documents.ts';
 import { resumeJob } from '../../../../../core/program/member/job-steps.ts';
+import { ownerPolicy } from '../../../../../core/program/policies/owner.ts';
 import { datasetDocument } from '../../../../../core/trade/rules/datasets/dataset-record.ts';
 import { saleDocument } from '../../../../../core/trade/rules/sale-record.ts';
 import { testScheduler } from '../../../../kit/runner/scheduler.ts';
@@ -58,7 +60,7 @@ test.each([
     fetchProvingFiles: async () => undefined,
     documents: { load: async ({ name }: StoredDocument) => stored[name], list: async () => [] },
   };
-  const member = { agenda, openHome } as unknown as MemberContext;
+  const member = { agenda, openHome, ownerPolicy } as unknown as MemberContext;
   agenda.begin();
   await agenda.add(offer);
   await recording.promise;

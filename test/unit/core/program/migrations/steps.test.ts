@@ -31,8 +31,7 @@ import { saveUnconverted } from '../../../../../core/program/migrations/first-fo
 import { runMigrations } from '../../../../../core/program/migrations/runner.ts';
 import { migrations } from '../../../../../core/program/migrations/steps.ts';
 import { FileWorker } from '../../../../../core/program/table-worker/files.ts';
-import { importPresets } from '../../../../../core/trade/datasets/import-presets.ts';
-import { importSettingsDocument, settingsOf } from '../../../../../core/trade/datasets/import-settings.ts';
+import { importPresets, importSettingsDocument, settingsOf } from '../../../../../core/trade/datasets/import-presets.ts';
 import { lineageOfTable } from '../../../../../core/trade/datasets/lineage.ts';
 import { readableFinder } from '../../../../../core/trade/datasets/unsealed-uploads.ts';
 import { datasetDocument } from '../../../../../core/trade/rules/datasets/dataset-record.ts';

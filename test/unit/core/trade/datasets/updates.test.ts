@@ -19,7 +19,7 @@ import { HomeTables } from '../../../../../core/platform/tables/home-tables.ts';
 import { FileWorker } from '../../../../../core/program/table-worker/files.ts';
 import { datasets, eraseDataset, removeDataset, requireDataset } from '../../../../../core/trade/datasets/datasets.ts';
 import { importDataset, previewImport, proposeUpdate } from '../../../../../core/trade/datasets/import.ts';
-import { importSettingsDocument } from '../../../../../core/trade/datasets/import-settings.ts';
+import { importSettingsDocument } from '../../../../../core/trade/datasets/import-presets.ts';
 import { lineageOf } from '../../../../../core/trade/datasets/lineage.ts';
 import { overlapFinder } from '../../../../../core/trade/datasets/overlaps.ts';
 import { makePart, planPart } from '../../../../../core/trade/datasets/parts.ts';

@@ -23,7 +23,7 @@ import { HomeTables } from '../../../../../core/platform/tables/home-tables.ts';
 import { withTable } from '../../../../../core/platform/tables/table-folder.ts';
 import { requireDataset, requireKnownZone } from '../../../../../core/trade/datasets/datasets.ts';
 import { importDataset } from '../../../../../core/trade/datasets/import.ts';
-import { importSettingsDocument } from '../../../../../core/trade/datasets/import-settings.ts';
+import { importSettingsDocument } from '../../../../../core/trade/datasets/import-presets.ts';
 import { lineageOf } from '../../../../../core/trade/datasets/lineage.ts';
 import { overlapFinder } from '../../../../../core/trade/datasets/overlaps.ts';
 import { makePart, planPart } from '../../../../../core/trade/datasets/parts.ts';

@@ -1,6 +1,6 @@
 /** The presets here are stored data of released versions: never change them. */
 import { expect, test } from 'vitest';
-import { upgradePreset } from '../../../../../core/trade/datasets/old-presets.ts';
+import { upgradePreset } from '../../../../../core/trade/datasets/import-presets.ts';
 
 const loss =
   '["The column \\"{0}\\" is rounded to steps of {1}: {2} becomes {3}. Finer steps do not fit its range from {4} to {5}.","meter"]';

@@ -3,6 +3,7 @@
  * Each offer runs as a job of the agenda, the stored queue of background work, so it continues after a restart.
  * In the code, a request is also called a requirement, and `words` holds its published description.
  */
+
 import type { Hex } from '../../base/bytes.ts';
 import { viewOfError } from '../../platform/hosting/link.ts';
 import type { Handlers, MemberContext } from '../../platform/member/work/member-context.ts';
@@ -12,28 +13,39 @@ import type { RequestOf } from '../../platform/operations/table.ts';
 import { depositOf } from '../../platform/rules/market/market.ts';
 import { unlessAborted } from '../../platform/system/polling.ts';
 import { tradeOfferId } from '../../proofs/conditions/identifiers.ts';
-import { requireDataset, requireKnownZone } from '../../trade/datasets/datasets.ts';
-import { otherPreviewError } from '../../trade/market/previews/previews.ts';
-import { requirePublishedRequest } from '../../trade/market/requests/published-requests.ts';
-import type { OfferView } from '../../trade/operations/offers.ts';
-import { blockingErrors } from '../../trade/owner/blocking-errors.ts';
-import { offerContents } from '../../trade/owner/contents.ts';
-import { tableOfDataset } from '../../trade/owner/converted-dataset.ts';
-import { partForOffer } from '../../trade/owner/offered-data.ts';
-import { loadActiveSale, passingPart, requireDraftPossible, requireSale, tryRequest } from '../../trade/owner/offers.ts';
-import { openRequests, requestMatches, wantedCounts } from '../../trade/owner/open-requests.ts';
-import { trialView } from '../../trade/owner/trial-view.ts';
-import { requirePlainDataset } from '../../trade/rules/datasets/dataset-record.ts';
-import { requireOfferView } from '../history/trades/offer-views.ts';
-import { draftSale } from '../policies/owner-steps.ts';
+import { requireDataset, requireKnownZone } from '../datasets/datasets.ts';
+import { otherPreviewError } from '../market/previews/previews.ts';
+import { requirePublishedRequest } from '../market/requests/published-requests.ts';
+import type { OfferView } from '../operations/offers.ts';
+import { requirePlainDataset } from '../rules/datasets/dataset-record.ts';
+import { blockingErrors } from './blocking-errors.ts';
+import { offerContents } from './contents.ts';
+import { tableOfDataset } from './converted-dataset.ts';
+import { partForOffer } from './offered-data.ts';
+import { draftSale, loadActiveSale, passingPart, requireDraftPossible, requireSale, tryRequest } from './offers.ts';
+import { openRequests, requestMatches, wantedCounts } from './open-requests.ts';
+import { trialView } from './trial-view.ts';
 
-export function offerHandlers(member: MemberContext) {
+/** The view of an offer also shows what the features know about it. */
+type ViewOf = (member: MemberContext, offerId: string, lookup: { side: 'owner' }, caller: Caller) => Promise<OfferView>;
+
+export function offerHandlers(member: MemberContext, viewOf: ViewOf) {
   const { openHome } = member;
+
+  async function continueOffer(offerId: string, caller: Caller): Promise<OfferView> {
+    const attending = member.agenda.attend({ kind: 'offer', id: offerId }, caller);
+    // Show the offer in the app now, because its first proof can take a long time.
+    member.changed('offers');
+    await attending;
+    // The job has just read the chain.
+    return openHome.index.reading(() => viewOf(member, offerId, { side: 'owner' }, caller), { freshMs: Infinity });
+  }
+
   return {
     'requirement.open': async (query, { checksStrictly, matchesAllVersions, signal }) => {
       if (checksStrictly) {
         requireUpgraded(openHome);
-        // Read the chain first, so a command fails while offline instead of listing outdated requests.
+        // Read the chain first, so a command fails while offline instead of showing outdated requests.
         await openHome.trade.timeSeconds();
       }
       return tradesByVersion2(openHome)
@@ -69,16 +81,16 @@ export function offerHandlers(member: MemberContext) {
       requireUpgraded(openHome);
       return (await blockingErrors(openHome, query, { signal })).map(viewOfError);
     },
-    'offer.make': (query, caller) => makeOffer(member, query, caller),
+    'offer.make': async (query, caller) => continueOffer(await draftOffer(member, query, caller), caller),
     'offer.continue': async ({ offerId }, caller) => {
       await requireSale(openHome, offerId);
-      return continueOffer(member, offerId, caller);
+      return continueOffer(offerId, caller);
     },
   } satisfies Partial<Handlers>;
 }
 
-/** Drafts an offer of a dataset, or of a part of it, and runs its job. */
-async function makeOffer(member: MemberContext, query: RequestOf<'offer.make'>, caller: Caller): Promise<OfferView> {
+/** Drafts an offer of a dataset, or of a part of it, and returns its id. */
+async function draftOffer(member: MemberContext, query: RequestOf<'offer.make'>, caller: Caller): Promise<string> {
   const { openHome } = member;
   const { requestId, datasetId, columns, part, ...accepted } = query;
   requireUpgraded(openHome);
@@ -105,7 +117,7 @@ async function makeOffer(member: MemberContext, query: RequestOf<'offer.make'>, 
   // These checks share one read of the chain. The offer's job repeats them.
   const { offerId, deposit } = await openHome.index.reading(async () => {
     const drafting = { ...accepted, columns: positions };
-    const sale = await draftSale(openHome, requestId as Hex, work.datasetId, drafting, { signal: caller.signal });
+    const sale = await draftSale(openHome, member.ownerPolicy, requestId as Hex, work.datasetId, drafting, { signal: caller.signal });
     // An earlier draft was reused without checks. Refuse it before the caller announces its proofs.
     if (existingOffer) await requireDraftPossible(openHome, member.ownerPolicy, sale);
     member.changed('offers', 'datasets');
@@ -113,14 +125,5 @@ async function makeOffer(member: MemberContext, query: RequestOf<'offer.make'>, 
     return { offerId: sale.offerId, deposit: String(depositOf(request)) };
   });
   caller.onProgress({ step: 'drafted', fraction: null, note: { drafted: { offerId, deposit } } });
-  return continueOffer(member, offerId, caller);
-}
-
-async function continueOffer(member: MemberContext, offerId: string, caller: Caller): Promise<OfferView> {
-  const attending = member.agenda.attend({ kind: 'offer', id: offerId }, caller);
-  // Show the offer in the app now, because its first proof can take a long time.
-  member.changed('offers');
-  await attending;
-  // The job has just read the chain.
-  return member.openHome.index.reading(() => requireOfferView(member, offerId, { side: 'owner' }, caller), { freshMs: Infinity });
+  return offerId;
 }

@@ -5,11 +5,11 @@
  * If the owner has turned on uploading, it also queues a publishing job for each new dataset.
  */
 import { hash } from 'node:crypto';
-import { isCancelled } from '../../base/app-error.ts';
-import { viewOfError } from '../../platform/hosting/link.ts';
-import type { Handlers, MemberContext, MemberEvents } from '../../platform/member/work/member-context.ts';
-import { tradesByVersion2 } from '../../platform/network-file/upgraded.ts';
-import type { WatchedFolderView } from '../../trade/operations/datasets.ts';
+import { isCancelled } from '../../../base/app-error.ts';
+import { viewOfError } from '../../../platform/hosting/link.ts';
+import type { Handlers, MemberContext, MemberEvents } from '../../../platform/member/work/member-context.ts';
+import { tradesByVersion2 } from '../../../platform/network-file/upgraded.ts';
+import type { WatchedFolderView } from '../../operations/datasets.ts';
 import { POLL_MS, type WatchedFile, WatchedFolder } from './watched-folder.ts';
 
 const FILES_SHOWN = 500;

@@ -1,5 +1,5 @@
 /**
- * Handles an owner's operations on datasets: importing, listing, publishing and removing them, and cutting a part (a new dataset with
+ * Handles an owner's operations on datasets: importing, showing, publishing and removing them, and cutting a part (a new dataset with
  * chosen columns and rows). Publishing takes several slow steps, so it runs as a job in the agenda, the member's queue of background jobs.
  */
 
@@ -13,56 +13,46 @@ import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import { replacing } from '../../platform/system/atomic-file.ts';
 import { isUnconverted } from '../../platform/tables/table-folder.ts';
 import { askedPeriod, crossesPeriod } from '../../proofs/conditions/asked-period.ts';
-import {
-  datasetOverview,
-  datasets,
-  READS_AT_ONCE,
-  removeDataset,
-  requireDataset,
-  requireKnownZone,
-} from '../../trade/datasets/datasets.ts';
-import { importDataset, previewImport, proposeUpdate } from '../../trade/datasets/import.ts';
-import { importSettingsDocument } from '../../trade/datasets/import-settings.ts';
-import { confirmImport, lineageOf, lineages } from '../../trade/datasets/lineage.ts';
-import { datasetNameOf } from '../../trade/datasets/offer-parts.ts';
-import { makePart, planPart } from '../../trade/datasets/parts.ts';
-import { nameAdoptedPart } from '../../trade/datasets/rename-and-archive.ts';
-import { similarFinder } from '../../trade/datasets/similar.ts';
-import { changeTags, tagsInUse } from '../../trade/datasets/tags.ts';
-import { copyWithUnits } from '../../trade/datasets/unit-copy.ts';
-import { requireNewest, updateRefusal } from '../../trade/datasets/updates.ts';
-import { changesIn } from '../../trade/datasets/versions.ts';
-import { datasetView, describeDatasetById } from '../../trade/datasets/views.ts';
-import { setDatasetZone } from '../../trade/datasets/zone.ts';
-import { requirePublishedRequest } from '../../trade/market/requests/published-requests.ts';
-import { type DatasetView, resumesAutomatically } from '../../trade/operations/datasets.ts';
-import type { deletionOperations } from '../../trade/operations/deletions.ts';
-import type { qualityOperations } from '../../trade/operations/quality.ts';
-import { contentsView, lossesOf } from '../../trade/owner/contents.ts';
-import { tableOfDataset } from '../../trade/owner/converted-dataset.ts';
-import { correctedOffers, withdrawCorrected } from '../../trade/owner/corrected-offers.ts';
-import { keptWithout } from '../../trade/owner/deletion/what-stays.ts';
-import { exclusiveSaleOf } from '../../trade/owner/exclusive-offers.ts';
-import { Matcher } from '../../trade/owner/matcher.ts';
-import { readKnownColumns } from '../../trade/owner/requested-part.ts';
-import type { UpdateMode } from '../../trade/rules/datasets/versions.ts';
-import { datasetHolders } from '../history/trades/dataset-holders.ts';
-import type { HoldersView } from '../operations/holders.ts';
-import type { WatchedFolder } from '../watched-folder/watched-folder.ts';
-import { listDatasets } from './dataset-list.ts';
-import { storedHandlers } from './stored-datasets.ts';
+import { datasetOverview, datasets, READS_AT_ONCE, removeDataset, requireDataset, requireKnownZone } from '../datasets/datasets.ts';
+import { importDataset, previewImport, proposeUpdate } from '../datasets/import.ts';
+import { importSettingsDocument } from '../datasets/import-presets.ts';
+import { confirmImport, datasetNameOf, lineageOf, lineages } from '../datasets/lineage.ts';
+import { listDatasets, type ReachOf } from '../datasets/list.ts';
+import { makePart, planPart } from '../datasets/parts.ts';
+import { nameAdoptedPart } from '../datasets/rename-and-archive.ts';
+import { similarFinder } from '../datasets/similar.ts';
+import { storedHandlers } from '../datasets/stored-handlers.ts';
+import { readKnownColumns } from '../datasets/tables.ts';
+import { changeTags, tagsInUse } from '../datasets/tags.ts';
+import { copyWithUnits } from '../datasets/unit-copy.ts';
+import { requireNewest, updateRefusal } from '../datasets/updates.ts';
+import { changesIn } from '../datasets/versions.ts';
+import { datasetView, describeDatasetById } from '../datasets/views.ts';
+import type { WatchedFolder } from '../datasets/watched-folder/watched-folder.ts';
+import { setDatasetZone } from '../datasets/zone.ts';
+import { requirePublishedRequest } from '../market/requests/published-requests.ts';
+import { type DatasetView, resumesAutomatically } from '../operations/datasets.ts';
+import type { tradeSubjects } from '../operations/table.ts';
+import type { UpdateMode } from '../rules/datasets/versions.ts';
+import { contentsView, lossesOf } from './contents.ts';
+import { tableOfDataset } from './converted-dataset.ts';
+import { keptWithout } from './deletion/what-stays.ts';
+import { exclusiveSaleOf } from './exclusive-offers.ts';
+import { Matcher } from './matcher.ts';
+import { correctedOffers, withdrawCorrected } from './withdrawal.ts';
 
 const jobOf = (datasetId: Hex) => ({ kind: 'dataset', id: datasetId }) as const;
 
 export function datasetHandlers(
   member: MemberContext,
   watched: Pick<WatchedFolder, 'note'>,
-): Omit<Handlers<'dataset.' | 'preset.'>, keyof typeof deletionOperations | keyof typeof qualityOperations> {
+  reachOf: ReachOf,
+): Handlers<keyof typeof tradeSubjects.datasets> {
   const { openHome } = member;
   const stored = storedHandlers(openHome.folders, openHome.documents, () => datasets(openHome));
   return {
     ...stored,
-    'dataset.list': (request) => listDatasets(member, request),
+    'dataset.list': (request) => listDatasets(member, reachOf, request),
     'dataset.summary': () => summarizeDatasets(member),
     'dataset.get': ({ datasetId }) => describeDatasetById(member, datasetId as Hex),
     'dataset.tags': () => tagsInUse(openHome),
@@ -70,8 +60,6 @@ export function datasetHandlers(
       await changeTags(openHome, request).finally(() => member.changed('datasets'));
       return {};
     },
-    'dataset.holders': async ({ datasetId }) => (await datasetHolders(member, [datasetId as Hex]))[0] as HoldersView,
-    'dataset.allHolders': ({ datasetIds }) => datasetHolders(member, datasetIds as Hex[]),
     'dataset.current': async ({ datasetId }, { signal }) => {
       if (!openHome.isStandalone) requireUpgraded(openHome);
       const work = await tableOfDataset(openHome, datasetId as Hex, { signal });
@@ -84,8 +72,7 @@ export function datasetHandlers(
       const watch = { signal, onTransfer: progressOf('import', onProgress) };
       let withdrawn: Pick<ResponseOf<'dataset.import'>, 'withdrawnOffers'> = {};
       const { work, ...imported } = await importDataset(openHome, request, watch, published?.requirement, async (pending) => {
-        const { suspendCorrectedListings } = await import('../../features/listings/selling/suspension.ts');
-        const offerIds = [...(await correctedOffers(openHome, pending)), ...(await suspendCorrectedListings(member, pending))];
+        const offerIds = [...(await correctedOffers(openHome, pending)), ...(await member.ownerPolicy.suspendCorrected(member, pending))];
         withdrawn = { withdrawnOffers: await withdrawCorrected(member, offerIds, caller) };
       });
       try {

@@ -6,26 +6,25 @@
  */
 
 import { basename, parse } from 'node:path';
-import { AppError } from '../../base/app-error.ts';
-import type { Hex } from '../../base/bytes.ts';
-import type { ErrorCode } from '../../base/error-codes/index.ts';
-import { say } from '../../base/sentence.ts';
-import { optionsOfPreset, presetFor } from '../../dataset/import/preset.ts';
-import { repeatsRows } from '../../dataset/table/repeated-rows.ts';
-import type { Table } from '../../dataset/table/table.ts';
-import type { LocalHome, TradingHome } from '../../platform/member/home/ports.ts';
-import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
-import { hashesOfFile } from '../../platform/tables/import/file-hashes.ts';
-import { withTable } from '../../platform/tables/table-folder.ts';
-import { removeDataset } from '../../trade/datasets/datasets.ts';
-import { extendPresets, importPresets } from '../../trade/datasets/import-presets.ts';
-import { lineageOf } from '../../trade/datasets/lineage.ts';
-import { overlapFinder } from '../../trade/datasets/overlaps.ts';
-import { type FileDataset, fileDatasets, saveSharedRows } from '../../trade/datasets/shared-rows.ts';
-import { importWithReport } from '../../trade/datasets/tables.ts';
-import { inheritTerms } from '../../trade/datasets/terms-of-use.ts';
-import { otherVersionsOf } from '../../trade/datasets/versions.ts';
-import { DATASET_NAME_LENGTH_MAX } from '../../trade/rules/datasets/dataset-record.ts';
+import { AppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import type { ErrorCode } from '../../../base/error-codes/index.ts';
+import { say } from '../../../base/sentence.ts';
+import { optionsOfPreset, presetFor } from '../../../dataset/import/preset.ts';
+import { repeatsRows } from '../../../dataset/table/repeated-rows.ts';
+import type { Table } from '../../../dataset/table/table.ts';
+import type { LocalHome, TradingHome } from '../../../platform/member/home/ports.ts';
+import type { TransferOptions } from '../../../platform/rules/messages/service-ports.ts';
+import { hashesOfFile } from '../../../platform/tables/import/file-hashes.ts';
+import { withTable } from '../../../platform/tables/table-folder.ts';
+import { DATASET_NAME_LENGTH_MAX } from '../../rules/datasets/dataset-record.ts';
+import { removeDataset } from '../datasets.ts';
+import { extendPresets, importPresets } from '../import-presets.ts';
+import { lineageOf } from '../lineage.ts';
+import { type FileDataset, fileDatasets, overlapFinder, saveSharedRows } from '../overlaps.ts';
+import { importWithReport } from '../tables.ts';
+import { inheritTerms } from '../terms-of-use.ts';
+import { otherVersionsOf } from '../versions.ts';
 import { requireNoDeletedRows } from './deleted-rows.ts';
 
 /** The codes of the errors that make a file wait for the owner. */

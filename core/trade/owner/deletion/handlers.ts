@@ -1,22 +1,27 @@
 /**
- * Handles the operations with which an owner renames, archives or deletes a dataset, and with which a buyer deletes received data.
+ * Handles the operations with which an owner renames, archives or deletes a dataset.
  * The parts that the program has cut from a dataset are deleted with it. Its other versions and the owner's parts are deleted on request.
  * Each deletion of a dataset runs as a job on the agenda, the member's queue of background work.
  */
 
-import { AppError, isAppError } from '../../base/app-error.ts';
-import type { Hex } from '../../base/bytes.ts';
-import { say } from '../../base/sentence.ts';
-import { mapConcurrently } from '../../base/task-queue.ts';
-import { findMessage } from '../../features/listings/purchases/stored-messages.ts';
-import { viewOfError } from '../../platform/hosting/link.ts';
-import type { LocalHome } from '../../platform/member/home/ports.ts';
-import { blockingErrorOf, type Handlers, type MemberContext, secondsView, whileOnline } from '../../platform/member/work/member-context.ts';
-import type { Caller } from '../../platform/member/work/progress.ts';
-import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
-import { isServed, KEPT_SECONDS } from '../../platform/rules/market/market.ts';
-import { copyRecordOf } from '../../trade/datasets/copy-records.ts';
-import { requireDataset } from '../../trade/datasets/datasets.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import { mapConcurrently } from '../../../base/task-queue.ts';
+import { viewOfError } from '../../../platform/hosting/link.ts';
+import type { LocalHome } from '../../../platform/member/home/ports.ts';
+import {
+  blockingErrorOf,
+  type Handlers,
+  type MemberContext,
+  secondsView,
+  whileOnline,
+} from '../../../platform/member/work/member-context.ts';
+import type { Caller } from '../../../platform/member/work/progress.ts';
+import type { RequestOf, ResponseOf } from '../../../platform/operations/table.ts';
+import { isServed, KEPT_SECONDS } from '../../../platform/rules/market/market.ts';
+import { copyRecordOf } from '../../datasets/copy-records.ts';
+import { requireDataset } from '../../datasets/datasets.ts';
 import {
   allDeletions,
   type Deletion,
@@ -25,19 +30,16 @@ import {
   loadDeletion,
   type MergedParts,
   mergeOfferParts,
-} from '../../trade/datasets/deletion-records.ts';
-import { knownParts, partsOf } from '../../trade/datasets/lineage.ts';
-import { offerPartsOf } from '../../trade/datasets/offer-parts.ts';
-import { betweenCuts } from '../../trade/datasets/parts.ts';
-import { archiveDatasets, renameDataset } from '../../trade/datasets/rename-and-archive.ts';
-import { histories, otherVersionsOf } from '../../trade/datasets/versions.ts';
-import type { DeletionView, deletionOperations } from '../../trade/operations/deletions.ts';
-import { keptWithout, listedParts } from '../../trade/owner/deletion/what-stays.ts';
-import { exclusiveSaleOf } from '../../trade/owner/exclusive-offers.ts';
-import { isNewest } from '../../trade/rules/datasets/versions.ts';
-import { requireOfferView } from '../history/trades/offer-views.ts';
-import { beginDeletion } from '../policies/owner-steps.ts';
-import { deleteMessage, deleteReceived } from '../received/deletion.ts';
+} from '../../datasets/deletion-records.ts';
+import { knownParts, offerPartsOf, partsOf } from '../../datasets/lineage.ts';
+import { betweenCuts } from '../../datasets/parts.ts';
+import { archiveDatasets, renameDataset } from '../../datasets/rename-and-archive.ts';
+import { histories, otherVersionsOf } from '../../datasets/versions.ts';
+import type { DeletionView, deletionOperations } from '../../operations/deletions.ts';
+import { isNewest } from '../../rules/datasets/versions.ts';
+import { exclusiveSaleOf } from '../exclusive-offers.ts';
+import { beginDeletion } from './delete-dataset.ts';
+import { keptWithout, listedParts } from './what-stays.ts';
 
 const DELETIONS_AT_ONCE = 4;
 
@@ -58,19 +60,6 @@ export function deletionHandlers(member: MemberContext): Handlers<keyof typeof d
     'dataset.delete': (request, caller) => deleteDataset(member, request, caller),
     'deletion.list': async (request) =>
       listDeletions(openHome, request, (id) => blockingErrorOf(member, { kind: 'deletion', id }), await mergedParts(openHome)),
-    'received.delete': async ({ offerId }) => {
-      const message = findMessage(openHome, offerId);
-      if (message !== undefined) {
-        await deleteMessage(openHome, message);
-        changed('subscriptions');
-        return {};
-      }
-      // Deleting received data must work offline.
-      // We pass an empty caller, so the lookup of the offer does not require the chain, even on the command line.
-      await deleteReceived(openHome, await requireOfferView(member, offerId, { side: 'consumer' }, {}));
-      changed('received', 'offers');
-      return {};
-    },
   };
 }
 
@@ -163,7 +152,7 @@ async function deleteDataset(
     if (!(await isDeleted(openHome, datasetId))) await requireDataset(openHome, datasetId);
     const ids = await deletedDatasets(openHome, request);
     // The dataset comes last, so after a crash it is still listed, and no part or version of it is left behind unnoticed.
-    for (const id of ids.toReversed()) await beginDeletion(openHome, id);
+    for (const id of ids.toReversed()) await beginDeletion(openHome, member.ownerPolicy, id);
     return ids;
   });
 

@@ -4,13 +4,13 @@
  */
 
 import { basename } from 'node:path';
-import { AppError } from '../../base/app-error.ts';
-import { say } from '../../base/sentence.ts';
-import type { LocalHome } from '../../platform/member/home/ports.ts';
-import { hashesOfFile } from '../../platform/tables/import/file-hashes.ts';
-import { allDeletions } from '../../trade/datasets/deletion-records.ts';
-import { lineages } from '../../trade/datasets/lineage.ts';
-import type { FileDataset } from '../../trade/datasets/shared-rows.ts';
+import { AppError } from '../../../base/app-error.ts';
+import { say } from '../../../base/sentence.ts';
+import type { LocalHome } from '../../../platform/member/home/ports.ts';
+import { hashesOfFile } from '../../../platform/tables/import/file-hashes.ts';
+import { allDeletions } from '../deletion-records.ts';
+import { lineages } from '../lineage.ts';
+import type { FileDataset } from '../overlaps.ts';
 
 /**
  * Refuses a file that starts with the content of a deleted dataset's file.

@@ -7,20 +7,20 @@
 import { lstat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
-import { AppError, cancelled, isAppError } from '../../base/app-error.ts';
-import type { Hex } from '../../base/bytes.ts';
-import { hexOfLength } from '../../base/hex-shapes.ts';
-import { say } from '../../base/sentence.ts';
-import { createQueue } from '../../base/task-queue.ts';
-import { isNamedAsData } from '../../dataset/import/formats/file-names.ts';
-import type { OpenHome } from '../../platform/member/home/open-home.ts';
-import type { RequestOf } from '../../platform/operations/table.ts';
-import { singleDocument } from '../../platform/rules/documents/documents.ts';
-import { hashesOfFile } from '../../platform/tables/import/file-hashes.ts';
-import { dataNamesIn, filesNamed } from '../../platform/tables/import/folder-listing.ts';
-import { importPresets } from '../../trade/datasets/import-presets.ts';
-import { requireNoBacklog } from '../../trade/datasets/restore-backlog.ts';
-import { type FileDataset, fileDatasets } from '../../trade/datasets/shared-rows.ts';
+import { AppError, cancelled, isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../base/hex-shapes.ts';
+import { say } from '../../../base/sentence.ts';
+import { createQueue } from '../../../base/task-queue.ts';
+import { isNamedAsData } from '../../../dataset/import/formats/file-names.ts';
+import type { OpenHome } from '../../../platform/member/home/open-home.ts';
+import type { RequestOf } from '../../../platform/operations/table.ts';
+import { singleDocument } from '../../../platform/rules/documents/documents.ts';
+import { hashesOfFile } from '../../../platform/tables/import/file-hashes.ts';
+import { dataNamesIn, filesNamed } from '../../../platform/tables/import/folder-files.ts';
+import { importPresets } from '../import-presets.ts';
+import { type FileDataset, fileDatasets } from '../overlaps.ts';
+import { requireNoBacklog } from '../restore-backlog.ts';
 import { adoptWatched, type FolderFile, importWatched, resumeWatched, waitingCodes } from './watched-imports.ts';
 
 const knownSchema = z.strictObject({
