@@ -13,14 +13,12 @@ import type { Outcome } from '../../platform/member/work/agenda/schedule.ts';
 import type { Job } from '../../platform/member/work/agenda/stored-jobs.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
 import { watchFor } from '../../platform/member/work/progress.ts';
-import { isServed } from '../../platform/rules/market/market.ts';
 import { SLOW_RETRY_MS } from '../../platform/scheduler/retry-policy.ts';
-import { loadPurchase } from '../../trade/buyer/purchases.ts';
-import { publishRequest, updateDraft } from '../../trade/buyer/requests/publish-request.ts';
+import { isTooLateToReceive } from '../../trade/buyer/purchases.ts';
+import { advanceRequest } from '../../trade/buyer/requests/publish-request.ts';
 import { advanceDeletion } from '../../trade/owner/deletion/delete-dataset.ts';
 import { advanceDatasetJob, advanceOfferJob } from '../../trade/owner/job-steps.ts';
 import { untilDeadline } from '../../trade/rules/offer-end.ts';
-import { requestDocument } from '../../trade/rules/request-workflow.ts';
 import { advanceBuying } from '../policies/buyer.ts';
 
 const done: Outcome = { kind: 'done' };
@@ -40,12 +38,7 @@ async function isObsolete(openHome: ReadingHome, { kind, id }: Job, { code }: Ap
   // A listing (data on sale at a fixed price) makes offers automatically, and deletes them when they have ended or are withdrawn.
   // Another task may have added a job for such an offer in the meantime.
   if (kind === 'offer') return code === 'OFFER_UNKNOWN';
-  const state = kind === 'purchase' ? (await loadPurchase(openHome, id))?.state : undefined;
-  if (state !== 'found' && state !== 'bought') return false;
-  // Storage nodes serve the file and key of a paid purchase only for a limited time.
-  // After that the job is useless, and the views show that the data is missing.
-  const offer = await openHome.trade.offer(BigInt(id));
-  return offer?.state === 'paid' && !isServed(offer, await openHome.trade.blockSeconds());
+  return kind === 'purchase' && isTooLateToReceive(openHome, id);
 }
 
 async function advanceJob(member: MemberContext, job: Job, caller: Attendant): Promise<Outcome> {
@@ -61,12 +54,7 @@ async function advanceJob(member: MemberContext, job: Job, caller: Attendant): P
   if (kind === 'dataset') return advanceDatasetJob(member, job, watch, caller);
   if (kind === 'offer') return advanceOfferJob(member, id, watch, caller);
   if (kind === 'requirement') {
-    const work = await documents.load(requestDocument(id));
-    // A job can outlast its request.
-    if (work === undefined) return done;
-    if (orderIn(work.words) === null) await updateDraft(openHome, work);
-    watch.begin('prove');
-    await publishRequest(openHome, id as Hex, watch);
+    await advanceRequest(openHome, id as Hex, watch, (description) => orderIn(description) === null);
     return done;
   }
 

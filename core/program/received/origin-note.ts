@@ -18,8 +18,7 @@ import type { JoinedOffer } from '../../platform/tables/export/export-table.ts';
 import { termsText } from '../../trade/datasets/terms-of-use.ts';
 import { notePathOf, onlySigned } from '../../trade/operations/purchases.ts';
 import { failedTestWarning, falseColumnWarning } from '../../trade/rules/failed-tests.ts';
-import type { Origin } from './origin.ts';
-import { columnNotes, originOf } from './origin.ts';
+import { columnNotes, type Origin, originOf } from './origin.ts';
 
 /**
  * The parts of a note that depend on the user's language: `spoken` translates a message, and `conditions` is the translated text of the

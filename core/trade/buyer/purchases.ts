@@ -20,6 +20,7 @@ import { sha256OfFile } from '../../platform/proving/artifact-files.ts';
 import { isEarlierMarket } from '../../platform/rules/authorities/split.ts';
 import { whileOnline } from '../../platform/rules/chain/while-online.ts';
 import { documentFamily, hasDocument } from '../../platform/rules/documents/documents.ts';
+import { isServed } from '../../platform/rules/market/market.ts';
 import { describedHash } from '../../platform/rules/market/messages.ts';
 import { supervision, transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
 import { advance } from '../../platform/rules/workflows/workflow.ts';
@@ -29,7 +30,7 @@ import { hasReceived } from '../../platform/tables/received-files.ts';
 import type { Offered } from '../../proofs/conditions/as-requested.ts';
 import { hasTests } from '../../proofs/conditions/requirement.ts';
 import { requireAgreed } from '../datasets/terms-of-use.ts';
-import { requireJudges } from '../market/judge-check.ts';
+import { requireJudges, requireTestSupport } from '../market/judge-check.ts';
 import { conditionsOf, requestOfPurchase, requirePublishedRequest } from '../market/requests/published-requests.ts';
 import { datasetDocument } from '../rules/datasets/dataset-record.ts';
 import { requireFreeElsewhere } from '../rules/exclusivity.ts';
@@ -50,7 +51,6 @@ import { checkData, requireSameData } from './data-check.ts';
 import { requireOfferedTests } from './described-offer.ts';
 import { checkNameAtPayment, provedPositions } from './origin.ts';
 import type { ChooseBuyerPolicy } from './policy.ts';
-import { requireTestSupport } from './test-support.ts';
 
 /** Starts the purchase of an offer, or returns the existing purchase. The offer must be for one of the user's own requests. */
 async function startPurchase(openHome: ReadingHome, offerId: bigint): Promise<BoughtWork> {
@@ -104,6 +104,14 @@ export async function loadAllPurchases(openHome: LocalHome): Promise<BoughtWork[
 /** Lists all purchases, except the finished deliveries in the archive. */
 export function unarchivedPurchases(openHome: LocalHome): Promise<BoughtWork[]> {
   return openHome.records(boughtDocument);
+}
+
+/** Whether a paid purchase still lacks its data, although storage nodes no longer serve its file and key. Its job is then useless. */
+export async function isTooLateToReceive(openHome: ReadingHome, offerId: string): Promise<boolean> {
+  const state = (await loadPurchase(openHome, offerId))?.state;
+  if (state !== 'found' && state !== 'bought') return false;
+  const offer = await openHome.trade.offer(BigInt(offerId));
+  return offer?.state === 'paid' && !isServed(offer, await openHome.trade.blockSeconds());
 }
 
 /** Whether to buy an offer and to confirm it. An automatic purchase has a `rule` instead of `buy`. */

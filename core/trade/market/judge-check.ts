@@ -8,9 +8,14 @@ import { AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import type { PanelClient } from '../../platform/clients/panel.ts';
+import type { TradingHome } from '../../platform/member/home/ports.ts';
+import { checkQualityKeys } from '../../platform/member/home/trade-tools.ts';
 import { soleJudgeOf } from '../../platform/rules/authorities/judges.ts';
 import { isProtocolMismatch } from '../../platform/rules/messages/protocol.ts';
+import { qualityKeysAt } from '../../platform/rules/network/quality-keys.ts';
+import type { Watch } from '../../platform/rules/workflows/watch.ts';
 import { responseTimeout } from '../../platform/system/timeout.ts';
+import { hasTests, provedTests, type Requirement } from '../../proofs/conditions/requirement.ts';
 
 /** Shorter than the time after which a connection warns of a slow service. */
 const RESPONSE_TIMEOUT_MS = 4000;
@@ -71,4 +76,29 @@ export async function requireJudges(authorities: PanelClient, market: Hex, conse
     consequence,
     remedy: failure?.sentences.remedy ?? say`Try again later. If the problem continues, tell the operator of the network.`,
   });
+}
+
+/**
+ * Checks that the network can hold an owner to a request's quality tests (docs/spec/quality.md): the judges, and the key of the record if
+ * the request demands proofs. Runs before a request is published, and again before each payment.
+ * @throws AppError `TESTS_NEED_UPDATE`, `SERVICE_UNREACHABLE`, `CEREMONY_*`
+ */
+export async function requireTestSupport(
+  openHome: TradingHome,
+  requirement: Requirement,
+  market: Hex,
+  consequence: Sentence,
+  watch: Watch,
+): Promise<void> {
+  if (!hasTests(requirement)) return;
+  await requireJudges(await openHome.pkg.current(), market, consequence);
+  if (provedTests(requirement).length === 0) return;
+  const keys = qualityKeysAt(openHome.network, requirement.testRecords as Hex);
+  if (keys === undefined)
+    throw new AppError('TESTS_NEED_UPDATE', {
+      what: 'The request demands proofs of its quality tests with a key that the network file does not list.',
+      consequence,
+      remedy: 'Ask the operator for the current network file, or publish a new request.',
+    });
+  await checkQualityKeys(openHome, keys, market, watch);
 }

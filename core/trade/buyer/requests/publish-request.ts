@@ -11,6 +11,7 @@ import { say } from '../../../base/sentence.ts';
 import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import type { LocalHome, TradingHome } from '../../../platform/member/home/ports.ts';
 import { guarded, provingKeyOf, tradeTools } from '../../../platform/member/home/trade-tools.ts';
+import type { CallerWatch } from '../../../platform/member/work/progress.ts';
 import { loadPoseidon } from '../../../platform/proving/poseidon.ts';
 import { proveStatement } from '../../../platform/proving/prove-statement.ts';
 import { isEarlierMarket } from '../../../platform/rules/authorities/split.ts';
@@ -24,6 +25,7 @@ import { exampleFor } from '../../../proofs/conditions/example.ts';
 import { tradeBinding } from '../../../proofs/conditions/identifiers.ts';
 import { inNewestEdition, type Requirement, serializeRequest } from '../../../proofs/conditions/requirement.ts';
 import { requirementStatement } from '../../../proofs/conditions/statements.ts';
+import { requireTestSupport } from '../../market/judge-check.ts';
 import { marketOfRequest, requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { isPast } from '../../rules/deadline.ts';
 import { unknownHere } from '../../rules/purchase-workflow.ts';
@@ -38,7 +40,6 @@ import {
   type StoredTerms,
 } from '../../rules/request-workflow.ts';
 import { recipientOf } from '../../rules/seals/recipient.ts';
-import { requireTestSupport } from '../test-support.ts';
 import { prepareRequest, requireJudgesForTests } from './request-check.ts';
 
 /** Saves a draft of a request, without publishing it. @throws AppError `REQUIREMENT_*`, `TERMS_INVALID`, `IDENTITY_NOT_LIVE`, `SERVICE_UNREACHABLE` */
@@ -68,8 +69,23 @@ export async function requireOwnRequest({ documents }: LocalHome, requestId: Hex
   return work;
 }
 
+/** The step of a request's job. `mayUpdate` gets the request's description, and says whether {@link updateDraft} may change it. */
+export async function advanceRequest(
+  openHome: TradingHome,
+  requestId: Hex,
+  watch: CallerWatch,
+  mayUpdate: (description: string) => boolean,
+) {
+  const work = await openHome.documents.load(requestDocument(requestId));
+  // A job can outlast its request.
+  if (work === undefined) return;
+  if (mayUpdate(work.words)) await updateDraft(openHome, work);
+  watch.begin('prove');
+  await publishRequest(openHome, requestId, watch);
+}
+
 /** Gives a saved request the newest edition of its tests, unless it was ever sent. Its proof stays valid, because it covers no tests. */
-export async function updateDraft({ documents, outbox }: TradingHome, work: RequestWork): Promise<void> {
+async function updateDraft({ documents, outbox }: TradingHome, work: RequestWork): Promise<void> {
   const requirement = inNewestEdition(requirementOf(work));
   const wasSent = work.state === 'published' || recipientOf(work) !== null || (await outbox.has(`publish-${work.requestId.slice(2)}`));
   if (wasSent || isDeepStrictEqual(requirement, requirementOf(work))) return;

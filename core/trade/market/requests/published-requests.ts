@@ -4,7 +4,7 @@
  * The buyer supplies both, so this file checks that they match before it returns the decoded conditions (the `Requirement`).
  */
 
-import { AppError, isAppError } from '../../../base/app-error.ts';
+import { AppError, fallBackTo, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import type { LocalHome, ReadingHome } from '../../../platform/member/home/ports.ts';
@@ -179,11 +179,7 @@ export async function verifyOpenRequests({ index }: ReadingHome, open: readonly 
 }
 
 /** Reads a request. Returns undefined if the request is unknown, or if its description does not match its recorded hash. */
-export async function loadPublishedRequest({ openHome }: MemberContext, requestId: Hex): Promise<RequestWithDescription | undefined> {
-  try {
-    return await requirePublishedRequest(openHome, requestId);
-  } catch (error) {
-    if (isAppError(error, 'REQUIREMENT_UNKNOWN') || isAppError(error, 'REQUIREMENT_CONTRADICTS_CHAIN')) return undefined;
-    throw error;
-  }
+export function loadPublishedRequest({ openHome }: MemberContext, requestId: Hex): Promise<RequestWithDescription | undefined> {
+  const isUnusable = (error: unknown) => isAppError(error, 'REQUIREMENT_UNKNOWN') || isAppError(error, 'REQUIREMENT_CONTRADICTS_CHAIN');
+  return requirePublishedRequest(openHome, requestId).catch(fallBackTo(undefined, isUnusable));
 }
