@@ -20,7 +20,7 @@ import type { ImportChoices, ImportReport } from '../../platform/tables/home-tab
 import { presetName, requirePreset } from '../operations/datasets.ts';
 import type { Lineage } from '../rules/datasets/lineage.ts';
 
-export const presetSchema = z.strictObject({
+const presetSchema = z.strictObject({
   name: presetName,
   header: z.array(z.string()),
   answers: importOptionsSchema,

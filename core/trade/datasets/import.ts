@@ -4,20 +4,25 @@
  * with the same columns.
  */
 
+import type { Hex } from '../../base/bytes.ts';
 import { topicsOf } from '../../dataset/import/doubts.ts';
+import { withoutEnding } from '../../dataset/import/formats/file-names.ts';
+import { presetFor } from '../../dataset/import/preset.ts';
 import { unambiguousSpelling } from '../../dataset/units/spelling.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import type { Watch } from '../../platform/rules/workflows/watch.ts';
-import type { ImportChoices, ImportedTable } from '../../platform/tables/home-tables.ts';
+import type { FileIdentity, ImportChoices, ImportedTable } from '../../platform/tables/home-tables.ts';
 import type { Inputs } from '../../platform/tables/import/input-file.ts';
 import type { Requirement } from '../../proofs/conditions/requirement.ts';
-import type { ImportRequest } from '../operations/datasets.ts';
-import { describeDoubts } from '../operations/doubts.ts';
+import { type ImportRequest, type SimilarDataset, similarDataset } from '../operations/datasets.ts';
+import { describeDoubts } from '../operations/inspection.ts';
 import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
-import { proposedMode } from '../rules/datasets/update-rules.ts';
-import { extendPresets, importPresets, savePreset, unitsForLater } from './import-presets.ts';
-import { similarFinder } from './similar.ts';
+import type { Lineage } from '../rules/datasets/lineage.ts';
+import { isNewest, proposedMode } from '../rules/datasets/versions.ts';
+import { extendPresets, importPresets, importSettingsDocument, savePreset, unitsForLater } from './import-presets.ts';
+import { lineages } from './lineage.ts';
+import { type FileDataset, fileDatasets } from './overlaps.ts';
 import { importWithReport } from './tables.ts';
 import { continuesHistory, updateDataset, updateRefusal, withNextVersion } from './updates.ts';
 import { histories, type PendingVersion } from './versions.ts';
@@ -122,4 +127,41 @@ function expectedUnits({ units = {} }: FileChoices, requirement?: Requirement): 
 function chosenColumns(columns: ImportRequest['columns']): { picked?: readonly number[]; columns?: readonly string[] } {
   if (columns === null) return {};
   return columns.every((column) => typeof column === 'string') ? { columns } : { picked: columns as readonly number[] };
+}
+
+const SIMILAR_MAX = 5;
+
+/**
+ * Returns a function that lists the datasets that a file repeats, continues or corrects, so the owner imports no second one by mistake.
+ * It lists at most one version of each dataset, and never `except`.
+ */
+export async function similarFinder(openHome: LocalHome, except?: Hex): Promise<(file: FileIdentity) => SimilarDataset[]> {
+  const candidates = (await fileDatasets(openHome)).filter(({ datasetId }) => datasetId !== except);
+  const known = await lineages(openHome);
+  const historyOf = await histories(openHome);
+  const stored = new Map((await openHome.records(importSettingsDocument)).map((each) => [each.datasetId, each]));
+
+  function reasonOf(dataset: FileDataset, { name, hashes, header }: FileIdentity): SimilarDataset['reason'] | undefined {
+    const { datasetId, titles } = dataset;
+    const lineage = known.get(datasetId) as Lineage;
+    const { files, settings } = stored.get(datasetId) ?? { files: lineage.files };
+    if (hashes.some((hash) => files.includes(hash))) return 'file';
+    if (dataset.archived || !isNewest(historyOf, datasetId)) return undefined;
+    if ([dataset.name, dataset.file.name].some((each) => withoutEnding(each) === withoutEnding(name))) return 'name';
+    // A dataset of an earlier release has no stored header, so its titles are compared.
+    if (settings === undefined)
+      return header.length === lineage.columns.length && titles.every((title) => header.includes(title)) ? 'columns' : undefined;
+    return presetFor([{ name, ...settings }], header) && 'columns';
+  }
+
+  return (file) => {
+    const byReason = Map.groupBy(candidates, (dataset) => reasonOf(dataset, file));
+    const found = new Map<Hex, SimilarDataset>();
+    for (const reason of similarDataset.shape.reason.options)
+      for (const { datasetId, name } of byReason.get(reason) ?? []) {
+        const { firstId } = historyOf(datasetId);
+        if (!found.has(firstId)) found.set(firstId, { datasetId, name, reason });
+      }
+    return [...found.values()].slice(0, SIMILAR_MAX);
+  };
 }

@@ -7,8 +7,7 @@ import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { clipped } from '../../base/visible-text.ts';
 import type { Decimal } from '../../dataset/decimal.ts';
-import type { NumberSummary } from '../../dataset/import/columns/numbers.ts';
-import { plainDecimal } from '../../dataset/import/columns/numbers.ts';
+import { type NumberSummary, plainDecimal } from '../../dataset/import/columns/numbers.ts';
 import { roundedIn } from '../../dataset/import/columns/precision.ts';
 import type { Sketch } from '../../dataset/import/columns/sketch.ts';
 import { fileUnitOf } from '../../dataset/import/columns/units.ts';
@@ -19,8 +18,7 @@ import { countTableRows } from '../../dataset/import/rows/filled-table.ts';
 import { COLUMNS_MAX } from '../../dataset/table/constants.ts';
 import { withScratchFile } from '../../platform/tables/import/scratch-file.ts';
 import { titleLengthMax, unitLengthMax } from '../operations/datasets.ts';
-import { describeDoubts } from '../operations/doubts.ts';
-import type { ContentView } from '../operations/inspection.ts';
+import { type ContentView, describeDoubts } from '../operations/inspection.ts';
 
 /** The number of significant digits that are shown for a mean. More digits would suggest a precision that the mean does not have. */
 const MEAN_DIGITS = 6;

@@ -37,7 +37,7 @@ import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
 import { TAG_LENGTH_MAX } from '../rules/datasets/tags.ts';
 import { updateMode } from '../rules/datasets/versions.ts';
 import { footprintShape } from '../rules/overlap.ts';
-import { doubtsView } from './doubts.ts';
+import { doubtsView } from './inspection.ts';
 
 /** The most decimal places that a column is shown with. */
 export const scaleMax = 18;
@@ -226,7 +226,7 @@ const savePreset = z.strictObject({ name: presetName });
 const typedName = line(200).trim().min(1);
 /**
  * Makes the import a new version of a dataset. `datasetId` can name any version, and the new one always follows the newest.
- * Adding and correcting are refused if they need the owner's consent (update-rules.ts), unless `acceptsChanges` is set.
+ * Adding and correcting are refused if they need the owner's consent (`needsConsent`), unless `acceptsChanges` is set.
  */
 const update = datasetRef.extend({ mode: updateMode, acceptsChanges: z.boolean().optional() });
 const importRequest = z.strictObject({

@@ -1,33 +1,40 @@
 /**
- * Shows an owner, before an offer is made, what the buyer would get and what would become public.
+ * Shows an owner, before an offer is made, what the buyer would get, what would become public, and what is in the way.
  * The offered data is often a part, which holds only chosen columns and a time range of a source dataset.
- * The view also explains how the part differs from its source, and what else the original imported file would reveal.
+ * The view also explains how the part differs from its source. Nothing here makes an offer.
  */
 
+import { type AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { type LocalizedText, say } from '../../base/sentence.ts';
 import { clipped } from '../../base/visible-text.ts';
-import { type CutPlan, titleList } from '../../dataset/table/cut-plan.ts';
+import { type CutPlan, isNoPart, titleList } from '../../dataset/table/cut-plan.ts';
 import { zoneOf } from '../../dataset/table/exported.ts';
 import { intervalStart } from '../../dataset/table/intervals.ts';
 import { roundingNote } from '../../dataset/table/rounding.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import type { OpenHome } from '../../platform/member/home/open-home.ts';
+import { requireOwnName } from '../../platform/member/membership/names/demands.ts';
 import { whileOnline } from '../../platform/member/work/member-context.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
+import { whileOnline } from '../../platform/rules/chain/while-online.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import type { CutContents } from '../../platform/tables/table-cut.ts';
 import { tradeOfferId } from '../../proofs/conditions/identifiers.ts';
 import { provedTests } from '../../proofs/conditions/requirement.ts';
+import { requireKnownZone } from '../datasets/datasets.ts';
 import { originalOf } from '../datasets/parts.ts';
 import { termsOfDataset } from '../datasets/terms-of-use.ts';
 import { requirePublishedRequest } from '../market/requests/published-requests.ts';
 import { tableColumnView } from '../operations/datasets.ts';
 import type { ContentsView, OfferContentsView } from '../operations/parts.ts';
+import { requirePlainDataset } from '../rules/datasets/dataset-record.ts';
 import { tableOfDataset } from './converted-dataset.ts';
-import { blockerAmong, overlapping } from './exclusive-offers.ts';
+import { blockerAmong, overlapping, requireNoLastingConflict } from './exclusive-offers.ts';
+import { isOfferSent, requireCoins, requireNotRevoked, requireOpenRequest } from './offer-checks.ts';
 import { offeredData } from './offered-data.ts';
 import { loadActiveSale } from './offers.ts';
+import { requireSealable } from './recipients.ts';
 import { provingSecondsFor } from './unproved-readings.ts';
 
 export function contentsView({ plan, columns, rows, firstRows, blankRows }: CutContents): ContentsView {
@@ -112,4 +119,43 @@ export async function offerContents(
     ],
     conflict: blocker && (blocker.isSure ? blocker.conflict : 'unknown'),
   };
+}
+
+/** Lists why an offer would be refused even if its data meets the request. Offline, the list has only what this computer knows. */
+export async function blockingErrors(
+  openHome: OpenHome,
+  { columns, part, ...ids }: RequestOf<'offer.blockingErrors'>,
+  options: Pick<TransferOptions, 'signal'>,
+): Promise<AppError[]> {
+  const requestId = ids.requestId as Hex;
+  const { request, requirement } = await requirePublishedRequest(openHome, requestId);
+  const source = await tableOfDataset(openHome, ids.datasetId as Hex, options);
+  // The dry run reports data that lacks a requested column, or has no rows in the requested period.
+  const data = await offeredData(openHome, requestId, source, { columns: columns ?? undefined, part }, options).catch((error: unknown) => {
+    if (!isAppError(error, 'OFFER_NOT_MET') && !isNoPart(error)) throw error;
+  });
+  const datasetId = data?.existing?.datasetId ?? null;
+  if (await whileOnline(() => isOfferSent(openHome, requestId, datasetId), false)) return [];
+
+  // The checks that work offline come first.
+  const checks = [
+    () => requireOpenRequest(openHome, request),
+    () => requirePlainDataset(source),
+    () => requireKnownZone(openHome, source.datasetId),
+    () => data && requireSealable(openHome, request, datasetId),
+    () => requireNotRevoked(openHome, source.owner),
+    () => requirement.named && requireOwnName(openHome, source.owner),
+    () => data && requireNoLastingConflict(openHome, request, { datasetId, footprint: data.planned.footprint }),
+    () => requireCoins(openHome, request, source.owner),
+  ];
+  const errors: AppError[] = [];
+  for (const check of checks) {
+    try {
+      if ((await whileOnline(async () => check(), 'offline')) === 'offline') break;
+    } catch (error) {
+      if (!isAppError(error)) throw error;
+      errors.push(error);
+    }
+  }
+  return errors;
 }

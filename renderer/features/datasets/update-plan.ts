@@ -2,8 +2,7 @@
 import { useEffect, useEffectEvent, useState } from 'react';
 import type { Preset } from '../../../core/dataset/import/preset.ts';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
-import { changesNothing, needsConsent } from '../../../core/trade/rules/datasets/update-rules.ts';
-import type { UpdateMode } from '../../../core/trade/rules/datasets/versions.ts';
+import { changesNothing, needsConsent, type UpdateMode } from '../../../core/trade/rules/datasets/versions.ts';
 import type { ChannelName, RequestOf, ResponseOf } from '../../../electron/ipc-contract.ts';
 import { cancelTasks, useTask } from '../../api/client.ts';
 import { toastError, useSettled } from '../../ui/index.ts';

@@ -19,13 +19,13 @@ import { hashesOfFile } from '../../../platform/tables/import/file-hashes.ts';
 import { withTable } from '../../../platform/tables/table-folder.ts';
 import { DATASET_NAME_LENGTH_MAX } from '../../rules/datasets/dataset-record.ts';
 import { removeDataset } from '../datasets.ts';
+import { allDeletions } from '../deletion-records.ts';
 import { extendPresets, importPresets } from '../import-presets.ts';
-import { lineageOf } from '../lineage.ts';
+import { lineageOf, lineages } from '../lineage.ts';
 import { type FileDataset, fileDatasets, overlapFinder, saveSharedRows } from '../overlaps.ts';
 import { importWithReport } from '../tables.ts';
 import { inheritTerms } from '../terms-of-use.ts';
 import { otherVersionsOf } from '../versions.ts';
-import { requireNoDeletedRows } from './deleted-rows.ts';
 
 /** The codes of the errors that make a file wait for the owner. */
 export const waitingCodes: readonly ErrorCode[] = ['PRESET_MISSING', 'IMPORT_NEEDS_OWNER', 'IMPORT_REPEATS_ROWS', 'IMPORT_WAS_DELETED'];
@@ -208,5 +208,37 @@ function repeatedRowsError({ name }: FileDataset): AppError {
     consequence: 'Its new rows, if any, are not imported yet.',
     remedy:
       'When the file is complete, import it by hand. The two datasets then have rows in common, so an exclusive sale of one also applies to the other.',
+  });
+}
+
+/**
+ * Refuses a file that starts with the content of a deleted dataset's file, because that file may have grown, or been copied or renamed.
+ * The deleted rows themselves cannot be compared, so any file with the same name is refused too, until the owner imports such a file by
+ * hand. `names` are the names of the folder's files.
+ * @throws AppError `IMPORT_WAS_DELETED`
+ */
+async function requireNoDeletedRows(
+  openHome: LocalHome,
+  { path, names }: { readonly path: string; readonly names: ReadonlySet<string> },
+  datasets: readonly FileDataset[],
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const known = await lineages(openHome);
+  const deleted = (await allDeletions(openHome)).flatMap((deletion) => {
+    const { file, part } = known.get(deletion.datasetId) ?? {};
+    return file && part === null && names.has(file.name) ? { ...deletion, file } : [];
+  });
+  if (deleted.length === 0) return;
+
+  const name = basename(path);
+  const importedAtMs = datasets.find(({ file }) => file.name === name)?.createdAtMs ?? 0;
+  const sizes = deleted.map(({ file }) => file.size);
+  const { beginnings } = await hashesOfFile(path, sizes, signal);
+  const found = deleted.find(({ file, askedAtMs }) => beginnings.has(file.sha256) || (file.name === name && askedAtMs > importedAtMs));
+  if (found === undefined) return;
+  throw new AppError('IMPORT_WAS_DELETED', {
+    what: say`This file may have rows of the dataset "${found.name}", which you have deleted.`,
+    consequence: 'The file is not imported yet.',
+    remedy: 'If you want its rows, import it by hand.',
   });
 }

@@ -2,9 +2,11 @@
  * Recorded data never changes, so adding, correcting or replacing a dataset's readings makes a new *version*, a dataset with its own id.
  * A *history* lists the versions that belong together. The first version has no record, so every dataset starts a history of its own.
  */
+
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
 import { hexOfLength } from '../../../base/hex-shapes.ts';
+import type { Changes, ComparedVersions } from '../../../dataset/table/changes.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
 
 export const updateMode = z.enum(['add', 'correct', 'replace']);
@@ -56,4 +58,25 @@ export function historyFinder(
 
 export function isNewest(historyOf: HistoryOf, datasetId: Hex): boolean {
   return historyOf(datasetId).existing.at(-1)?.datasetId === datasetId;
+}
+
+/** Proposes how files should update a dataset (docs/spec/datasets.md, "The proposal"), from its comparison with these files alone. */
+export function proposedMode({ changes, common: { equal, different } }: ComparedVersions): UpdateMode {
+  if (changesNothing(changes)) return 'add';
+  const { period: earlier } = changes.before;
+  const { period } = changes.after;
+  // Without times, rows are matched by number, so a file with later rows differs almost everywhere.
+  if (earlier === null || period === null) return equal > different ? 'replace' : 'add';
+  const coversAll = period.firstMs <= earlier.firstMs && period.lastMs >= earlier.lastMs && changes.removedColumns.length === 0;
+  if (coversAll && equal + different > 0) return 'replace';
+  return different > 0 ? 'correct' : 'add';
+}
+
+export function changesNothing({ altersEarlier, readings }: Changes): boolean {
+  return !altersEarlier && readings.added === 0;
+}
+
+/** Adding should leave the earlier period as it is. The other modes are meant to change readings, but not to lose them or their unit. */
+export function needsConsent(mode: UpdateMode, { altersEarlier, readings, units }: Changes): boolean {
+  return mode === 'add' ? altersEarlier : readings.removed + units.length > 0;
 }
