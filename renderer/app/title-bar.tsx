@@ -70,7 +70,6 @@ function ProfileSwitcher() {
   const switching = useSwitch();
   const name = trader?.name ?? t('profiles.operator');
   const operator = {
-    id: 'operator',
     label: t('profiles.operator'),
     detail: operated.join(', '),
     icon: <ServerCog />,
@@ -97,7 +96,7 @@ function ProfileSwitcher() {
           onAction: () => switching.to(id),
         })),
         operated.length > 0 && operator,
-        { id: 'add', label: t('profiles.add'), icon: <Plus />, onAction: () => navigate('/welcome') },
+        { label: t('profiles.add'), icon: <Plus />, onAction: () => navigate('/welcome') },
       ]}
     />
   );

@@ -12,6 +12,8 @@ export interface Giving {
   readonly problem: string | null;
   readonly give: (text: string, sessionToken?: string) => void;
   readonly clear: () => void;
+  /** Wraps a field's `onChange`, so that typing also clears the problem. */
+  readonly edit: (onChange: (text: string) => void) => (text: string) => void;
 }
 
 /** Submits input to the main process. If the main process rejects the input, `problem` contains the error message. */
@@ -23,6 +25,10 @@ export function useGiving(): Giving {
     busy,
     problem: problem === null ? null : localize(problem),
     clear: () => setProblem(null),
+    edit: (onChange) => (text) => {
+      onChange(text);
+      setProblem(null);
+    },
     give: (text, sessionToken) => {
       setBusy(true);
       setProblem(null);

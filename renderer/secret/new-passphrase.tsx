@@ -23,16 +23,7 @@ export function NewPassphrase({ area }: { readonly area: 'passphrase.needed' | '
       isDisabled={text === '' || text !== again}
       onDone={() => giving.give(text)}
     >
-      <TextField
-        label={t('passphrase')}
-        type="password"
-        value={text}
-        autoFocus
-        onChange={(next) => {
-          setText(next);
-          giving.clear();
-        }}
-      />
+      <TextField label={t('passphrase')} type="password" value={text} autoFocus onChange={giving.edit(setText)} />
       <div className={styles.strength}>
         <span aria-hidden="true" className={styles.strengthBars}>
           {[1, 2, 3, 4].map((step) => (
@@ -46,10 +37,7 @@ export function NewPassphrase({ area }: { readonly area: 'passphrase.needed' | '
         type="password"
         value={again}
         problem={differs ? t('passphrase.differs') : null}
-        onChange={(next) => {
-          setAgain(next);
-          giving.clear();
-        }}
+        onChange={giving.edit(setAgain)}
       />
       {area === 'backup.new' && <p className={styles.note}>{t('backup.note')}</p>}
     </Frame>

@@ -18,16 +18,7 @@ export function Unlock({ area, offersRecovery = false }: { readonly area: 'unloc
       isDisabled={text === ''}
       onDone={() => giving.give(text)}
     >
-      <TextField
-        label={t('passphrase')}
-        type="password"
-        value={text}
-        autoFocus
-        onChange={(next) => {
-          setText(next);
-          giving.clear();
-        }}
-      />
+      <TextField label={t('passphrase')} type="password" value={text} autoFocus onChange={giving.edit(setText)} />
       {offersRecovery && (
         <div>
           <Button kind="quiet" isDisabled={giving.busy} onPress={() => giving.give('')}>

@@ -244,6 +244,20 @@ export function Select({
   );
 }
 
+interface NumberSelectProps<Value> extends FieldProps {
+  readonly value: Value;
+  readonly onChange: (value: Value) => void;
+  readonly values: readonly Value[];
+  readonly labelOf: (value: Value) => string;
+}
+
+/** A choice among numbers. Null can be one of the choices. */
+export function NumberSelect<Value extends number | null>({ value, onChange, values, labelOf, ...field }: NumberSelectProps<Value>) {
+  const options = values.map((each) => ({ id: String(each), label: labelOf(each) }));
+  const choose = (id: string) => onChange((id === 'null' ? null : Number(id)) as Value);
+  return <Select {...field} value={String(value)} onChange={choose} options={options} />;
+}
+
 export interface ToggleProps {
   readonly children: ReactNode;
   readonly isSelected: boolean;

@@ -301,3 +301,17 @@ export function KeyValueList({ items, columns = 1 }: { readonly items: OptionalI
     </dl>
   );
 }
+
+/** The row of column titles in a plain table. */
+export function TableHead({ titles }: { readonly titles: readonly string[] }) {
+  const cells = [...titles.entries()].map(([position, title]) => (
+    <th key={position} scope="col">
+      {title}
+    </th>
+  ));
+  return (
+    <thead>
+      <tr>{cells}</tr>
+    </thead>
+  );
+}

@@ -168,6 +168,24 @@ export function ConfirmDialog(props: ConfirmDialogProps) {
   );
 }
 
+export interface DialogButtonProps extends Omit<ButtonProps, 'children' | 'onPress'> {
+  readonly label: string;
+  readonly children: (close: () => void) => ReactNode;
+}
+
+/** A button that opens a dialog. The dialog exists only while it is open, so its state starts afresh each time. */
+export function DialogButton({ label, children, ...button }: DialogButtonProps) {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <Button {...button} onPress={() => setOpen(true)}>
+        {label}
+      </Button>
+      {isOpen && children(() => setOpen(false))}
+    </>
+  );
+}
+
 export interface ConfirmButtonProps
   extends Pick<ButtonProps, 'kind' | 'busy' | 'isDisabled'>,
     Pick<ConfirmDialogProps, 'title' | 'onConfirm' | 'danger' | 'children'> {
@@ -193,7 +211,8 @@ export function ConfirmButton({ label, confirmLabel = label, title, onConfirm, d
 }
 
 export interface MenuEntry {
-  readonly id: string;
+  /** Needed only if the label can change, or can equal another entry's. */
+  readonly id?: string;
   readonly label: string;
   readonly detail?: string;
   readonly icon?: ReactNode;
@@ -221,6 +240,11 @@ export function Menu({ label, items, trigger }: MenuProps) {
       </Popover>
     </MenuTrigger>
   );
+}
+
+/** A menu whose button shows the menu's label. */
+export function MenuButton({ label, items, ...button }: Omit<MenuProps, 'trigger'> & Omit<ButtonProps, 'children' | 'onPress'>) {
+  return <Menu label={label} items={items} trigger={<Button {...button}>{label}</Button>} />;
 }
 
 /** Where the user has asked for a context menu: an element, and a point in the window. */
@@ -259,8 +283,8 @@ function MenuEntries({ label, items, ...menu }: Omit<MenuProps, 'trigger'> & Pic
     <AriaMenu aria-label={label} className={styles.menu ?? ''} {...menu}>
       {present(items).map((item) => (
         <MenuItem
-          key={item.id}
-          id={item.id}
+          key={item.id ?? item.label}
+          id={item.id ?? item.label}
           textValue={item.label}
           isDisabled={item.isDisabled ?? false}
           onAction={item.onAction}

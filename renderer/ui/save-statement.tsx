@@ -4,8 +4,8 @@ import { Download, FileText, Printer, Sheet } from 'lucide-react';
 import type { StatementView } from '../../electron/views.ts';
 import { call } from '../api/client.ts';
 import { useLanguage, useTexts } from '../app/texts.ts';
-import { Button, type ButtonKind } from './button.tsx';
-import { Menu, toast, toastError } from './overlays.tsx';
+import { type ButtonKind } from './button.tsx';
+import { MenuButton, toast, toastError } from './overlays.tsx';
 
 type Statement = Omit<StatementView, 'language'>;
 type Source = Statement | (() => Promise<Statement>);
@@ -37,13 +37,11 @@ export function SaveStatement({ statement, kind = 'secondary', label, totals }: 
   });
   const save = (format: Format, chosen = statement) => saving.mutate({ format, chosen });
   return (
-    <Menu
+    <MenuButton
       label={label ?? t('statement.save')}
-      trigger={
-        <Button kind={kind} icon={<Download />} busy={saving.isPending}>
-          {label ?? t('statement.save')}
-        </Button>
-      }
+      kind={kind}
+      icon={<Download />}
+      busy={saving.isPending}
       items={[
         { id: 'pdf', label: t('statement.pdf'), icon: <FileText />, onAction: () => save('pdf') },
         { id: 'csv', label: t('statement.csv'), icon: <Sheet />, onAction: () => save('csv') },

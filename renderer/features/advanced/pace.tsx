@@ -4,7 +4,7 @@ import { useState } from 'react';
 import type { PaceView } from '../../../core/network/operations/operator-views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Chart, EmptyState, formatCount, Hint, KeyValueList, Notice, Query, Row, Select, Stack } from '../../ui/index.ts';
+import { Chart, EmptyState, formatCount, Hint, KeyValueList, Notice, NumberSelect, Query, Row, Stack } from '../../ui/index.ts';
 
 const spans = [10, 60, 1440] as const;
 
@@ -15,11 +15,12 @@ export function Pace({ networkId }: { readonly networkId: string }) {
   return (
     <Stack gap={5}>
       <Row gap={3} wrap>
-        <Select
+        <NumberSelect
           label={t('paceSpan')}
-          value={String(minutes)}
-          onChange={(chosen) => setMinutes(Number(chosen))}
-          options={spans.map((span) => ({ id: String(span), label: t(`paceSpan.${span}`) }))}
+          value={minutes}
+          onChange={setMinutes}
+          values={spans}
+          labelOf={(span) => t(`paceSpan.${span}`)}
         />
       </Row>
       <Query result={pace}>

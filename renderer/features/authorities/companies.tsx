@@ -9,7 +9,7 @@ import type { AuthoritiesView } from '../../../core/network/operations/operator-
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Badge, Button, ErrorPanel, Hint, Menu, Notice, Query, Section, Stack } from '../../ui/index.ts';
+import { Badge, Button, ErrorPanel, Hint, Menu, Notice, Query, Section } from '../../ui/index.ts';
 import { ServiceBadge } from '../network/service-badge.tsx';
 import { Rows, SettingRow } from '../settings/rows.tsx';
 import styles from './authorities.module.css';
@@ -32,35 +32,33 @@ export function Companies({ network }: { readonly network: OwnNetworkView }) {
           </Button>
         );
         return (
-          <Section title={t('companies')} actions={invite}>
-            <Stack gap={3}>
-              {survey.error === null ? <Tolerance seen={seen} /> : <ErrorPanel error={survey.error} compact />}
-              {seen.handOverPending && (
-                <Notice kind="warning" title={t('handOver')}>
-                  {t('handOver.text')}
-                </Notice>
-              )}
-              {!isMember && (
-                <Notice kind="warning" title={t('removed')}>
-                  {t('removed.text')}
-                </Notice>
-              )}
-              <Rows>
-                {members.map((member) => (
-                  <Company
-                    key={member.name}
-                    member={member}
-                    isLast={members.length === 1}
-                    onChange={isMember && !seen.needsSplit ? setChange : null}
-                  />
-                ))}
-              </Rows>
-              {members.length > 1 && <Hint>{t('backups')}</Hint>}
-              {members.length > 1 && seen.wholeBackups.length > 0 && (
-                <p className={styles.words}>{t('backups.whole', { paths: seen.wholeBackups.join(', ') })}</p>
-              )}
-              {isLocal && <Hint>{t('local')}</Hint>}
-            </Stack>
+          <Section title={t('companies')} actions={invite} gap={3}>
+            {survey.error === null ? <Tolerance seen={seen} /> : <ErrorPanel error={survey.error} compact />}
+            {seen.handOverPending && (
+              <Notice kind="warning" title={t('handOver')}>
+                {t('handOver.text')}
+              </Notice>
+            )}
+            {!isMember && (
+              <Notice kind="warning" title={t('removed')}>
+                {t('removed.text')}
+              </Notice>
+            )}
+            <Rows>
+              {members.map((member) => (
+                <Company
+                  key={member.name}
+                  member={member}
+                  isLast={members.length === 1}
+                  onChange={isMember && !seen.needsSplit ? setChange : null}
+                />
+              ))}
+            </Rows>
+            {members.length > 1 && <Hint>{t('backups')}</Hint>}
+            {members.length > 1 && seen.wholeBackups.length > 0 && (
+              <p className={styles.words}>{t('backups.whole', { paths: seen.wholeBackups.join(', ') })}</p>
+            )}
+            {isLocal && <Hint>{t('local')}</Hint>}
             {change !== null && <ChangeAuthorities network={network} seen={seen} change={change} onClose={() => setChange(null)} />}
           </Section>
         );
@@ -116,15 +114,8 @@ function Company({ member: { name, url, answers, hasShare, ability, isOwn }, isL
         <Menu
           label={t('actions', { name })}
           items={[
-            { id: 'replace', label: t('replace'), icon: <Replace />, onAction: () => onChange({ kind: 'replace', name }) },
-            {
-              id: 'remove',
-              label: t('remove'),
-              icon: <Trash2 />,
-              danger: true,
-              isDisabled: isLast,
-              onAction: () => onChange({ kind: 'remove', name }),
-            },
+            { label: t('replace'), icon: <Replace />, onAction: () => onChange({ kind: 'replace', name }) },
+            { label: t('remove'), icon: <Trash2 />, danger: true, isDisabled: isLast, onAction: () => onChange({ kind: 'remove', name }) },
           ]}
         />
       )}

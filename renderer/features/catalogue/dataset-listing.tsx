@@ -34,7 +34,7 @@ export function DatasetListing({ dataset: { datasetId, state } }: { readonly dat
       </div>
       {own.isError && <Button onPress={() => void own.refetch()}>{t('retry')}</Button>}
       {isKnown && <Button onPress={() => setOpen('form')}>{t(listed === null ? 'add' : 'update')}</Button>}
-      {listed !== null && <Menu label={t('more')} items={[{ id: 'remove', label: t('remove'), onAction: () => setOpen('removal') }]} />}
+      {listed !== null && <Menu label={t('more')} items={[{ label: t('remove'), onAction: () => setOpen('removal') }]} />}
       {open === 'form' && <ListingForm datasetId={datasetId} listed={listed} isUploaded={state === 'ready'} onClose={close} />}
       <ConfirmDialog
         isOpen={open === 'removal'}

@@ -1,12 +1,11 @@
 /** Lets an owner choose a dataset's terms of use: none, a standard licence or a custom text. */
 
-import { useState } from 'react';
 import { type Licence, licenceNames, licences } from '../../../core/base/licences.ts';
 import type { TermsOfUseView } from '../../../core/trade/operations/catalogue.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, Query, Select, Text, TextField } from '../../ui/index.ts';
+import { DialogButton, ErrorPanel, Query, Select, Text, TextField } from '../../ui/index.ts';
 import styles from './catalogue.module.css';
 import { DecisionDialog } from './decision-dialog.tsx';
 
@@ -14,7 +13,6 @@ type Choice = Licence | 'none' | 'own';
 
 export function DatasetTerms({ datasetId }: { readonly datasetId: string }) {
   const t = useTexts('catalogue');
-  const [isOpen, setOpen] = useState(false);
   return (
     <Query result={useCall('terms.attached', { datasetId })}>
       {(terms) => (
@@ -23,8 +21,9 @@ export function DatasetTerms({ datasetId }: { readonly datasetId: string }) {
             <Text strong>{t('terms.title')}</Text>
             <Text tone="quiet">{terms === null ? t('terms.noneYet') : (terms.licence ?? t('terms.own'))}</Text>
           </div>
-          <Button onPress={() => setOpen(true)}>{t(terms === null ? 'terms.set' : 'terms.change')}</Button>
-          {isOpen && <TermsForm datasetId={datasetId} terms={terms} onClose={() => setOpen(false)} />}
+          <DialogButton label={t(terms === null ? 'terms.set' : 'terms.change')}>
+            {(close) => <TermsForm datasetId={datasetId} terms={terms} onClose={close} />}
+          </DialogButton>
         </div>
       )}
     </Query>

@@ -20,6 +20,16 @@ interface DecisionProps {
 /** Use this as the `ref` of a result or an error to scroll it into view, because the user may have scrolled far down in a long form. */
 export const reveal = (element: HTMLElement | null) => void element?.scrollIntoView({ block: 'nearest' });
 
+/** Shows an error, and scrolls it into view when it appears. */
+export function RevealedError({ error }: { readonly error: Error | null }) {
+  if (error === null) return null;
+  return (
+    <div ref={reveal}>
+      <ErrorPanel error={error} compact />
+    </div>
+  );
+}
+
 export function DecisionDialog({ title, size = 'medium', confirmLabel, onConfirm, onClose, children }: DecisionProps) {
   const deciding = useMutation({ mutationFn: async () => onConfirm?.(), onSuccess: onClose });
   const footer = (
@@ -29,11 +39,7 @@ export function DecisionDialog({ title, size = 'medium', confirmLabel, onConfirm
   );
   return (
     <Dialog isOpen size={size} isDismissable={false} onClose={onClose} title={title} footer={footer} gap={4}>
-      {deciding.isError && (
-        <div ref={reveal}>
-          <ErrorPanel error={deciding.error} compact />
-        </div>
-      )}
+      <RevealedError error={deciding.error} />
       {children}
     </Dialog>
   );

@@ -53,21 +53,19 @@ export function HostCeremony({ network }: { readonly network: OwnNetworkView }) 
     </Button>
   );
   return (
-    <Section title={t('title')} actions={button}>
-      <Stack gap={3}>
-        {trust !== undefined && <Keys {...trust} />}
-        {mayBegin && lacksQualityKey && (
-          <ButtonRow busy={beginning.running || proposing.running} onPress={() => setAsked('quality')}>
-            {t('quality.begin')}
-          </ButtonRow>
-        )}
-        <TaskProgress task={beginning} />
-        <TaskProgress task={proposing} />
-        {planned && <NodeCeremony networkId={networkId} progress={planned} />}
-        {planned?.state !== 'running' && (
-          <Query result={ceremony}>{(open) => open !== null && <OpenCeremony networkId={networkId} ceremony={open} />}</Query>
-        )}
-      </Stack>
+    <Section title={t('title')} actions={button} gap={3}>
+      {trust !== undefined && <Keys {...trust} />}
+      {mayBegin && lacksQualityKey && (
+        <ButtonRow busy={beginning.running || proposing.running} onPress={() => setAsked('quality')}>
+          {t('quality.begin')}
+        </ButtonRow>
+      )}
+      <TaskProgress task={beginning} />
+      <TaskProgress task={proposing} />
+      {planned && <NodeCeremony networkId={networkId} progress={planned} />}
+      {planned?.state !== 'running' && (
+        <Query result={ceremony}>{(open) => open !== null && <OpenCeremony networkId={networkId} ceremony={open} />}</Query>
+      )}
       {asked === 'all' && <BeginDialog hasNodes={hasNodes} onClose={() => setAsked(null)} onBegin={begin} />}
       <ConfirmDialog
         isOpen={asked === 'quality'}

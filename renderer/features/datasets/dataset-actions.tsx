@@ -29,22 +29,16 @@ export function useDatasetActions(onTagged: () => void) {
     const moreIds = others.map((each) => each.datasetId);
     const archive = () => archiving.run({ datasetId, moreIds, archived: !archived }).then(report, toastError);
     return [
-      { id: 'tags', label: t('tags'), icon: <Tags />, onAction: () => setDialog({ kind: 'tags', datasets }) },
+      { label: t('tags'), icon: <Tags />, onAction: () => setDialog({ kind: 'tags', datasets }) },
       archived
         ? { id: 'archive', label: ofDeleting('unarchive'), icon: <ArchiveRestore />, onAction: archive }
         : { id: 'archive', label: ofDeleting('archive'), icon: <Archive />, onAction: archive },
-      {
-        id: 'delete',
-        label: ofDeleting('delete'),
-        icon: <Trash2 />,
-        danger: true,
-        onAction: () => setDialog({ kind: 'delete', datasets }),
-      },
+      { label: ofDeleting('delete'), icon: <Trash2 />, danger: true, onAction: () => setDialog({ kind: 'delete', datasets }) },
     ];
   };
   const singleActionsOf = (dataset: DatasetView): MenuEntry[] => [
-    { id: 'update', label: t('update'), icon: <FileUp />, onAction: () => navigate(`/datasets/${dataset.datasetId}/update`) },
-    { id: 'rename', label: ofDeleting('rename'), icon: <Pencil />, onAction: () => setDialog({ kind: 'rename', datasets: [dataset] }) },
+    { label: t('update'), icon: <FileUp />, onAction: () => navigate(`/datasets/${dataset.datasetId}/update`) },
+    { label: ofDeleting('rename'), icon: <Pencil />, onAction: () => setDialog({ kind: 'rename', datasets: [dataset] }) },
   ];
   return {
     bulkActionsOf,

@@ -4,7 +4,7 @@ import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { useIsStandalone } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Bytes, Copyable, Count, formatCount, Hint, KeyValueList, PersonName, Section, Stack, Time } from '../../ui/index.ts';
+import { Bytes, Copyable, Count, formatCount, Hint, KeyValueList, PersonName, Section, Stack, TableHead, Time } from '../../ui/index.ts';
 import styles from './dataset-facts.module.css';
 import { DatasetTimeline } from './dataset-timeline.tsx';
 import { WideTable } from './wide-table.tsx';
@@ -40,13 +40,7 @@ export function DatasetFacts({ dataset }: { readonly dataset: DatasetView }) {
       <Section title={t('columns.title')}>
         <WideTable>
           <table className={styles.columns}>
-            <thead>
-              <tr>
-                <th scope="col">{t('columns.name')}</th>
-                <th scope="col">{t('columns.type')}</th>
-                <th scope="col">{t('columns.unit')}</th>
-              </tr>
-            </thead>
+            <TableHead titles={[t('columns.name'), t('columns.type'), t('columns.unit')]} />
             <tbody>
               {columns.map(({ source, name, type, unit }) => (
                 <tr key={source}>

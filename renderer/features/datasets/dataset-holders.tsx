@@ -13,7 +13,22 @@ import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { localeOf } from '../../../electron/language.ts';
 import { shareRoute } from '../../app/item-routes.ts';
 import { UsesCoins, useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, classNames, Hint, Notice, Pager, PersonName, Price, Row, Section, Stack, StateBadge, Text, Time } from '../../ui/index.ts';
+import {
+  Button,
+  classNames,
+  Hint,
+  Notice,
+  Pager,
+  PersonName,
+  Price,
+  Row,
+  Section,
+  Stack,
+  StateBadge,
+  TableHead,
+  Text,
+  Time,
+} from '../../ui/index.ts';
 import { TermsName } from '../catalogue/terms-of-use.tsx';
 import { StopSelling } from '../listings/dataset-price.tsx';
 import { TakeBack } from '../my-offers/offer-detail.tsx';
@@ -76,15 +91,11 @@ function HolderTable({ label, rows, dataset }: TableProps) {
     <Stack gap={2}>
       <WideTable label={label}>
         <table className={classNames(facts.columns, styles.holders)}>
-          <thead>
-            <tr>
-              {['who', 'version', 'columns', 'period', 'date', rows.some((row) => 'step' in row) ? 'sees' : 'terms'].map((column) => (
-                <th key={column} scope="col">
-                  {t(`column.${column}`)}
-                </th>
-              ))}
-            </tr>
-          </thead>
+          <TableHead
+            titles={['who', 'version', 'columns', 'period', 'date', rows.some((row) => 'step' in row) ? 'sees' : 'terms'].map((column) =>
+              t(`column.${column}`),
+            )}
+          />
           <tbody>
             {rows.slice(offset, offset + PAGE_SIZE).map((holder, index) => (
               <HolderRow

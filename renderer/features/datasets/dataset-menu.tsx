@@ -44,8 +44,8 @@ export function DatasetMenu({ dataset, onUpload }: { readonly dataset: DatasetVi
   // Only the newest version gets new readings, and is matched with requests.
   const isNewest = newestIdOf(dataset) === datasetId && !dataset.sealed;
   const next = useIsStandalone() ? null : nextAction(dataset);
-  const original = { id: 'original', label: ofDatasets('original.save'), icon: <Download />, onAction: saving.save };
-  const upload = { id: 'upload', label: ofDatasets('action.publish'), icon: <Lock />, onAction: onUpload };
+  const original = { label: ofDatasets('original.save'), icon: <Download />, onAction: saving.save };
+  const upload = { label: ofDatasets('action.publish'), icon: <Lock />, onAction: onUpload };
   return (
     <>
       <Menu
@@ -53,14 +53,14 @@ export function DatasetMenu({ dataset, onUpload }: { readonly dataset: DatasetVi
         items={[
           isNewest && dataset.part === null && link('update', <FileUp />, `/datasets/${datasetId}/update`),
           isNewest && (next === 'offer' || next === 'publish') && link('offer', <Search />, `/open-requirements/for/${datasetId}`),
-          isTable(dataset) && { id: 'part', label: ofParts('make'), icon: <Scissors />, onAction: () => setDialog('part') },
+          isTable(dataset) && { label: ofParts('make'), icon: <Scissors />, onAction: () => setDialog('part') },
           next === 'publish' && !dataset.sealed && !dataset.isZoneUnknown && upload,
           dataset.hasOriginal && original,
-          { id: 'rename', label: t('rename'), icon: <Pencil />, onAction: () => setDialog('rename') },
+          { label: t('rename'), icon: <Pencil />, onAction: () => setDialog('rename') },
           archived
             ? { id: 'archive', label: t('unarchive'), icon: <ArchiveRestore />, onAction: toggle }
             : { id: 'archive', label: t('archive'), detail: t('archive.detail'), icon: <Archive />, onAction: toggle },
-          { id: 'delete', label: t('delete'), icon: <Trash2 />, danger: true, onAction: () => setDialog('delete') },
+          { label: t('delete'), icon: <Trash2 />, danger: true, onAction: () => setDialog('delete') },
         ]}
       />
       {dialog === 'part' && <NewPart dataset={dataset} onClose={onClose} />}

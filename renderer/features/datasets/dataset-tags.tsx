@@ -6,7 +6,7 @@ import { useState } from 'react';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Badge, Button, Checkbox, Dialog, DialogButtons, ErrorPanel, Form, Row, TextField } from '../../ui/index.ts';
+import { Badge, Checkbox, Dialog, DialogButton, DialogButtons, ErrorPanel, Form, Row, TextField } from '../../ui/index.ts';
 
 export function TagBadges({ tags }: Pick<DatasetView, 'tags'>) {
   return tags.map((tag) => <Badge key={tag}>{tag}</Badge>);
@@ -15,14 +15,12 @@ export function TagBadges({ tags }: Pick<DatasetView, 'tags'>) {
 /** The tags on a dataset's page, with the button that changes them. */
 export function DatasetTags({ dataset }: { readonly dataset: DatasetView }) {
   const t = useTexts('library');
-  const [isOpen, setOpen] = useState(false);
   return (
     <>
       <TagBadges tags={dataset.tags} />
-      <Button kind="quiet" size="small" icon={<Tags />} onPress={() => setOpen(true)}>
-        {t('tags')}
-      </Button>
-      {isOpen && <TagDialog datasets={[dataset]} onClose={() => setOpen(false)} />}
+      <DialogButton label={t('tags')} kind="quiet" size="small" icon={<Tags />}>
+        {(close) => <TagDialog datasets={[dataset]} onClose={close} />}
+      </DialogButton>
     </>
   );
 }

@@ -113,9 +113,9 @@ export function PresetList({ onUse }: Partial<Pick<KeepProps, 'onUse'>>) {
         <Menu
           label={t('preset.actions', { name: preset.name })}
           items={[
-            onUse && { id: 'use', label: t('preset.apply'), onAction: () => onUse(preset) },
-            { id: 'save', label: t('preset.save'), onAction: () => void save(preset.name) },
-            { id: 'remove', label: t('preset.remove'), onAction: () => remove.start({ name: preset.name }) },
+            onUse && { label: t('preset.apply'), onAction: () => onUse(preset) },
+            { label: t('preset.save'), onAction: () => void save(preset.name) },
+            { label: t('preset.remove'), onAction: () => remove.start({ name: preset.name }) },
           ]}
         />
       </Row>

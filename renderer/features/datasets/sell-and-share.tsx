@@ -4,7 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, type ButtonKind, Menu } from '../../ui/index.ts';
+import { Button, type ButtonKind, MenuButton } from '../../ui/index.ts';
 import { NewPart } from '../parts/make-part.tsx';
 import { emptyPartDraft, typedTime, zoneOfDataset } from '../parts/part-draft.ts';
 import { ShareDataset } from '../shares/share-dialog.tsx';
@@ -35,10 +35,10 @@ export function SellAndShare({ dataset, view, sellKind }: SellAndShareProps) {
         </Button>
       );
     const items = [
-      { id: 'all', label: t('take.all'), detail: t('take.all-detail'), onAction: takeAll },
-      { id: 'view', label: t('take.view'), detail: view.description, onAction: () => setDialog({ action, view }) },
+      { label: t('take.all'), detail: t('take.all-detail'), onAction: takeAll },
+      { label: t('take.view'), detail: view.description, onAction: () => setDialog({ action, view }) },
     ];
-    return <Menu label={label} items={items} trigger={<Button {...look}>{label}</Button>} />;
+    return <MenuButton label={label} {...look} items={items} />;
   };
 
   const columns = dialog?.view?.series.map(({ id }) => Number(id));

@@ -18,12 +18,12 @@ import {
   ErrorPanel,
   Hint,
   Notice,
+  NumberSelect,
   Page,
   PageHeader,
   Query,
   Row,
   Section,
-  Select,
   Stack,
   type Tone,
 } from '../../ui/index.ts';
@@ -116,12 +116,13 @@ function Folder({ folder }: Pick<WatchedFolderView, 'folder'>) {
         </Checkbox>
       )}
       <div className={styles.quiet}>
-        <Select
+        <NumberSelect
           label={t('quiet')}
           help={t('quiet-help')}
-          value={String(folder.quietSeconds)}
-          onChange={(seconds) => change.start({ quietSeconds: Number(seconds) })}
-          options={quiet.map((seconds) => ({ id: String(seconds), label: localDuration(seconds * 1000, language) }))}
+          value={folder.quietSeconds}
+          onChange={(quietSeconds) => change.start({ quietSeconds })}
+          values={quiet}
+          labelOf={(seconds) => localDuration(seconds * 1000, language)}
         />
       </div>
     </Section>

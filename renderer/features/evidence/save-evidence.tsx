@@ -7,19 +7,15 @@ import { useState } from 'react';
 import type { TradeRef } from '../../../core/program/operations/protection.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Checkbox, Dialog, Notice, Query, Section, Stack, TaskProgress } from '../../ui/index.ts';
+import { Button, Checkbox, Dialog, DialogButton, Notice, Query, Section, Stack, TaskProgress } from '../../ui/index.ts';
 import { SentenceList } from './sentence-list.tsx';
 
 export function SaveEvidence({ trade }: { readonly trade: TradeRef }) {
   const t = useTexts('evidence');
-  const [isOpen, setOpen] = useState(false);
   return (
-    <>
-      <Button icon={<FileCheck />} onPress={() => setOpen(true)}>
-        {t('save')}
-      </Button>
-      {isOpen && <SaveDialog trade={trade} onClose={() => setOpen(false)} />}
-    </>
+    <DialogButton label={t('save')} icon={<FileCheck />}>
+      {(close) => <SaveDialog trade={trade} onClose={close} />}
+    </DialogButton>
   );
 }
 

@@ -8,7 +8,7 @@ import { useState } from 'react';
 import type { FileView } from '../../../electron/views.ts';
 import { errorViewOf, useCall, useTask } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, Dialog, FileChoice, KeyValueList, Menu, Notice, Row, TaskProgress } from '../../ui/index.ts';
+import { Button, Dialog, FileChoice, KeyValueList, MenuButton, Notice, Row, TaskProgress } from '../../ui/index.ts';
 import { useFormatItems } from '../received/saving.tsx';
 import { Comparison } from './comparison.tsx';
 import { VerifiedTrade } from './verified-trade.tsx';
@@ -75,13 +75,11 @@ export default function VerifyDialog({ onClose }: { readonly onClose: () => void
           {t('verify.another')}
         </Button>
         {chosen && result.rows !== null && (
-          <Menu
+          <MenuButton
             label={t('table.save')}
-            trigger={
-              <Button kind="primary" icon={<FileDown />} busy={exporting.running}>
-                {t('table.save')}
-              </Button>
-            }
+            kind="primary"
+            icon={<FileDown />}
+            busy={exporting.running}
             items={formatItems((format) => () => exporting.start({ ...chosen, format, acceptLarge: true }))}
           />
         )}

@@ -12,7 +12,7 @@ import { feedRoute } from '../../app/item-routes.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
-import { Notice, Query, Select, Text, TextField } from '../../ui/index.ts';
+import { Notice, NumberSelect, Query, Text, TextField } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { CoinsField, DescriptionField, Fields } from '../listings/fields.tsx';
 import { typedCoins, weiOf } from '../listings/typed.ts';
@@ -71,15 +71,13 @@ export function ChangeFeed({ feed, onClose }: ChangeProps) {
         )}
         <SettingFields settings={settings} onChange={(changed) => setSettings({ ...settings, ...changed })} />
         {gapWaitSeconds !== null && (
-          <Select
+          <NumberSelect
             label={t('gapWait')}
             help={t('gapWait.help')}
-            value={String(gapWaitSeconds)}
-            onChange={(id) => setGapWait(Number(id))}
-            options={including(gapWaitSetting.choices, feed.gapWaitSeconds).map((seconds) => ({
-              id: String(seconds),
-              label: localDuration(1000 * seconds, language),
-            }))}
+            value={gapWaitSeconds}
+            onChange={setGapWait}
+            values={including(gapWaitSetting.choices, feed.gapWaitSeconds)}
+            labelOf={(seconds) => localDuration(1000 * seconds, language)}
           />
         )}
       </Fields>

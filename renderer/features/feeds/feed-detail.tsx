@@ -114,13 +114,12 @@ function Actions({ feed }: Shown) {
   const { name, state } = feed;
   const close = () => setOpen(null);
   const pause = {
-    id: 'pause',
     label: t('pause'),
     detail: t(feed.recordWithinSeconds === null ? 'pause.help' : 'pause.deadline'),
     onAction: () => void call('feed.pause', { name }).catch(toastError),
   };
-  const conditions = { id: 'conditions', label: t('conditions'), detail: t('conditions.help'), onAction: () => setOpen('conditions') };
-  const supply = { id: 'supply', label: t('supply'), onAction: () => setOpen('supply') };
+  const conditions = { label: t('conditions'), detail: t('conditions.help'), onAction: () => setOpen('conditions') };
+  const supply = { label: t('supply'), onAction: () => setOpen('supply') };
   return (
     <>
       {state === 'paused' && (
@@ -132,13 +131,13 @@ function Actions({ feed }: Shown) {
       <Menu
         label={t('more')}
         items={[
-          { id: 'change', label: t('change'), detail: t('change.help'), onAction: () => setOpen('change') },
+          { label: t('change'), detail: t('change.help'), onAction: () => setOpen('change') },
           feed.gapWaitSeconds === null && conditions,
-          { id: 'hours', label: t('hours.change'), onAction: () => setOpen('hours') },
-          { id: 'extend', label: t('extend'), onAction: () => setOpen('extend') },
+          { label: t('hours.change'), onAction: () => setOpen('hours') },
+          { label: t('extend'), onAction: () => setOpen('extend') },
           feed.columns.some(({ series }) => series === null) && supply,
           state === 'running' && pause,
-          { id: 'end', label: t('end'), danger: true, onAction: () => setOpen('end') },
+          { label: t('end'), danger: true, onAction: () => setOpen('end') },
         ]}
       />
       {open === 'change' && <ChangeFeed feed={feed} onClose={close} />}

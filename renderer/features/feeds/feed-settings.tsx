@@ -9,7 +9,7 @@ import { takes } from '../../../core/dataset/table/cut-choice.ts';
 import type { FeedSettings } from '../../../core/features/feeds/operations/feeds.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
-import { formatCount, Select } from '../../ui/index.ts';
+import { formatCount, NumberSelect, Select } from '../../ui/index.ts';
 import type { FeedDraft } from './feed-draft.ts';
 
 const unitsMs = { seconds: 1000, days: DAY_MS };
@@ -26,16 +26,14 @@ export function SettingFields({ settings, onChange }: { settings: FeedSettings; 
   const t = useTexts('feeds');
   const language = useLanguage();
   return feedSettingList.map(([name, setting]) => (
-    <Select
+    <NumberSelect
       key={name}
       label={t(name)}
       help={t(`${name}.help`)}
-      value={String(settings[name])}
-      onChange={(id) => onChange({ [name]: Number(id) })}
-      options={including(setting.choices, settings[name]).map((value) => ({
-        id: String(value),
-        label: valueText(setting, value, language),
-      }))}
+      value={settings[name]}
+      onChange={(chosen) => onChange({ [name]: chosen })}
+      values={including(setting.choices, settings[name])}
+      labelOf={(value) => valueText(setting, value, language)}
     />
   ));
 }

@@ -90,9 +90,9 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
       <Menu
         label={t('source.more')}
         items={[
-          machine !== null && { id: 'change', label: t('source.change'), onAction: () => navigate(machineRoute(name)) },
-          kind === 'influx' && { id: 'move', label: t('source.move'), onAction: () => setOpen('move') },
-          { id: 'limits', label: ofRepairs('limits'), onAction: () => setOpen('limits') },
+          machine !== null && { label: t('source.change'), onAction: () => navigate(machineRoute(name)) },
+          kind === 'influx' && { label: t('source.move'), onAction: () => setOpen('move') },
+          { label: ofRepairs('limits'), onAction: () => setOpen('limits') },
           ...offered.map((id) => ({ id, label: t(`source.${id}`), danger: id === 'remove', onAction: () => setOpen(id) })),
         ]}
       />

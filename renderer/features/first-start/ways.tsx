@@ -7,7 +7,7 @@ import { Button as AriaButton } from 'react-aria-components';
 import { isStandalone } from '../../../electron/views.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Menu, Stack, Text } from '../../ui/index.ts';
+import { MenuButton, Stack, Text } from '../../ui/index.ts';
 import { useOpenVerifier } from '../evidence/verifier.tsx';
 import styles from './first-start.module.css';
 
@@ -44,13 +44,13 @@ export function WelcomeWays({ onChoose }: WaysProps) {
   const openVerifier = useOpenVerifier();
   const items = [
     ...otherWays.map((way) => ({ id: way, label: t(`way.${way}`), onAction: () => onChoose(way) })),
-    { id: 'evidence', label: t('way.evidence'), onAction: openVerifier },
+    { label: t('way.evidence'), onAction: openVerifier },
   ];
   return (
     <>
       <WayCards cards={welcomeCards} onChoose={onChoose} />
       <div className={styles.center}>
-        <Menu label={t('way.other')} items={items} trigger={<Button icon={<ChevronDown />}>{t('way.other')}</Button>} />
+        <MenuButton label={t('way.other')} icon={<ChevronDown />} items={items} />
       </div>
     </>
   );

@@ -132,12 +132,12 @@ function FleetMenu({ fleet, exporting, onClose }: FleetProps & { readonly export
       <Menu
         label={t('more')}
         items={[
-          { id: 'limits', label: ofMachines('limits'), isDisabled: fleet.limits.length === 0, onAction: () => setOpen('limits') },
-          { id: 'webhook', label: ofMachines('webhook'), onAction: () => setOpen('webhook') },
-          { id: 'template', label: t('template.save'), onAction: () => void saveTemplate().catch(toastError) },
-          { id: 'export', label: ofSubscriptions('export'), isDisabled: exporting.running, onAction: () => setOpen('export') },
-          { id: 'into', label: ofSubscriptions('into.other'), onAction: () => setOpen('into') },
-          { id: 'dissolve', label: t('dissolve'), danger: true, onAction: () => setOpen('dissolve') },
+          { label: ofMachines('limits'), isDisabled: fleet.limits.length === 0, onAction: () => setOpen('limits') },
+          { label: ofMachines('webhook'), onAction: () => setOpen('webhook') },
+          { label: t('template.save'), onAction: () => void saveTemplate().catch(toastError) },
+          { label: ofSubscriptions('export'), isDisabled: exporting.running, onAction: () => setOpen('export') },
+          { label: ofSubscriptions('into.other'), onAction: () => setOpen('into') },
+          { label: t('dissolve'), danger: true, onAction: () => setOpen('dissolve') },
         ]}
       />
       {open === 'limits' && <LimitsDialog fleet={fleet} onClose={close} />}
@@ -199,26 +199,24 @@ function TemplateSection({ fleet }: { readonly fleet: FleetView }) {
     });
   });
   return (
-    <Section title={t('template')}>
-      <Stack gap={3}>
-        <KeyValueList
-          items={[
-            { label: t('template.columns'), value: <Lines lines={lines} /> },
-            ...factsOf(template),
-            checkColumns && { label: t('checks'), value: 'template_check, template_reason' },
-          ]}
-        />
-        <Row wrap>
-          <Button size="small" onPress={() => setOpen('column')}>
-            {t('column.add')}
+    <Section title={t('template')} gap={3}>
+      <KeyValueList
+        items={[
+          { label: t('template.columns'), value: <Lines lines={lines} /> },
+          ...factsOf(template),
+          checkColumns && { label: t('checks'), value: 'template_check, template_reason' },
+        ]}
+      />
+      <Row wrap>
+        <Button size="small" onPress={() => setOpen('column')}>
+          {t('column.add')}
+        </Button>
+        {!checkColumns && (
+          <Button size="small" onPress={() => setOpen('checks')}>
+            {t('checks.add')}
           </Button>
-          {!checkColumns && (
-            <Button size="small" onPress={() => setOpen('checks')}>
-              {t('checks.add')}
-            </Button>
-          )}
-        </Row>
-      </Stack>
+        )}
+      </Row>
       {open === 'column' && <AddColumnDialog fleet={fleet} onClose={close} />}
       {open === 'checks' && <CheckColumnsDialog fleet={fleet} onClose={close} />}
     </Section>

@@ -116,7 +116,7 @@ interface MenuProps {
 function MachineMenu({ machine: { displayName, customer, state, invitation }, onReplace, onRemove }: MenuProps) {
   const t = useTexts('fleets');
   const isBuying = invitation !== undefined || (state !== null && state !== 'stopped' && state !== 'ended');
-  const replace = { id: 'replace', label: t('replace'), detail: t('replace.help'), isDisabled: isBuying, onAction: onReplace };
-  const remove = { id: 'remove', label: t('remove'), danger: true, onAction: onRemove };
+  const replace = { label: t('replace'), detail: t('replace.help'), isDisabled: isBuying, onAction: onReplace };
+  const remove = { label: t('remove'), danger: true, onAction: onRemove };
   return <Menu label={t('machine.more', { machine: displayName })} items={customer === null ? [replace, remove] : [remove]} />;
 }

@@ -15,7 +15,7 @@ import { useNextScreen } from '../../app/next-screen.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { useTrader } from '../../app/trader.ts';
 import { Button, ButtonRow, Card, ErrorPanel, Notice, Page, PageHeader, Row, TaskProgress, Text, TextField } from '../../ui/index.ts';
-import { reveal } from '../catalogue/decision-dialog.tsx';
+import { RevealedError } from '../catalogue/decision-dialog.tsx';
 import { feedRowsMs, PeriodField, RowIntervalField } from '../feeds/feed-settings.tsx';
 import { useTemplateFile } from '../feeds/template-fields.tsx';
 import { Fields } from '../listings/fields.tsx';
@@ -90,11 +90,7 @@ function FleetForm() {
       <Notice>{localize(fleetOnChain)}</Notice>
       {task.running && <TaskProgress task={task} />}
       {isSubmitted && !isComplete && <Notice kind="danger">{t('incomplete')}</Notice>}
-      {creating.isError && (
-        <div ref={reveal}>
-          <ErrorPanel error={creating.error} compact />
-        </div>
-      )}
+      <RevealedError error={creating.error} />
       <ButtonRow justify="end" kind="primary" busy={creating.isPending} onPress={submit}>
         {destination.confirmLabel}
       </ButtonRow>

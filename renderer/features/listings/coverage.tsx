@@ -6,7 +6,7 @@ import type { ColumnCoverage } from '../../../core/features/listings/rules/cover
 import { localeOf } from '../../../electron/language.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
-import { formatCount, Hint, Stack, Text } from '../../ui/index.ts';
+import { formatCount, Hint, Stack, TableHead, Text } from '../../ui/index.ts';
 import { WideTable } from '../datasets/wide-table.tsx';
 import styles from './coverage.module.css';
 
@@ -22,15 +22,9 @@ export function CoverageTable({ columns = [] }: { readonly columns: readonly Col
     <Stack gap={3}>
       <WideTable label={t('coverage')}>
         <table className={styles.table}>
-          <thead>
-            <tr>
-              {['coverage.column', 'coverage', 'coverage.gaps', 'coverage.longest', 'coverage.promise'].map((key) => (
-                <th key={key} scope="col">
-                  {t(key)}
-                </th>
-              ))}
-            </tr>
-          </thead>
+          <TableHead
+            titles={['coverage.column', 'coverage', 'coverage.gaps', 'coverage.longest', 'coverage.promise'].map((key) => t(key))}
+          />
           <tbody>
             {columns.map((column, index) => (
               <CoverageRow key={column.title} title={index === 0 ? t('rows') : column.title} column={column} />

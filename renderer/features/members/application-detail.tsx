@@ -6,7 +6,7 @@ import type { IssuedAdmissionView } from '../../../core/network/operations/admis
 import type { ApplicationView } from '../../../core/network/operations/operator-views.ts';
 import { useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Copyable, Count, DetailPane, KeyValueList, Menu, Notice, Stack, TaskProgress, Time, toast } from '../../ui/index.ts';
+import { Copyable, Count, DetailPane, KeyValueList, Menu, Notice, TaskProgress, Time, toast } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { RequestedRole } from '../roles/requested-role.tsx';
 import { CoinsForm } from './coins-form.tsx';
@@ -45,49 +45,47 @@ export function ApplicationDetail({ networkId, application, invitations, onClose
     <Menu
       label={t('actions')}
       items={[
-        state === 'approved' && { id: 'limit', label: t('limit.change'), onAction: () => setLimitOpen(true) },
+        state === 'approved' && { label: t('limit.change'), onAction: () => setLimitOpen(true) },
         { id: ending, label: t(ending), icon: <Ban />, danger: true, isDisabled: deciding.running, onAction: () => setAsked(ending) },
       ]}
     />
   );
   return (
-    <DetailPane title={name} badge={<MemberState state={state} />} actions={menu} onClose={onClose}>
-      <Stack gap={6}>
-        <Notice kind={state === 'pending' ? 'warning' : 'info'}>
-          {t(state === 'approved' && address === null ? 'awaitedText' : `${state}Text`)}
-        </Notice>
-        <InvitationNotes applicationId={applicationId} all={invitations} />
+    <DetailPane title={name} badge={<MemberState state={state} />} actions={menu} onClose={onClose} gap={6}>
+      <Notice kind={state === 'pending' ? 'warning' : 'info'}>
+        {t(state === 'approved' && address === null ? 'awaitedText' : `${state}Text`)}
+      </Notice>
+      <InvitationNotes applicationId={applicationId} all={invitations} />
+      <KeyValueList
+        items={[
+          { label: t('contact'), value: contact },
+          { label: t('roles'), value: <Roles roles={roles} /> },
+          { label: t('submitted'), value: <Time ms={submittedAtMs} /> },
+        ]}
+      />
+      <RequestedRole networkId={networkId} application={application} />
+      {publicName !== null && publicNameState !== null && (
+        <RequestedName networkId={networkId} applicationId={applicationId} name={publicName} state={publicNameState} />
+      )}
+      {(state === 'pending' || state === 'refused') && (
+        <CoinsForm step="approve" busy={deciding.running} onSubmit={(wei) => decide('approve', '', wei)} />
+      )}
+      {address !== null && <MemberCoins networkId={networkId} applicationId={applicationId} />}
+      {state === 'approved' && address !== null && (
+        <Disclosure title={t('send.title')}>
+          <CoinsForm key={payment.formKey} step="send" busy={payment.isRunning} onSubmit={(wei) => payment.ask({ address, name, wei })} />
+        </Disclosure>
+      )}
+      <TaskProgress task={deciding} />
+      {payment.view}
+      <Disclosure title={t('details')}>
         <KeyValueList
           items={[
-            { label: t('contact'), value: contact },
-            { label: t('roles'), value: <Roles roles={roles} /> },
-            { label: t('submitted'), value: <Time ms={submittedAtMs} /> },
+            { label: t('pseudonyms'), value: <Count value={pseudonyms} /> },
+            { label: t('application'), value: <Copyable text={applicationId} label={t('application')} /> },
           ]}
         />
-        <RequestedRole networkId={networkId} application={application} />
-        {publicName !== null && publicNameState !== null && (
-          <RequestedName networkId={networkId} applicationId={applicationId} name={publicName} state={publicNameState} />
-        )}
-        {(state === 'pending' || state === 'refused') && (
-          <CoinsForm step="approve" busy={deciding.running} onSubmit={(wei) => decide('approve', '', wei)} />
-        )}
-        {address !== null && <MemberCoins networkId={networkId} applicationId={applicationId} />}
-        {state === 'approved' && address !== null && (
-          <Disclosure title={t('send.title')}>
-            <CoinsForm key={payment.formKey} step="send" busy={payment.isRunning} onSubmit={(wei) => payment.ask({ address, name, wei })} />
-          </Disclosure>
-        )}
-        <TaskProgress task={deciding} />
-        {payment.view}
-        <Disclosure title={t('details')}>
-          <KeyValueList
-            items={[
-              { label: t('pseudonyms'), value: <Count value={pseudonyms} /> },
-              { label: t('application'), value: <Copyable text={applicationId} label={t('application')} /> },
-            ]}
-          />
-        </Disclosure>
-      </Stack>
+      </Disclosure>
       {isLimitOpen && (
         <PseudonymLimitDialog networkId={networkId} applicationId={applicationId} name={name} onClose={() => setLimitOpen(false)} />
       )}

@@ -7,7 +7,7 @@ import { mixesScripts } from '../../../core/base/company-name.ts';
 import type { NamingView } from '../../../core/platform/operations/naming.ts';
 import { useAction } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, ConfirmDialog, ErrorPanel, KeyValueList, Notice, Row, Stack, Text } from '../../ui/index.ts';
+import { Button, Card, ConfirmDialog, ErrorPanel, KeyValueList, Notice, Row, Text } from '../../ui/index.ts';
 import { NameState } from '../names/name-state.tsx';
 import { Decision } from './decision.tsx';
 
@@ -29,26 +29,24 @@ export function RequestedName({ networkId, applicationId, name, state }: NamePro
     close();
   };
   return (
-    <Card title={t('name.title')} actions={<NameState state={state} />}>
-      <Stack gap={3}>
-        <KeyValueList items={[{ label: t('name.company'), value: <strong>{name}</strong> }]} />
-        {state === 'pending' && name !== firstName && <Notice kind="warning">{t('name.changed', { name: firstName })}</Notice>}
-        {mixesScripts(name) && <Notice kind="warning">{t('name.mixed')}</Notice>}
-        <Text tone="quiet">{t(`name.${state}`)}</Text>
-        <ErrorPanel error={deciding.error} compact />
-        {state !== 'confirmed' && (
-          <Row wrap>
-            <Button
-              kind={state === 'pending' ? 'primary' : 'secondary'}
-              busy={deciding.running}
-              onPress={() => setAsked({ name, outcome: 'confirm' })}
-            >
-              {t('confirmName')}
-            </Button>
-            {state === 'pending' && <Button onPress={() => setAsked({ name, outcome: 'refuse' })}>{t('refuseName')}</Button>}
-          </Row>
-        )}
-      </Stack>
+    <Card title={t('name.title')} actions={<NameState state={state} />} gap={3}>
+      <KeyValueList items={[{ label: t('name.company'), value: <strong>{name}</strong> }]} />
+      {state === 'pending' && name !== firstName && <Notice kind="warning">{t('name.changed', { name: firstName })}</Notice>}
+      {mixesScripts(name) && <Notice kind="warning">{t('name.mixed')}</Notice>}
+      <Text tone="quiet">{t(`name.${state}`)}</Text>
+      <ErrorPanel error={deciding.error} compact />
+      {state !== 'confirmed' && (
+        <Row wrap>
+          <Button
+            kind={state === 'pending' ? 'primary' : 'secondary'}
+            busy={deciding.running}
+            onPress={() => setAsked({ name, outcome: 'confirm' })}
+          >
+            {t('confirmName')}
+          </Button>
+          {state === 'pending' && <Button onPress={() => setAsked({ name, outcome: 'refuse' })}>{t('refuseName')}</Button>}
+        </Row>
+      )}
       {asked?.outcome === 'refuse' && <Decision outcome="refuseName" name={asked.name} onClose={close} onDecide={decide} />}
       {asked?.outcome === 'confirm' && (
         <ConfirmDialog isOpen onClose={close} title={t('ask.confirmName')} confirmLabel={t('confirmName')} onConfirm={() => decide('')}>

@@ -13,7 +13,7 @@ import {
 import { DEFAULT_ON_SHARE, type QualityTest } from '../../../core/proofs/quality/tests.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { sentenceText, testText } from '../../model/requirement-sentence.ts';
-import { Button, Hint, IconButton, Menu, Row, Select, Text, TextField } from '../../ui/index.ts';
+import { Button, Hint, IconButton, MenuButton, Row, Select, Text, TextField } from '../../ui/index.ts';
 import { CheckLabel } from '../open-requests/conditions.tsx';
 import type { AddedCondition, ColumnTests, RunningDraft } from './column-tests.ts';
 import type { ProblemAt } from './draft-problems.ts';
@@ -61,7 +61,6 @@ export function AddedConditions(props: AddedProps) {
     onAction: () => change([...added, { key: Math.max(-1, ...added.map(({ key }) => key)) + 1, kind, values: {} }]),
   }));
   const runningItem = {
-    id: 'running',
     label: t('running'),
     detail: t('running.example'),
     isDisabled: running !== undefined,
@@ -122,7 +121,7 @@ export function AddedConditions(props: AddedProps) {
         </Frame>
       ))}
       <div className={styles.whole}>
-        <Menu label={t('addCondition')} items={[runningItem, ...items]} trigger={<Button icon={<Plus />}>{t('addCondition')}</Button>} />
+        <MenuButton label={t('addCondition')} icon={<Plus />} items={[runningItem, ...items]} />
       </div>
     </>
   );

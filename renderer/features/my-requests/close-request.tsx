@@ -15,7 +15,7 @@ export function CloseRequest({ requirement: { requestId, closable } }: { readonl
       {closable && (
         <Menu
           label={t('moreForRequest')}
-          items={[{ id: 'close', label: t('close'), icon: <CircleOff />, danger: true, onAction: () => setAsking(true) }]}
+          items={[{ label: t('close'), icon: <CircleOff />, danger: true, onAction: () => setAsking(true) }]}
         />
       )}
       <ConfirmDialog

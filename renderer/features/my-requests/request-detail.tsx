@@ -123,14 +123,10 @@ function Draft({
   const [isAsking, setAsking] = useState(false);
   const publication = useTask('requirement.continue');
   const discarding = useAction('requirement.discard');
-  const resume = async () => {
-    try {
-      const { publishedInBlock } = await publication.run({ requestId });
+  const resume = () =>
+    publication.start({ requestId }, ({ publishedInBlock }) => {
       if (publishedInBlock !== null) toast({ kind: 'success', text: t('published') });
-    } catch {
-      // TaskProgress shows the error.
-    }
-  };
+    });
   return (
     <Stack gap={3}>
       <Notice
@@ -138,12 +134,12 @@ function Draft({
         action={
           publication.running ? null : (
             <>
-              <Button kind="primary" onPress={() => void resume()}>
+              <Button kind="primary" onPress={resume}>
                 {t('continue')}
               </Button>
               <Menu
                 label={t('moreActions')}
-                items={[{ id: 'discard', label: t('discard'), icon: <Trash2 />, danger: true, onAction: () => setAsking(true) }]}
+                items={[{ label: t('discard'), icon: <Trash2 />, danger: true, onAction: () => setAsking(true) }]}
               />
             </>
           )

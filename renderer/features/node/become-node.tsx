@@ -5,29 +5,27 @@
 import { useState } from 'react';
 import { call } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Text } from '../../ui/index.ts';
+import { DialogButton, Text } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { freePorts, PortFields, parsePorts } from './port-fields.tsx';
 
 export function BecomeNode({ networkId }: { readonly networkId: string }) {
   const t = useTexts('node');
-  const [isOpen, setOpen] = useState(false);
   const [typed, setTyped] = useState(freePorts);
   const ports = parsePorts(typed);
   return (
-    <>
-      <Button onPress={() => setOpen(true)}>{t('become')}</Button>
-      {isOpen && (
+    <DialogButton label={t('become')}>
+      {(close) => (
         <DecisionDialog
           title={t('become')}
           confirmLabel={t('become.start')}
           onConfirm={ports && (() => call('ownNetwork.becomeNode', { networkId, ...ports }))}
-          onClose={() => setOpen(false)}
+          onClose={close}
         >
           <Text>{t('become.text')}</Text>
           <PortFields value={typed} onChange={setTyped} />
         </DecisionDialog>
       )}
-    </>
+    </DialogButton>
   );
 }

@@ -6,27 +6,25 @@ import { useState } from 'react';
 import { networkNameMax } from '../../../core/base/limits.ts';
 import { useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, TaskProgress, Text, TextField } from '../../ui/index.ts';
+import { DialogButton, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { AddressesField, addressesIn } from '../authorities/addresses-field.tsx';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 
 export function FoundNetwork({ networkId }: { readonly networkId: string }) {
   const t = useTexts('first-start');
   const founding = useTask('ownNetwork.found');
-  const [isOpen, setOpen] = useState(false);
   const [name, setName] = useState('');
   const [typed, setTyped] = useState('');
   const addresses = addressesIn(typed);
   const isComplete = name.trim() !== '' && addresses.length > 0;
   return (
-    <>
-      <Button onPress={() => setOpen(true)}>{t('found')}</Button>
-      {isOpen && (
+    <DialogButton label={t('found')}>
+      {(close) => (
         <DecisionDialog
           title={t('found')}
           confirmLabel={t('found.propose')}
           onConfirm={isComplete ? () => founding.run({ networkId, name, addresses }) : null}
-          onClose={() => setOpen(false)}
+          onClose={close}
         >
           <TextField label={t('network.name')} value={name} onChange={setName} maxLength={networkNameMax} />
           <AddressesField value={typed} onChange={setTyped} />
@@ -34,6 +32,6 @@ export function FoundNetwork({ networkId }: { readonly networkId: string }) {
           {founding.running && <TaskProgress task={founding} />}
         </DecisionDialog>
       )}
-    </>
+    </DialogButton>
   );
 }

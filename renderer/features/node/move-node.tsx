@@ -8,7 +8,7 @@ import type { NodeStatusView } from '../../../core/network/operations/node-statu
 import { call } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Checkbox, Text, TextField } from '../../ui/index.ts';
+import { Checkbox, DialogButton, Text, TextField } from '../../ui/index.ts';
 import { HostWarning } from './host-warning.tsx';
 import { PlanDialog } from './plan-dialog.tsx';
 import { PortFields, parsePorts } from './port-fields.tsx';
@@ -21,13 +21,7 @@ interface MoveProps {
 
 export function MoveNode(move: MoveProps) {
   const t = useTexts('node');
-  const [isOpen, setOpen] = useState(false);
-  return (
-    <>
-      <Button onPress={() => setOpen(true)}>{t('move')}</Button>
-      {isOpen && <MoveDialog {...move} onClose={() => setOpen(false)} />}
-    </>
-  );
+  return <DialogButton label={t('move')}>{(close) => <MoveDialog {...move} onClose={close} />}</DialogButton>;
 }
 
 function MoveDialog({ networkId, seen, isAlone, onClose }: MoveProps & { readonly onClose: () => void }) {

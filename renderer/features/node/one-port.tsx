@@ -7,19 +7,13 @@ import { networkNameMax } from '../../../core/base/limits.ts';
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { call } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Checkbox, Text, TextField } from '../../ui/index.ts';
+import { Checkbox, DialogButton, Text, TextField } from '../../ui/index.ts';
 import { PlanDialog } from './plan-dialog.tsx';
 import { freePorts, PortFields, parsePorts } from './port-fields.tsx';
 
 export function OnePort({ network }: { readonly network: OwnNetworkView }) {
   const t = useTexts('node');
-  const [isOpen, setOpen] = useState(false);
-  return (
-    <>
-      <Button onPress={() => setOpen(true)}>{t('onePort')}</Button>
-      {isOpen && <OnePortDialog network={network} onClose={() => setOpen(false)} />}
-    </>
-  );
+  return <DialogButton label={t('onePort')}>{(close) => <OnePortDialog network={network} onClose={close} />}</DialogButton>;
 }
 
 function OnePortDialog({ network, onClose }: { readonly network: OwnNetworkView; readonly onClose: () => void }) {

@@ -2,8 +2,8 @@
 import { useMutation } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Dialog, ErrorPanel, toast } from '../../ui/index.ts';
-import { reveal } from '../catalogue/decision-dialog.tsx';
+import { Button, Dialog, toast } from '../../ui/index.ts';
+import { RevealedError } from '../catalogue/decision-dialog.tsx';
 
 interface PlanProps {
   readonly title: string;
@@ -36,11 +36,7 @@ export function PlanDialog({ title, onPropose, onClose, isDanger = false, isAlon
   return (
     <Dialog isOpen isDismissable={false} onClose={onClose} title={title} footer={footer} gap={4}>
       {children}
-      {error !== null && (
-        <div ref={reveal}>
-          <ErrorPanel error={error} compact />
-        </div>
-      )}
+      <RevealedError error={error} />
     </Dialog>
   );
 }

@@ -30,7 +30,6 @@ export function PowerMenu({ network }: { readonly network: OwnNetworkView }) {
         label={t('actions')}
         items={[
           {
-            id: 'stop',
             label: t('stop'),
             ...(isStopped && { detail: t('stoppedAlready') }),
             icon: <Square />,
@@ -39,7 +38,6 @@ export function PowerMenu({ network }: { readonly network: OwnNetworkView }) {
             onAction: () => setAsked('stop'),
           },
           {
-            id: 'remove',
             label: t('removeNetwork'),
             ...(isStopped ? {} : { detail: t('stopFirst') }),
             icon: <Trash2 />,

@@ -19,7 +19,7 @@ import {
   KeyValueList,
   Notice,
   NumberField,
-  Select,
+  NumberSelect,
 } from '../../ui/index.ts';
 import styles from './overview.module.css';
 
@@ -122,14 +122,12 @@ function ScheduleDialog(props: { readonly networkId: string; readonly schedule: 
   );
   return (
     <Dialog isOpen onClose={onClose} title={t('schedule.title')} lead={t('schedule.lead')} footer={footer} gap={4}>
-      <Select
+      <NumberSelect
         label={t('schedule.interval')}
-        value={String(everyHours)}
-        onChange={(hours) => setEveryHours(Number(hours))}
-        options={[...new Set([...intervalHours, everyHours])].map((count) => ({
-          id: String(count),
-          label: t('schedule.every', { count }),
-        }))}
+        value={everyHours}
+        onChange={setEveryHours}
+        values={[...new Set([...intervalHours, everyHours])]}
+        labelOf={(count) => t('schedule.every', { count })}
       />
       <NumberField
         label={t('schedule.keep')}

@@ -15,9 +15,9 @@ import {
   Hint,
   IconButton,
   matches,
+  NumberSelect,
   Row,
   SearchField,
-  Select,
   TextField,
   useDistinctNames,
 } from '../../ui/index.ts';
@@ -142,11 +142,12 @@ function ColumnRow({ column: { name, type, scale }, label, isChosen, onTick, cha
             onChange={(typed) => onChange({ title: typed, places })}
           />
           {type === 'number' && (
-            <Select
+            <NumberSelect
               label={t('column.round')}
-              value={String(places)}
-              onChange={(id) => onChange({ title, places: id === 'null' ? null : Number(id) })}
-              options={[null, ...coarser].map((each) => ({ id: String(each), label: each === null ? t('column.exact') : stepOf(each) }))}
+              value={places}
+              onChange={(places) => onChange({ title, places })}
+              values={[null, ...coarser]}
+              labelOf={(each) => (each === null ? t('column.exact') : stepOf(each))}
             />
           )}
         </div>

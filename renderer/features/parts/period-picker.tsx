@@ -8,7 +8,7 @@ import { type CutChoice, takes } from '../../../core/dataset/table/cut-choice.ts
 import type { ColumnView, DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
-import { Button, Hint, PeriodChart, Query, Select, Skeleton, TextField, useSettled } from '../../ui/index.ts';
+import { Button, Hint, NumberSelect, PeriodChart, Query, Select, Skeleton, TextField, useSettled } from '../../ui/index.ts';
 import { useReadings } from '../viewer/use-readings.ts';
 import { draggedPeriod, type PartDraft, type PartReading, zoneName, zoneOfDataset } from './part-draft.ts';
 import styles from './parts.module.css';
@@ -56,14 +56,12 @@ export function PeriodPicker(props: PickerProps) {
       <div className={styles.fields}>
         {field('from')}
         {field('before')}
-        <Select
+        <NumberSelect
           label={t('every')}
-          value={String(draft.everyMs)}
-          onChange={(id) => onChange({ everyMs: id === 'null' ? null : Number(id) })}
-          options={[null, ...intervalsMs].map((ms) => ({
-            id: String(ms),
-            label: ms === null ? t('every.row') : t('every.interval', { interval: localDuration(ms, language) }),
-          }))}
+          value={draft.everyMs}
+          onChange={(everyMs) => onChange({ everyMs })}
+          values={[null, ...intervalsMs]}
+          labelOf={(ms) => (ms === null ? t('every.row') : t('every.interval', { interval: localDuration(ms, language) }))}
         />
         {draft.everyMs !== null && (
           <Select

@@ -5,7 +5,7 @@
 import { CircleCheck, CircleX } from 'lucide-react';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { hasText, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Copyable, Notice, Stack } from '../../ui/index.ts';
+import { Copyable, Notice, Stack, TableHead } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import styles from './check-results.module.css';
 
@@ -35,14 +35,7 @@ function Comparisons({ checks, expected }: Pick<ResponseOf<'protection.check'>, 
     <Disclosure title={t('checks')}>
       <table className={styles.checks}>
         <caption className={styles.caption}>{t('checks')}</caption>
-        <thead>
-          <tr>
-            <th scope="col">{t('checkWhat')}</th>
-            <th scope="col">{t('checkHere')}</th>
-            <th scope="col">{expected}</th>
-            <th scope="col">{t('checkResult')}</th>
-          </tr>
-        </thead>
+        <TableHead titles={[t('checkWhat'), t('checkHere'), expected, t('checkResult')]} />
         <tbody>
           {checks.map(({ what, local, chain, holds }) => (
             <tr key={what}>

@@ -7,7 +7,7 @@ import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { localeOf } from '../../../electron/language.ts';
 import { useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, formatCount, Menu, Row, Stack } from '../../ui/index.ts';
+import { Button, formatCount, MenuButton, Row, Stack } from '../../ui/index.ts';
 import { NewPart } from '../parts/make-part.tsx';
 import { emptyPartDraft, typedTime, zoneName, zoneOfDataset } from '../parts/part-draft.ts';
 import { ExportStatus } from '../subscriptions/export-dialog.tsx';
@@ -47,7 +47,7 @@ export function CleanParts({ parts, subject, name, outline, dataset }: PartsProp
         <Row key={part.fromMs} wrap justify="between">
           <p>{describe(part)}</p>
           {dataset === undefined ? (
-            <Menu label={t('part.save')} items={formatsOf(part)} trigger={<Button size="small">{t('part.save')}</Button>} />
+            <MenuButton label={t('part.save')} size="small" items={formatsOf(part)} />
           ) : (
             <Button size="small" onPress={() => setChosen(part)}>
               {ofParts('make')}

@@ -36,10 +36,10 @@ export function useReceivedActions(onDeleted?: () => void) {
     const notYet = received.state === 'ended' ? {} : { isDisabled: true, detail: t('received.not-yet') };
     const opener = (kind: keyof typeof dialogs) => () => setOpen({ kind, received });
     return [
-      { id: 'save', label: ofReceived('save'), icon: <FileDown />, onAction: opener('save') },
-      { id: 'rename', label: t('rename'), icon: <Pencil />, onAction: opener('rename') },
-      { id: 'tags', label: ofLibrary('tags'), icon: <Tags />, onAction: opener('tags') },
-      { id: 'delete', label: t('received.delete'), icon: <Trash2 />, danger: true, ...notYet, onAction: opener('delete') },
+      { label: ofReceived('save'), icon: <FileDown />, onAction: opener('save') },
+      { label: t('rename'), icon: <Pencil />, onAction: opener('rename') },
+      { label: ofLibrary('tags'), icon: <Tags />, onAction: opener('tags') },
+      { label: t('received.delete'), icon: <Trash2 />, danger: true, ...notYet, onAction: opener('delete') },
     ];
   };
   const Open = open && dialogs[open.kind];

@@ -10,7 +10,7 @@ import type { RequirementDescriptionView } from '../../../core/trade/operations/
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, Checkbox, ErrorPanel, LocalizedLines, Menu, Notice, TaskProgress, Text } from '../../ui/index.ts';
+import { Button, Checkbox, ErrorPanel, LocalizedLines, MenuButton, Notice, TaskProgress, Text } from '../../ui/index.ts';
 import { useConditionsText, useRequestTitle } from '../my-requests/request-text.ts';
 import { LINES_MAX } from './received-origin.tsx';
 
@@ -31,22 +31,15 @@ export function useSaving({ offerId, fileName, state }: ReceivedView): { readonl
   const exporting = useTask('received.export');
   const { save, result } = useSaved([saving, exporting], exporting.value);
   const menu = (
-    <Menu
+    <MenuButton
       label={t('save')}
-      trigger={
-        <Button
-          kind={state === 'received' ? 'secondary' : 'primary'}
-          icon={<FileDown />}
-          isDisabled={origin.isPending}
-          busy={saving.running || exporting.running}
-        >
-          {t('save')}
-        </Button>
-      }
+      kind={state === 'received' ? 'secondary' : 'primary'}
+      icon={<FileDown />}
+      isDisabled={origin.isPending}
+      busy={saving.running || exporting.running}
       items={[
         ...formatItems((format) => save(() => exporting.run({ offerId, format, asRequested, note }))),
         fileName !== '' && {
-          id: 'original',
           label: t('saveOriginal'),
           detail: t('saveOriginalDetail', { name: fileName }),
           onAction: save(() => saving.run({ offerId, note })),
@@ -87,13 +80,10 @@ export function useSavingAll(
   const { save, result } = useSaved([exporting], exporting.value);
   const leftOut = exporting.value?.leftOut ?? [];
   const menu = (
-    <Menu
+    <MenuButton
       label={t('saveAll')}
-      trigger={
-        <Button icon={<FileDown />} busy={exporting.running}>
-          {t('saveAll')}
-        </Button>
-      }
+      icon={<FileDown />}
+      busy={exporting.running}
       items={formatItems((format) => save(() => exporting.run({ requestId, format, note, name })))}
     />
   );

@@ -10,6 +10,11 @@ export function GeneralSettings() {
   const t = useTexts('settings');
   const { settings } = useApp();
   const change = useAction('app.settings');
+  const toggle = (name: 'notifications' | 'startNetworks' | 'proveWhileLocked' | 'updates', text: string) => (
+    <Switch isSelected={settings[name]} onChange={(isOn) => change.start({ [name]: isOn })} help={t(`${text}.help`)}>
+      {t(text)}
+    </Switch>
+  );
   return (
     <>
       <Rows>
@@ -37,30 +42,10 @@ export function GeneralSettings() {
         </SettingRow>
       </Rows>
       <Rows>
-        <Switch
-          isSelected={settings.notifications}
-          onChange={(notifications) => change.start({ notifications })}
-          help={t('notifications.help')}
-        >
-          {t('notifications')}
-        </Switch>
-        <Switch
-          isSelected={settings.startNetworks}
-          onChange={(startNetworks) => change.start({ startNetworks })}
-          help={t('start-networks.help')}
-        >
-          {t('start-networks')}
-        </Switch>
-        <Switch
-          isSelected={settings.proveWhileLocked}
-          onChange={(proveWhileLocked) => change.start({ proveWhileLocked })}
-          help={t('prove-locked.help')}
-        >
-          {t('prove-locked')}
-        </Switch>
-        <Switch isSelected={settings.updates} onChange={(updates) => change.start({ updates })} help={t('updates.help')}>
-          {t('updates')}
-        </Switch>
+        {toggle('notifications', 'notifications')}
+        {toggle('startNetworks', 'start-networks')}
+        {toggle('proveWhileLocked', 'prove-locked')}
+        {toggle('updates', 'updates')}
       </Rows>
       <ErrorPanel error={change.error} />
     </>

@@ -153,7 +153,7 @@ function PseudonymRow({ pseudonym }: { readonly pseudonym: IdentityView['pseudon
         {balance === null ? <Text tone="quiet">{t('balance.unknown')}</Text> : <Amount wei={balance} at="now" />}
         <Menu
           label={t('pseudonym.more', { number: pseudonym.index + 1 })}
-          items={[{ id: 'pay', label: t('withdraw.title'), isDisabled: credit === '0', onAction: () => setTo(pseudonym.address) }]}
+          items={[{ label: t('withdraw.title'), isDisabled: credit === '0', onAction: () => setTo(pseudonym.address) }]}
         />
       </Row>
       <Dialog

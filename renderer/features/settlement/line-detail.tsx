@@ -63,31 +63,30 @@ export function LineDetail({ networkId, month, line, onClose }: LineProps) {
       lead={monthName(month.month, language)}
       badge={<LineState line={line} isDue={month.isOver} />}
       onClose={onClose}
+      gap={5}
     >
-      <Stack gap={5}>
-        <KeyValueList items={rows} />
-        {currency !== null && money.owed === null && <Notice kind="warning">{t('noRate', { currency })}</Notice>}
-        {markedAtMs !== null && (
-          <Notice kind="success" title={t('marked', { amount: paid.amount, time: formatTime(markedAtMs, language) })}>
-            {line.note}
-          </Notice>
+      <KeyValueList items={rows} />
+      {currency !== null && money.owed === null && <Notice kind="warning">{t('noRate', { currency })}</Notice>}
+      {markedAtMs !== null && (
+        <Notice kind="success" title={t('marked', { amount: paid.amount, time: formatTime(markedAtMs, language) })}>
+          {line.note}
+        </Notice>
+      )}
+      <ErrorPanel error={undoing.error} compact />
+      <Row wrap>
+        {!isSettled && (
+          <Button kind="primary" icon={<Check />} onPress={() => setAsked(line)}>
+            {t('markAsk')}
+          </Button>
         )}
-        <ErrorPanel error={undoing.error} compact />
-        <Row wrap>
-          {!isSettled && (
-            <Button kind="primary" icon={<Check />} onPress={() => setAsked(line)}>
-              {t('markAsk')}
-            </Button>
-          )}
-          {markedAtMs !== null && (
-            <Button icon={<Undo2 />} busy={undoing.running} onPress={undo}>
-              {t('unmark')}
-            </Button>
-          )}
-          <LetterheadButton networkId={networkId} member={line} />
-          <SaveStatement statement={async () => settlementSheet(await call('ownNetwork.statement', which), true, translate, Date.now())} />
-        </Row>
-      </Stack>
+        {markedAtMs !== null && (
+          <Button icon={<Undo2 />} busy={undoing.running} onPress={undo}>
+            {t('unmark')}
+          </Button>
+        )}
+        <LetterheadButton networkId={networkId} member={line} />
+        <SaveStatement statement={async () => settlementSheet(await call('ownNetwork.statement', which), true, translate, Date.now())} />
+      </Row>
       {asked !== null && <MarkDialog networkId={networkId} month={month} line={asked} onClose={() => setAsked(null)} />}
       {isUndoing && (
         <UndoDialog note={line.note} onConfirm={() => call('ownNetwork.markPaid', unmarked)} onClose={() => setUndoing(false)} />

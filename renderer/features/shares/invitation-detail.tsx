@@ -57,7 +57,7 @@ export function InvitationDetail({ invitation, onClose }: InvitationProps & { re
   const actions = (
     <>
       {received && <LinkButton to={received.route}>{t('received')}</LinkButton>}
-      <Menu label={t('more')} items={[{ id: 'remove', label: t('remove'), danger: true, onAction: () => setRemoving(true) }]} />
+      <Menu label={t('more')} items={[{ label: t('remove'), danger: true, onAction: () => setRemoving(true) }]} />
     </>
   );
   return (

@@ -161,8 +161,8 @@ export function SubscriptionActions({ subscription, saving, exporting }: WithTas
   const save = () => saving.start({ subscriptionId, into: 'table' });
   const urgent = state === 'paused' ? 'resume' : state === 'used-up' ? 'change' : null;
   const running = [
-    { id: 'change', label: t('change'), onAction: () => setOpen('change') },
-    { id: 'stop', label: t('stop'), danger: true, onAction: () => setOpen('stop') },
+    { label: t('change'), onAction: () => setOpen('change') },
+    { label: t('stop'), danger: true, onAction: () => setOpen('stop') },
   ];
   return (
     <>
@@ -180,8 +180,8 @@ export function SubscriptionActions({ subscription, saving, exporting }: WithTas
       <Menu
         label={t('more')}
         items={[
-          { id: 'export', label: t('export'), detail: t('export.help'), isDisabled: exporting.running, onAction: () => setOpen('export') },
-          fleet === null && { id: 'into', label: t('into.other'), detail: t('into.other.help'), onAction: () => setOpen('into') },
+          { label: t('export'), detail: t('export.help'), isDisabled: exporting.running, onAction: () => setOpen('export') },
+          fleet === null && { label: t('into.other'), detail: t('into.other.help'), onAction: () => setOpen('into') },
           ...(isOver(subscription) ? [] : running),
         ]}
       />

@@ -12,8 +12,8 @@ import { call, useAction } from '../../api/client.ts';
 import { discardLink } from '../../app/links.tsx';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, Dialog, ErrorPanel, Form, KeyValueList, Row, Text, TextField } from '../../ui/index.ts';
-import { reveal } from '../catalogue/decision-dialog.tsx';
+import { Button, Card, Dialog, Form, KeyValueList, Row, Text, TextField } from '../../ui/index.ts';
+import { RevealedError } from '../catalogue/decision-dialog.tsx';
 import { useSenderFacts } from '../first-start/sender-facts.ts';
 import { useAccepting, useMemberChoice } from '../shares/invitation-dialog.tsx';
 import { useSupplies } from '../shares/use-shares.ts';
@@ -51,11 +51,7 @@ export function NewcomerCode({ invitation }: Opened) {
         <Facts invitation={invitation} />
         <CodeField value={code} onChange={setCode} />
       </Card>
-      {comparing.error !== null && (
-        <div ref={reveal}>
-          <ErrorPanel error={comparing.error} compact />
-        </div>
-      )}
+      <RevealedError error={comparing.error} />
       <Row justify="end" wrap>
         <Button onPress={() => discardLink(id)}>{ofStart('join.other')}</Button>
         <Button kind="primary" type="submit" busy={comparing.running} isDisabled={code.trim() === ''}>
@@ -107,11 +103,7 @@ export function FleetInvitationDialog({ invitation }: Opened) {
       {field}
       {needsCode && <CodeField value={code} onChange={setCode} />}
       <Text tone="quiet">{member === undefined ? ofShares('invitation.join') : t('invitation.text')}</Text>
-      {deciding.error !== null && (
-        <div ref={reveal}>
-          <ErrorPanel error={deciding.error} compact />
-        </div>
-      )}
+      <RevealedError error={deciding.error} />
     </Dialog>
   );
 }

@@ -44,9 +44,9 @@ export function SuppliedMachinePage({ supply, machine, onClose }: SuppliedMachin
 
   const closeDialog = () => setDialog(null);
   const feedEntries = [
-    { id: 'hours', label: ofFeeds('hours.change'), onAction: () => setDialog('hours') },
-    { id: 'settings', label: t('settings'), onAction: () => setDialog('settings') },
-    { id: 'share', label: t('share'), onAction: () => setDialog('share') },
+    { label: ofFeeds('hours.change'), onAction: () => setDialog('hours') },
+    { label: t('settings'), onAction: () => setDialog('settings') },
+    { label: t('share'), onAction: () => setDialog('share') },
   ];
   const entries = [...(feed.state === 'ended' ? [] : feedEntries), ...steering.machineEntries(machine)];
   const warnings = [...machine.uncorrected, ...feed.warnings];

@@ -62,8 +62,8 @@ export function useMachineActions(supply: SupplyView) {
       const common = this.entries([machine], 'one');
       if (machine.state === 'ended' || !takesMachines(supply)) return common;
       const canAnswer = machine.unanswered.length > 0 || machine.columns.some(({ series }) => series === null);
-      const answer = { id: 'answer', label: t('columns'), onAction: () => setOpen({ step: 'answer', machine }) };
-      const correct = { id: 'correct', label: t('correct'), onAction: () => setOpen({ step: 'correct', machine }) };
+      const answer = { label: t('columns'), onAction: () => setOpen({ step: 'answer', machine }) };
+      const correct = { label: t('correct'), onAction: () => setOpen({ step: 'correct', machine }) };
       return [...(canAnswer ? [answer] : []), correct, ...common];
     },
     answer: (machine: SuppliedMachineView) => setOpen({ step: 'answer', machine }),
@@ -73,7 +73,7 @@ export function useMachineActions(supply: SupplyView) {
      */
     entries(chosen: readonly SuppliedMachineView[], scope: 'one' | 'all'): MenuEntry[] {
       const names = scope === 'all' ? undefined : chosen.map(({ name }) => name);
-      const sent = { id: 'sent', label: t('sent'), onAction: () => setOpen({ step: 'sent', machines: names }) };
+      const sent = { label: t('sent'), onAction: () => setOpen({ step: 'sent', machines: names }) };
       const unconfirmed = chosen.filter(steps.end).reduce((sum, machine) => sum + machine.unconfirmed, 0);
       const actions = (Object.keys(steps) as Step[]).flatMap((step) => {
         const machines = chosen.filter(steps[step]).map(({ name }) => name);

@@ -119,7 +119,6 @@ function JoinedValidator({ validator }: { readonly validator: JoinedValidatorVie
           label={t('validatorActions')}
           items={[
             {
-              id: 'remove',
               label: t('forgetValidator'),
               icon: <Trash2 />,
               danger: true,

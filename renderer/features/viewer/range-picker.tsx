@@ -27,7 +27,7 @@ export function RangePicker({ view }: { readonly view: View }) {
     isDisabled: !overlaps(namedRanges[name](view), extent),
     onAction: show(name),
   }));
-  items.push({ id: 'typed', label: t('range.type'), onAction: () => setTyping(true) });
+  items.push({ label: t('range.type'), onAction: () => setTyping(true) });
   const otherZone = isLocalTime ? zoneOfDataset(outline).place : localZone();
   if (!view.isZoneUnknown && otherZone !== view.zone.place)
     items.push({ id: 'zone', label: t('range.zone', { zone: otherZone }), onAction: () => change({ isLocalTime: !isLocalTime }) });

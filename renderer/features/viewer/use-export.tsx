@@ -56,7 +56,6 @@ export function useExport(view: View, viewer: RefObject<HTMLElement | null>, sub
           entriesOf(key, detailOf(name), (format) => ofSubject.start({ ...request, format, name })),
         );
   items.push({
-    id: 'picture',
     label: t('export.picture'),
     detail: t('export.picture.detail'),
     isDisabled: view.lines.length === 0 || view.isLoading,
