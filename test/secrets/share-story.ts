@@ -15,7 +15,7 @@ import { type Template, templateText } from '../../core/features/feeds/rules/tem
 import { supplyDocument } from '../../core/features/fleets/supplies/record.ts';
 import { columnsHash } from '../../core/features/listings/rules/delivery.ts';
 import { KEY_COLUMN, openKeyCell } from '../../core/features/listings/rules/seals/key-trade.ts';
-import { partnerKeyOf } from '../../core/features/listings/rules/seals/partner-key.ts';
+import { partnerKeyOf } from '../../core/features/listings/rules/share-rules.ts';
 import type { ShareChoice } from '../../core/features/shares/operations/shares.ts';
 import type { OpenHome } from '../../core/platform/member/home/open-home.ts';
 import type { Call } from '../../core/platform/member/work/member-context.ts';

@@ -3,8 +3,8 @@
  * The games have cheats, frozen sensors, new versions, crashes, backups and two computers. They only model B9, and never leave out B12, B14 or O10.
  */
 import { expect, test } from 'vitest';
-import { purchaseRules } from '../../core/features/listings/rules/buyer-rules.ts';
 import { requestRules } from '../../core/features/listings/rules/owner-rules.ts';
+import { purchaseRules } from '../../core/features/subscriptions/rules/buyer-rules.ts';
 import { play } from './subscriptions/game.ts';
 import { type Invariant, invariants } from './subscriptions/scene.ts';
 

@@ -5,15 +5,14 @@ import { verifyMessage } from 'ethers';
 import { describe, expect, test } from 'vitest';
 import { nodeAead } from '../../core/platform/system/node-aead.ts';
 import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';
-import { addressOfPrivateKey } from '../../core/crypto/key-derivation.ts';
+import { addressOfPrivateKey, pseudonymKeys, storedSeed } from '../../core/crypto/key-derivation.ts';
 import { listingIdOf } from '../../core/platform/rules/seals/derived.ts';
 import { innerKeyOf } from '../../core/trade/rules/seals/inner-key.ts';
-import { partnerKeyOf } from '../../core/features/listings/rules/seals/partner-key.ts';
+import { partnerKeyOf } from '../../core/features/listings/rules/share-rules.ts';
 import { signOrigin } from '../../core/platform/rules/seals/origin.ts';
 import { signComplaint } from '../../core/trade/rules/seals/complaint.ts';
 import { withRecipient } from '../../core/trade/rules/seals/recipient.ts';
 import { type SaleFacts, withSeal } from '../../core/trade/rules/seals/sale-facts.ts';
-import { pseudonymKeys, storedSeed } from '../../core/crypto/key-derivation.ts';
 import { sealPayload } from '../../core/platform/rules/seals/payload.ts';
 
 const filled = (byte: string): Hex => `0x${byte.repeat(32)}`;

@@ -2,12 +2,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isAppError } from '../../base/app-error.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
+import { sealedForOf } from '../../platform/rules/market/sealed-payload.ts';
 import { whyAbsent } from '../listings/orders/automatic-purchase.ts';
-import { paymentsCovered, type SubscriptionSnapshot } from '../listings/rules/buyer-rules.ts';
-import type { PaidPeriod } from '../listings/rules/feed-books.ts';
-import { PeriodSet } from '../listings/rules/period-set.ts';
-import { sealedForOf } from '../listings/rules/seals/purpose.ts';
+import { PeriodSet } from '../periods/rules/period-set.ts';
 import type { SubscriptionRecord } from '../subscriptions/record.ts';
+import { paymentsCovered, type SubscriptionSnapshot } from '../subscriptions/rules/buyer-rules.ts';
+import type { PaidPeriod } from '../subscriptions/rules/feed-books.ts';
 import { applyEvidence, markScanned, markUnscanned } from './rules/alarm-log.ts';
 import { type Evidence, emptyEvidence } from './rules/evidence.ts';
 import { TREND_PERIODS } from './rules/latest.ts';

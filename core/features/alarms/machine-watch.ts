@@ -2,7 +2,7 @@
 
 import type { Template } from '../feeds/rules/template.ts';
 import { promiseOf } from '../listings/rules/coverage.ts';
-import { PeriodSet } from '../listings/rules/period-set.ts';
+import { PeriodSet } from '../periods/rules/period-set.ts';
 import { periodAt, periodRange } from '../periods/rules/periods.ts';
 import { expectedPeriods } from '../periods/rules/silence.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';

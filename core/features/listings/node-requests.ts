@@ -4,8 +4,7 @@ import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { tradeMessagesVersion } from '../../platform/rules/market/messages.ts';
 import type { SignedRequests } from '../../platform/rules/market/ports.ts';
 import { previewBoxSchema } from '../../platform/rules/market/preview-claim.ts';
-import { type ListingPage, listingMessageSchema, listingPageSchema, type SignedListing } from './rules/listing.ts';
-import { versionNumbersSchema } from './rules/version-numbers.ts';
+import { type ListingPage, listingMessageSchema, listingPageSchema, type SignedListing, versionNumbersSchema } from './rules/listing.ts';
 
 function nullIfUnknown(error: unknown): null {
   if (isAppError(error, 'PROXY_LISTING_UNKNOWN')) return null;

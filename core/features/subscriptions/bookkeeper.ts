@@ -14,14 +14,14 @@ import type { ChainChanges, IndexedOffer, IndexedRequest } from '../../platform/
 import { deliveryIn } from '../../platform/rules/market/delivery-claim.ts';
 import { describedHash } from '../../platform/rules/market/messages.ts';
 import { statedIn } from '../../trade/rules/offer-description.ts';
-import { splitOffers } from '../listings/purchases/archived-offers.ts';
-import { sentPeriodsOf } from '../listings/purchases/stored-messages.ts';
 import { provedIn } from '../listings/rules/as-listed.ts';
-import { laterSubscriptions } from '../listings/rules/buyer-rules.ts';
-import { FeedBooks, type FeedOffer, type FeedRequest, type KeptPeriod } from '../listings/rules/feed-books.ts';
 import { orderIn, testedSlotsIn } from '../listings/rules/order.ts';
-import { lacksKey } from '../listings/rules/seals/partner-key.ts';
+import { lacksKey } from '../listings/rules/share-rules.ts';
+import { splitOffers } from './purchases/archived-offers.ts';
 import { keptPeriods } from './purchases/kept-deliveries.ts';
+import { sentPeriodsOf } from './purchases/stored-messages.ts';
+import { laterSubscriptions } from './rules/buyer-rules.ts';
+import { FeedBooks, type FeedOffer, type FeedRequest, type KeptPeriod } from './rules/feed-books.ts';
 import { limitsIn } from './rules/limits.ts';
 
 /**

@@ -6,10 +6,9 @@ import { formatCoins } from '../../base/coins.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { cannotBuy } from '../listings/orders/accepted-listing.ts';
-import { recordsWithin } from '../listings/rules/deadline.ts';
 import type { ListedFeed, Listing } from '../listings/rules/listing.ts';
 import { chainPrice } from '../listings/rules/order.ts';
-import { type Cadence, periodAt, periodRange } from '../periods/rules/periods.ts';
+import { type Cadence, periodAt, periodRange, recordsWithin } from '../periods/rules/periods.ts';
 import { BUDGET_MAX } from './rules/limits.ts';
 
 const invalid = (what: Sentence) => cannotBuy('SUBSCRIPTION_INVALID', what);

@@ -7,16 +7,16 @@
 
 import { english } from '../../base/sentence.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
+import { sealedForOf } from '../../platform/rules/market/sealed-payload.ts';
 import type { Task } from '../../platform/scheduler/task.ts';
 import { whyAbsent } from '../listings/orders/automatic-purchase.ts';
-import { paymentsCovered, type SubscriptionSnapshot } from '../listings/rules/buyer-rules.ts';
-import type { PaidPeriod } from '../listings/rules/feed-books.ts';
-import { PeriodSet } from '../listings/rules/period-set.ts';
-import { sealedForOf } from '../listings/rules/seals/purpose.ts';
+import { PeriodSet } from '../periods/rules/period-set.ts';
 import { type Cadence, periodRange } from '../periods/rules/periods.ts';
 import type { Collector } from './collector.ts';
 import type { Contents } from './contents.ts';
 import type { SubscriptionRecord } from './record.ts';
+import { paymentsCovered, type SubscriptionSnapshot } from './rules/buyer-rules.ts';
+import type { PaidPeriod } from './rules/feed-books.ts';
 
 interface SubscriptionPort {
   readonly record: SubscriptionRecord;

@@ -13,9 +13,9 @@ import { nameAtPayment } from '../../trade/buyer/origin.ts';
 import { statedIn } from '../../trade/rules/offer-description.ts';
 import { EMPTY_ROOT } from '../feeds/rules/revisions.ts';
 import type { GrowingTarget, PaidDelivery, WrittenCheck } from '../feeds/tables/shapes.ts';
-import { describeMessage } from '../listings/purchases/stored-messages.ts';
-import type { PaidPeriod } from '../listings/rules/feed-books.ts';
 import { describeKept } from './purchases/kept-deliveries.ts';
+import { describeMessage } from './purchases/stored-messages.ts';
+import type { PaidPeriod } from './rules/feed-books.ts';
 
 /** How many deliveries are written at once. Batching matters because each write to a CSV file copies the whole file. */
 const BATCH = 200;

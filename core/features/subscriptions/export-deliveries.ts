@@ -15,11 +15,11 @@ import { nameOfPurchase } from '../../trade/buyer/origin.ts';
 import type { FeedStretch } from '../feeds/tables/deliveries.ts';
 import type { WrittenCheck } from '../feeds/tables/shapes.ts';
 import { cannotBuy } from '../listings/orders/accepted-listing.ts';
-import { findMessage } from '../listings/purchases/stored-messages.ts';
-import { paymentsCovered } from '../listings/rules/buyer-rules.ts';
-import { PeriodSet } from '../listings/rules/period-set.ts';
+import { PeriodSet } from '../periods/rules/period-set.ts';
 import { periodAt, periodRange } from '../periods/rules/periods.ts';
 import type { FleetRecord } from './fleet-records.ts';
+import { findMessage } from './purchases/stored-messages.ts';
+import { paymentsCovered } from './rules/buyer-rules.ts';
 import type { Subscription } from './subscription.ts';
 
 type ExportRequest = Omit<RequestOf<'subscription.export'>, 'subscriptionId' | 'name'>;

@@ -3,8 +3,8 @@
  * `PaidRun` is a range of consecutive periods with the same price. Each payment counts in the month in which its period starts.
  */
 
-import type { PaidRun } from '../listings/rules/feed-books.ts';
 import type { SubscriptionView } from './operations/subscriptions.ts';
+import type { PaidRun } from './rules/feed-books.ts';
 
 /** All later periods are counted in this month, because an offer that was bought by hand can name a period beyond the range of a Date. */
 const LAST_MONTH_MS = Date.UTC(9999, 0);

@@ -11,14 +11,15 @@ import type { OpenHome } from '../../platform/member/home/open-home.ts';
 import { type DelegateRecord, delegatesIn, isFoundByRestore, ownAddresses } from '../../platform/member/membership/delegate-records.ts';
 import { readListing } from '../listings/catalogue/read-listings.ts';
 import { cannotBuy } from '../listings/orders/accepted-listing.ts';
-import { latestLimits, requestOfNewestVersion, requestTimes } from '../listings/rules/buyer-rules.ts';
-import { type FeedBooks, type FeedRequest, FREE_WEI, type Limits } from '../listings/rules/feed-books.ts';
 import { listingNameIn } from '../listings/rules/link.ts';
+import { FREE_WEI } from '../listings/rules/order.ts';
 import { periodRange } from '../periods/rules/periods.ts';
 import { Bookkeeper } from './bookkeeper.ts';
 import type { FoundSubscriptionView } from './operations/subscriptions.ts';
 import { type SubscriptionRecord, subscriptionDocument } from './record.ts';
 import { periodsBought, subscriptionRequests } from './repeat-purchases.ts';
+import { latestLimits, requestOfNewestVersion, requestTimes } from './rules/buyer-rules.ts';
+import type { FeedBooks, FeedRequest, Limits } from './rules/feed-books.ts';
 import { readRequested } from './versions.ts';
 
 interface FoundSubscription {

@@ -4,8 +4,8 @@
  */
 import type { Sentence } from '../../base/sentence.ts';
 import type { Caller } from '../../platform/member/work/progress.ts';
-import type { SubscriptionSnapshot } from '../listings/rules/buyer-rules.ts';
-import type { PaidPeriod } from '../listings/rules/feed-books.ts';
+import type { SubscriptionSnapshot } from './rules/buyer-rules.ts';
+import type { PaidPeriod } from './rules/feed-books.ts';
 
 /**
  * Creates the parts of one subscription. Its constructor calls this, so only the subscription's `record` may be read at once.

@@ -11,13 +11,13 @@ import { storedDestination } from '../../platform/operations/destination.ts';
 import { wei } from '../../platform/operations/shapes.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import { acceptedShape } from '../listings/orders/record.ts';
-import type { Subscribed } from '../listings/rules/buyer-rules.ts';
 import { claimedColumns, columnsHash } from '../listings/rules/delivery.ts';
 import { periodNumber } from '../listings/rules/listing.ts';
 import { chainPrice } from '../listings/rules/order.ts';
-import { runShape } from '../listings/rules/period-set.ts';
-import { messageRefusals } from '../listings/rules/sent-periods.ts';
+import { runShape } from '../periods/rules/period-set.ts';
 import type { Destination } from './destination.ts';
+import type { Subscribed } from './rules/buyer-rules.ts';
+import { messageRefusals } from './rules/sent-periods.ts';
 import { storedChecksSchema } from './stored-checks.ts';
 
 /** Why a channel's data message was refused. `version` is the version of the listing against which the message was checked. */

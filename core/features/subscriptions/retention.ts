@@ -13,13 +13,13 @@ import { isFinished, loadPurchase } from '../../trade/buyer/purchases.ts';
 import { firstRevisable } from '../feeds/rules/revisions.ts';
 import { wantedPeriod } from '../feeds/tables/shapes.ts';
 import { removeData } from '../listings/purchases/remove-data.ts';
-import { receivedFeedOf } from '../listings/purchases/stored-messages.ts';
-import { coveredRange } from '../listings/rules/buyer-rules.ts';
-import { PeriodSet } from '../listings/rules/period-set.ts';
+import { PeriodSet } from '../periods/rules/period-set.ts';
 import { periodAt } from '../periods/rules/periods.ts';
 import { withTableLock } from './delivery-table.ts';
 import { targetOf } from './destination.ts';
+import { receivedFeedOf } from './purchases/stored-messages.ts';
 import { subscribedIn } from './record.ts';
+import { coveredRange } from './rules/buyer-rules.ts';
 import type { Snapshot } from './rules/snapshot.ts';
 import type { Subscription } from './subscription.ts';
 

@@ -7,7 +7,7 @@ import { hash } from 'node:crypto';
 import { z } from 'zod';
 import type { Template } from '../feeds/rules/template.ts';
 import { type CheckResult, checkResults, type Miss, missSchema, resultOf } from '../feeds/rules/template-check.ts';
-import { PeriodSet, runShape } from '../listings/rules/period-set.ts';
+import { PeriodSet, runShape } from '../periods/rules/period-set.ts';
 
 /** The record is saved with each delivery, so it keeps the details of only this many periods of each result. */
 const MISSES_MAX = 200;

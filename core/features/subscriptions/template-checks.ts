@@ -8,17 +8,17 @@
 import { DAY_MS } from '../../base/durations.ts';
 import { english } from '../../base/sentence.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
+import { sealedForOf } from '../../platform/rules/market/sealed-payload.ts';
 import type { Template } from '../feeds/rules/template.ts';
 import { describeMiss, type Miss, resultOf } from '../feeds/rules/template-check.ts';
 import type { WrittenCheck } from '../feeds/tables/shapes.ts';
 import { whyAbsent } from '../listings/orders/automatic-purchase.ts';
-import { paymentsCovered, type SubscriptionSnapshot } from '../listings/rules/buyer-rules.ts';
-import type { PaidPeriod } from '../listings/rules/feed-books.ts';
-import { PeriodSet } from '../listings/rules/period-set.ts';
-import { sealedForOf } from '../listings/rules/seals/purpose.ts';
+import { PeriodSet } from '../periods/rules/period-set.ts';
 import type { Delivered } from './delivery-table.ts';
 import { absentIn, isChecked } from './fleet-rules.ts';
 import type { StoredSubscription, SubscriptionRecord } from './record.ts';
+import { paymentsCovered, type SubscriptionSnapshot } from './rules/buyer-rules.ts';
+import type { PaidPeriod } from './rules/feed-books.ts';
 import { CheckResults } from './stored-checks.ts';
 
 /** How long a machine is flagged after a period was skipped or had values outside their range. Three days outlast a weekend. */

@@ -6,7 +6,7 @@
 import type { Hex } from '../../base/bytes.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
 import type { Task } from '../../platform/scheduler/task.ts';
-import { readVersionNumbers } from '../listings/catalogue/read-version-numbers.ts';
+import { readVersionNumbers } from '../listings/catalogue/read-listings.ts';
 import { canAcceptAutomatically, fillsColumnsDifferently } from './fleet-rules.ts';
 import { hasTooManyVersions } from './rules/key-rules.ts';
 import { isActiveSubscription, type Snapshot } from './rules/snapshot.ts';

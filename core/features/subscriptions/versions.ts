@@ -12,18 +12,17 @@ import { say } from '../../base/sentence.ts';
 import type { LocalHome, TradingHome } from '../../platform/member/home/ports.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import { ifWritable } from '../../platform/system/atomic-file.ts';
-import { readCalendar } from '../listings/catalogue/read-calendar.ts';
-import { type KnownListing, readListing } from '../listings/catalogue/read-listings.ts';
-import { checkedOrder } from '../listings/orders/prepare-order.ts';
+import { type KnownListing, readCalendar, readListing } from '../listings/catalogue/read-listings.ts';
+import { checkedOrder } from '../listings/orders/accepted-listing.ts';
 import { acceptedShape } from '../listings/orders/record.ts';
-import type { SubscriptionSnapshot } from '../listings/rules/buyer-rules.ts';
-import { recordsWithin } from '../listings/rules/deadline.ts';
-import type { FeedRequest } from '../listings/rules/feed-books.ts';
 import { linkOf } from '../listings/rules/link.ts';
 import { absentColumns, type Listing, withPublishedTests } from '../listings/rules/listing.ts';
 import { chainPrice } from '../listings/rules/order.ts';
 import { type Calendar, fixedCalendar } from '../periods/rules/calendar.ts';
+import { recordsWithin } from '../periods/rules/periods.ts';
 import { versionChanges } from './operations/subscriptions.ts';
+import type { SubscriptionSnapshot } from './rules/buyer-rules.ts';
+import type { FeedRequest } from './rules/feed-books.ts';
 
 export class Versions {
   readonly link: string;

@@ -1,6 +1,5 @@
 /** Chooses the buyer's policy (core/trade/buyer/policy.ts). This file lists every check that a feature adds to a purchase. */
 
-import { isAsDelivered } from '../../features/listings/purchases/delivery-check.ts';
 import { sealedPurchase } from '../../features/listings/purchases/sealed-purchase.ts';
 import { FALSE_DELIVERY } from '../../features/listings/rules/delivery.ts';
 import { agreedSize, requireSize, sealedListingOf } from '../../features/subscriptions/purchases/agreed.ts';
@@ -33,6 +32,12 @@ export async function chooseBuyerPolicy(openHome: LocalHome, purchase: Purchase,
       return reason ?? ((await isAsDelivered(openHome, work.offerId, soldDescription, options)) ? null : FALSE_DELIVERY);
     },
   };
+}
+
+/** Whether received data has the period and the columns that its offer names. An offer without such a claim passes. */
+async function isAsDelivered(openHome: LocalHome, offerId: string, description: string, options: TransferOptions): Promise<boolean> {
+  const delivery = deliveryIn(description);
+  return delivery === null || (await openHome.tables).matchesDelivery(offerId, delivery, options);
 }
 
 /** Runs {@link advanceBoughtWork} with the checks of all features. */

@@ -7,7 +7,6 @@ import { once } from '../../base/once.ts';
 import type { OwnerPolicy } from '../../trade/owner/policy.ts';
 
 const listedOffers = once(() => import('../../features/listings/selling/listed-offers.ts'));
-const sealedOffers = once(() => import('../../features/listings/selling/sealed-offers.ts'));
 const ownListings = once(() => import('../../features/listings/selling/own-listings.ts'));
 const orders = once(() => import('../../features/listings/rules/order.ts'));
 const partners = once(() => import('../../features/listings/selling/partners.ts'));
@@ -19,7 +18,7 @@ export const ownerPolicy: OwnerPolicy = {
     const { listed } = sale;
     if (listed === undefined) return (await listedOffers()).unlistedSale(sale);
     if (listed.seal === undefined) return (await listedOffers()).listedSale(listed);
-    return (await sealedOffers()).sealedSale({ ...listed, seal: listed.seal });
+    return (await listedOffers()).sealedSale({ ...listed, seal: listed.seal });
   },
   refusalOfDraft: async (openHome, sale) => ((await (await partners()).breaksShare(openHome, sale)) ? offerForShare() : null),
   suspendCorrected: async (member, version) => (await suspension()).suspendCorrectedListings(member, version),

@@ -6,8 +6,9 @@
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
+import { emptiedByCorrection } from '../../features/listings/orders/automatic-purchase.ts';
 import { removeData } from '../../features/listings/purchases/remove-data.ts';
-import { emptiedByCorrection, findMessage } from '../../features/listings/purchases/stored-messages.ts';
+import { findMessage } from '../../features/subscriptions/purchases/stored-messages.ts';
 import { archiveOf } from '../../platform/home/archive.ts';
 import type { ArchivedMessage } from '../../platform/home/archive-messages.ts';
 import type { LocalHome, ReadingHome } from '../../platform/member/home/ports.ts';

@@ -9,7 +9,7 @@ import { type Hex, utf8 } from '../../base/bytes.ts';
 import { isFree, roundedCoins } from '../../base/coins.ts';
 import { type LocalizedText, say, verbatim } from '../../base/sentence.ts';
 import { visibleLine, visibleText } from '../../base/visible-text.ts';
-import { findMessage } from '../../features/listings/purchases/stored-messages.ts';
+import { findMessage } from '../../features/subscriptions/purchases/stored-messages.ts';
 import type { TradingHome } from '../../platform/member/home/ports.ts';
 import { recordedBy } from '../../platform/operations/confirmed-names.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';

@@ -8,7 +8,7 @@ import { type Extent, isSameExtent } from '../../dataset/table/extent.ts';
 import { roundingNote } from '../../dataset/table/rounding.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import { statedInSeal } from '../../features/listings/purchases/sealed-purchase.ts';
-import { findMessage } from '../../features/listings/purchases/stored-messages.ts';
+import { findMessage } from '../../features/subscriptions/purchases/stored-messages.ts';
 import type { ArchivedMessage } from '../../platform/home/archive-messages.ts';
 import type { LocalHome, TradingHome } from '../../platform/member/home/ports.ts';
 import type { ConfirmedNameView } from '../../platform/operations/confirmed-names.ts';

@@ -24,11 +24,11 @@ import {
   writtenCheck,
 } from '../../features/feeds/tables/shapes.ts';
 import { listingSchema, periodNumber } from '../../features/listings/rules/listing.ts';
-import { sealedForSchema } from '../../features/listings/rules/seals/purpose.ts';
-import { fileBytesMax, largestDelivery } from '../../features/listings/rules/size-bound.ts';
 import { cadenceSchema } from '../../features/periods/rules/periods.ts';
+import { fileBytesMax, largestDelivery } from '../../features/periods/rules/size-bound.ts';
 import { offerIdText, path } from '../../platform/operations/shapes.ts';
 import { deliverySchema } from '../../platform/rules/market/delivery-claim.ts';
+import { sealedForSchema } from '../../platform/rules/market/sealed-payload.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { folderName } from '../../platform/tables/home-folders.ts';
 import type { TableWorker } from '../../platform/tables/home-tables.ts';

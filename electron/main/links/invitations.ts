@@ -12,9 +12,9 @@ import { AppError, isAppError } from '../../../core/base/app-error.ts';
 import { createQueue } from '../../../core/base/task-queue.ts';
 import { fleetInvitationText, readFleetInvitation, requireMakerCode } from '../../../core/features/fleets/rules/invitation.ts';
 import { readJoiningFile } from '../../../core/features/fleets/rules/joining-file.ts';
-import { claimedReaders } from '../../../core/features/listings/partners/readers.ts';
 import { type InvitedShare, invitationText, readInvitation } from '../../../core/features/listings/rules/invitation.ts';
 import { linkOf } from '../../../core/features/listings/rules/link.ts';
+import { claimedReaders } from '../../../core/features/listings/rules/seals/audience.ts';
 import { type CallContext, viewOfError } from '../../../core/platform/hosting/link.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../../core/platform/operations/table.ts';
 import {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { templateText } from '../../../core/features/feeds/rules/template.ts';
 import type { FleetView } from '../../../core/features/fleets/operations/fleets.ts';
-import { claimedReaders } from '../../../core/features/listings/partners/readers.ts';
+import { claimedReaders } from '../../../core/features/listings/rules/seals/audience.ts';
 import type { InvitationView } from '../../../core/features/shares/operations/shares.ts';
 import { fleetRoute } from '../../../renderer/app/item-routes.ts';
 import { COIN, HOUR_MS, hourMs } from '../kit/feed-views.ts';

@@ -13,7 +13,7 @@ import { type EnvelopeKind, openEnvelope, sealEnvelope } from '../../../core/fea
 import { customerDocument } from '../../../core/features/fleets/customers/record.ts';
 import { boxKeyOf } from '../../../core/features/fleets/rules/invitation.ts';
 import { openStatus, type Status, sealStatus } from '../../../core/features/fleets/rules/status.ts';
-import { partnerKeyOf } from '../../../core/features/listings/rules/seals/partner-key.ts';
+import { partnerKeyOf } from '../../../core/features/listings/rules/share-rules.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { openPayload } from '../../../core/platform/rules/seals/payload.ts';
 import { nodeAead as aead } from '../../../core/platform/system/node-aead.ts';

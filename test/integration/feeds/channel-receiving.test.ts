@@ -7,7 +7,7 @@ import { type DataHeader, dataHeader } from '../../../core/features/channels/rul
 import { openEnvelope, sealEnvelope } from '../../../core/features/channels/rules/envelope.ts';
 import { deleteSlot, fetchSlot, listSlots, putSlot } from '../../../core/features/channels/slots.ts';
 import { EMPTY_ROOT } from '../../../core/features/feeds/rules/revisions.ts';
-import { messageIdOf } from '../../../core/features/listings/rules/sent-periods.ts';
+import { messageIdOf } from '../../../core/features/subscriptions/rules/sent-periods.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { nodeAead } from '../../../core/platform/system/node-aead.ts';
 import { unlockMemberHome } from '../../../core/program/home/home-opening.ts';

@@ -8,7 +8,7 @@ import { type Hex, toHex } from '../../../core/base/bytes.ts';
 import { messageKeyFrom } from '../../../core/crypto/message-box.ts';
 import { columnsHash } from '../../../core/features/listings/rules/delivery.ts';
 import { orderIn } from '../../../core/features/listings/rules/order.ts';
-import { partnerKeyOf } from '../../../core/features/listings/rules/seals/partner-key.ts';
+import { partnerKeyOf } from '../../../core/features/listings/rules/share-rules.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { deliveryIn } from '../../../core/platform/rules/market/delivery-claim.ts';
 import { unlockMemberHome } from '../../../core/program/home/home-opening.ts';

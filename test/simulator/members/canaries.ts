@@ -102,7 +102,7 @@ export const canaries: readonly Canary[] = [
   {
     name: 'anybody who knows the listing can derive the partner key',
     edit: {
-      file: 'core/features/listings/rules/seals/partner-key.ts',
+      file: 'core/features/listings/rules/share-rules.ts',
       find: "privateKey, 'partner-key'",
       replace: "Buffer.from(listingId), 'partner-key'",
     },

@@ -8,7 +8,7 @@ import { EMPTY, type Table } from '../../../core/dataset/table/table.ts';
 import { type Channel, channelKeyOf } from '../../../core/features/channels/rules/channel.ts';
 import { dataHeader, payloadKeyOf } from '../../../core/features/channels/rules/data-message.ts';
 import { openEnvelope } from '../../../core/features/channels/rules/envelope.ts';
-import { partnerKeyOf } from '../../../core/features/listings/rules/seals/partner-key.ts';
+import { partnerKeyOf } from '../../../core/features/listings/rules/share-rules.ts';
 import { loadPoseidon } from '../../../core/platform/proving/poseidon.ts';
 import { openPayload } from '../../../core/platform/rules/seals/payload.ts';
 import { nodeAead } from '../../../core/platform/system/node-aead.ts';

@@ -7,7 +7,7 @@ import { fileLabelOf } from '../../../core/crypto/file-stream.ts';
 import { decapsulate } from '../../../core/crypto/identity-encryption.ts';
 import { decodeHeader, decodeIdentityKey } from '../../../core/crypto/scheme-encodings.ts';
 import { columnsHash } from '../../../core/features/listings/rules/delivery.ts';
-import { partnerKeyOf } from '../../../core/features/listings/rules/seals/partner-key.ts';
+import { partnerKeyOf } from '../../../core/features/listings/rules/share-rules.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { PayloadIsSealed, readPayload } from '../../../core/platform/tables/payload-file.ts';
 import { datasetDocument, type ReadyDataset } from '../../../core/trade/rules/datasets/dataset-record.ts';

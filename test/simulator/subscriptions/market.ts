@@ -1,7 +1,7 @@
 /** The state table of TradeMarket for the games. Time is in ticks. A call that the contract would refuse changes nothing. */
 import type { Hex } from '../../../core/base/bytes.ts';
-import type { Limits } from '../../../core/features/listings/rules/feed-books.ts';
 import type { Order } from '../../../core/features/listings/rules/order.ts';
+import type { Limits } from '../../../core/features/subscriptions/rules/feed-books.ts';
 import type { Delivery } from '../../../core/platform/rules/market/delivery-claim.ts';
 import type { SaleState } from '../../../core/platform/rules/market/market.ts';
 

@@ -1,6 +1,5 @@
 /** The owners in the games: an honest one that follows owner-rules.ts, and those that cheat. Strangers probe the honest one. */
 import type { Hex } from '../../../core/base/bytes.ts';
-import { isInTime } from '../../../core/features/listings/rules/deadline.ts';
 import {
   answeredRequest,
   brokenRule,
@@ -9,6 +8,7 @@ import {
   roomForOffers,
   staleOffers,
 } from '../../../core/features/listings/rules/owner-rules.ts';
+import { isInTime } from '../../../core/features/periods/rules/periods.ts';
 import { hex, type Offer, PERIOD, type Request, type Table, TICK_SECONDS, type Words, wasBought } from './market.ts';
 import {
   ADA,

@@ -13,8 +13,8 @@ import {
   refusalOf,
   requestStep,
   type SubscriptionSnapshot,
-} from '../../../core/features/listings/rules/buyer-rules.ts';
-import { FeedBooks, type Limits } from '../../../core/features/listings/rules/feed-books.ts';
+} from '../../../core/features/subscriptions/rules/buyer-rules.ts';
+import { FeedBooks, type Limits } from '../../../core/features/subscriptions/rules/feed-books.ts';
 import { isAsDelivered, isCharged, type Offer, passes, type Request, TICK_SECONDS } from './market.ts';
 import { ADA, CARL, COLUMNS, cadence, FIRST, LAST, LIFE, LISTING, type Scene, SUBSCRIPTION } from './scene.ts';
 

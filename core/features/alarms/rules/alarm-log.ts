@@ -10,7 +10,7 @@
  */
 import { z } from 'zod';
 import type { Template } from '../../feeds/rules/template.ts';
-import { type PeriodRun, PeriodSet } from '../../listings/rules/period-set.ts';
+import { type PeriodRun, PeriodSet } from '../../periods/rules/period-set.ts';
 import { periodAt, periodRange } from '../../periods/rules/periods.ts';
 import type { Evidence } from './evidence.ts';
 import { latestSchema, updateLatest } from './latest.ts';

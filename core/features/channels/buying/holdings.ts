@@ -13,12 +13,12 @@ import type { SentRevision } from '../../../platform/rules/archive/sent-revision
 import { hasReceived } from '../../../platform/tables/received-files.ts';
 import type { HeldRevision, RevisionRun } from '../../feeds/rules/revisions.ts';
 import { removeData } from '../../listings/purchases/remove-data.ts';
-import type { SubscriptionSnapshot } from '../../listings/rules/buyer-rules.ts';
-import type { PaidPeriod } from '../../listings/rules/feed-books.ts';
-import { PeriodSet } from '../../listings/rules/period-set.ts';
-import { messageIdOf } from '../../listings/rules/sent-periods.ts';
+import { PeriodSet } from '../../periods/rules/period-set.ts';
 import type { Collector } from '../../subscriptions/collector.ts';
 import { describeKept } from '../../subscriptions/purchases/kept-deliveries.ts';
+import type { SubscriptionSnapshot } from '../../subscriptions/rules/buyer-rules.ts';
+import type { PaidPeriod } from '../../subscriptions/rules/feed-books.ts';
+import { messageIdOf } from '../../subscriptions/rules/sent-periods.ts';
 import type { TemplateChecks } from '../../subscriptions/template-checks.ts';
 import type { OpenedTable } from '../message-table.ts';
 import type { Channel } from '../rules/channel.ts';

@@ -3,11 +3,11 @@
 import { assert } from '../../../base/assert.ts';
 import { FIELD_ORDER } from '../../../dataset/constants.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
-import { messageIdOf } from '../../listings/rules/sent-periods.ts';
-import { deliveryBound, fileBytesMax } from '../../listings/rules/size-bound.ts';
 import { periodRange } from '../../periods/rules/periods.ts';
+import { deliveryBound, fileBytesMax } from '../../periods/rules/size-bound.ts';
 import { suppliedColumns } from '../../subscriptions/fleet-rules.ts';
 import type { SubscriptionRecord } from '../../subscriptions/record.ts';
+import { messageIdOf } from '../../subscriptions/rules/sent-periods.ts';
 import type { OpenedTable } from '../message-table.ts';
 import type { MessageRefusal } from '../rules/acknowledgement.ts';
 import type { Channel } from '../rules/channel.ts';

@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { revisionRun } from '../../feeds/rules/revisions.ts';
 import { periodNumber } from '../../listings/rules/listing.ts';
-import { messageRefusals } from '../../listings/rules/sent-periods.ts';
+import { messageRefusals } from '../../subscriptions/rules/sent-periods.ts';
 import type { EnvelopeKind } from './envelope.ts';
 
 export const HELD_RUNS_MAX = 20_000;

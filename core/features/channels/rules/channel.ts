@@ -5,7 +5,7 @@
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import { derived } from '../../../platform/rules/seals/derived.ts';
-import { numberHex } from '../../listings/rules/sent-periods.ts';
+import { numberHex } from '../../subscriptions/rules/sent-periods.ts';
 
 export const SLOT_NAME_BYTES = 16;
 

@@ -1,6 +1,6 @@
 /** Decides which data messages a maker takes, and which replaced revisions it keeps (docs/spec/channels.md#receiving-through-a-channel). */
 import type { HeldRevision } from '../../feeds/rules/revisions.ts';
-import type { FeedBooks, PaidPeriod } from '../../listings/rules/feed-books.ts';
+import type { FeedBooks, PaidPeriod } from '../../subscriptions/rules/feed-books.ts';
 import type { MessageRefusal } from './acknowledgement.ts';
 import { compareRevision, type DataHeader } from './data-message.ts';
 

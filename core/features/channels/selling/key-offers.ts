@@ -19,8 +19,7 @@ import { buildKeyTable, isKeySalt, type KeyRequest, keySalt } from '../../listin
 import type { BookState } from '../../listings/selling/book.ts';
 import type { Buyer } from '../../listings/selling/buyers.ts';
 import { saltOf, storeChannel } from '../../listings/selling/own-listings.ts';
-import type { KeyStock } from '../../listings/selling/ports.ts';
-import type { StockItem } from '../../listings/selling/stock.ts';
+import type { KeyStock, StockItem } from '../../listings/selling/ports.ts';
 import { fitsChannel } from '../channel-feeds.ts';
 import { recordsAsked } from '../operations/messages.ts';
 import { channelKeyOf } from '../rules/channel.ts';

@@ -11,7 +11,7 @@ import { requireSignedBody } from '../../../platform/hosting/request-authenticat
 import { bodyBytes } from '../../../platform/http/server/http-service.ts';
 import type { NodeContext } from '../../../trade/storage-node/extension.ts';
 import { orderIn } from '../../listings/rules/order.ts';
-import { isSealedSale } from '../../listings/rules/seals/sale.ts';
+import { isSealedSale } from '../../listings/rules/share-rules.ts';
 import { PIECE_BYTES, type Slot, slotAddressSchema, slotKey, slotSchema } from '../rules/slots.ts';
 import { acceptPiece, type SlotRoom } from './slot-room.ts';
 import type { ChannelSlot, StoredSlot } from './slot-store.ts';

@@ -32,7 +32,7 @@ import {
   pricedView,
   promiseView,
 } from '../../listings/operations/listings.ts';
-import { RECORDING_SECONDS } from '../../listings/rules/deadline.ts';
+import { RECORDING_SECONDS } from '../../periods/rules/periods.ts';
 import { sourceRef } from '../../sources/operations/sources.ts';
 import { type Template, templateSchema } from '../rules/template.ts';
 

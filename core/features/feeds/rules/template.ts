@@ -21,9 +21,15 @@ import { isLaterSpelling } from '../../../dataset/units/vocabulary.ts';
 import { columnsAsked, plain } from '../../../proofs/conditions/columns-asked.ts';
 import { type RequirementSlot, SLOTS_MAX } from '../../../proofs/conditions/requirement.ts';
 import { boundIn, neededValues } from '../../listings/rules/coverage.ts';
-import { RECORD_WITHIN_SECONDS_MAX, RECORDING_SECONDS, recordsWithin } from '../../listings/rules/deadline.ts';
 import type { ListedFeed, Listing } from '../../listings/rules/listing.ts';
-import { type Cadence, cadenceSchema, shortestPeriodMs } from '../../periods/rules/periods.ts';
+import {
+  type Cadence,
+  cadenceSchema,
+  RECORD_WITHIN_SECONDS_MAX,
+  RECORDING_SECONDS,
+  recordsWithin,
+  shortestPeriodMs,
+} from '../../periods/rules/periods.ts';
 
 export const TEMPLATE_LENGTH_MAX = 65_536;
 /** Each range takes one slot of a request, and the time takes another. */

@@ -18,8 +18,16 @@ import { intervalText } from '../../../dataset/table/intervals.ts';
 import { readZone } from '../../../dataset/typed/zones.ts';
 import { readUnit } from '../../../dataset/units/spelling.ts';
 import { plain } from '../../../proofs/conditions/columns-asked.ts';
-import { deadlineMs, RECORD_WITHIN_SECONDS_MAX, RECORDING_SECONDS } from '../../listings/rules/deadline.ts';
-import { type Cadence, isPeriodLength, isRowLength, periodAt, periodRange } from '../../periods/rules/periods.ts';
+import {
+  type Cadence,
+  deadlineMs,
+  isPeriodLength,
+  isRowLength,
+  periodAt,
+  periodRange,
+  RECORD_WITHIN_SECONDS_MAX,
+  RECORDING_SECONDS,
+} from '../../periods/rules/periods.ts';
 import { type FeedChoice, type FeedSettings, feedSettings } from '../operations/feeds.ts';
 import type { FeedColumn } from './records.ts';
 

@@ -13,11 +13,10 @@ import { describeTests, rulesAndHours, unknownListing } from '../../listings/cat
 import { newPublicConditions } from '../../listings/partners/public-conditions.ts';
 import { columnNotes } from '../../listings/rules/column-notes.ts';
 import { promiseOf } from '../../listings/rules/coverage.ts';
-import { deadlineMs } from '../../listings/rules/deadline.ts';
 import { needsApproval } from '../../listings/rules/listing.ts';
 import { isSealedShare } from '../../listings/rules/seals/audience.ts';
 import { isOff } from '../../periods/rules/calendar.ts';
-import { periodAt, periodRange } from '../../periods/rules/periods.ts';
+import { deadlineMs, periodAt, periodRange } from '../../periods/rules/periods.ts';
 import type { FeedPeriodView, FeedView } from '../operations/feeds.ts';
 import type { Timing } from './closed-periods.ts';
 import { meanWarnings } from './column-rules.ts';

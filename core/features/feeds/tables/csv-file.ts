@@ -14,7 +14,7 @@ import { csvOf, quoted } from '../../../dataset/table/csv.ts';
 import { nameWithCode, plainText, uniqueNames } from '../../../dataset/table/exported.ts';
 import { sha256OfFile } from '../../../platform/proving/artifact-files.ts';
 import { behindLinks, renameDurably, unlessMissing } from '../../../platform/system/atomic-file.ts';
-import { PeriodSet } from '../../listings/rules/period-set.ts';
+import { PeriodSet } from '../../periods/rules/period-set.ts';
 import { fitToColumns, type HeldColumn, heldColumn, TIME_NAME, widenColumns } from './columns.ts';
 import { jsonLines, partialIn, writeFlushed } from './files.ts';
 import { changedByOthers, fileLocked, holdsOtherData } from './refusals.ts';

@@ -1,7 +1,7 @@
 /** Says which periods a Delta table holds of one feed, and in which revisions. It reads only the table's state in memory. */
 
 import { PeriodMap } from '../../../platform/rules/archive/period-map.ts';
-import { PeriodSet } from '../../listings/rules/period-set.ts';
+import { PeriodSet } from '../../periods/rules/period-set.ts';
 import type { RevisionRun } from '../rules/revisions.ts';
 import type { TableState } from './delta-writer.ts';
 import { listingOf } from './machine-listings.ts';

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { utf8 } from '../../../base/bytes.ts';
-import { runShape } from '../../listings/rules/period-set.ts';
+import { runShape } from '../../periods/rules/period-set.ts';
 import { heldColumn } from './columns.ts';
 import { type Content, isPeriodFile } from './data-files.ts';
 import { LOG } from './delta-log.ts';

@@ -4,7 +4,7 @@
  * A feed is identified by its listing, its entry in the catalogue. A fleet's table holds the feeds of many machines.
  * The "note" is our own metadata file in the table (delta-note.ts).
  */
-import type { PeriodSet } from '../../listings/rules/period-set.ts';
+import type { PeriodSet } from '../../periods/rules/period-set.ts';
 import type { HeldRevision, RevisionRun } from '../rules/revisions.ts';
 import { fleetColumns } from './columns.ts';
 import { filesToMerge } from './compaction.ts';

@@ -4,7 +4,7 @@
  * The record is needed because two listings of one machine can both sell the same period.
  */
 import { z } from 'zod';
-import { PeriodSet, runShape } from '../../listings/rules/period-set.ts';
+import { PeriodSet, runShape } from '../../periods/rules/period-set.ts';
 import { folded, type GrowingTarget } from './shapes.ts';
 
 /**

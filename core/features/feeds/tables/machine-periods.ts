@@ -2,7 +2,7 @@
  * Sets of (machine, period) pairs, which say what data a subscriber's table or one of its files holds.
  * A period is a numbered time slice of a feed, such as an hour. A table with a single feed uses the empty string as its machine.
  */
-import { PeriodSet } from '../../listings/rules/period-set.ts';
+import { PeriodSet } from '../../periods/rules/period-set.ts';
 
 /** `machine` comes from `machineKey`. */
 export type MachinePeriod = readonly [machine: string, period: number];

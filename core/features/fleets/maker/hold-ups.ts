@@ -4,9 +4,9 @@
  * machines get no offers. This file finds such machines for the fleet's view.
  */
 import type { Hex } from '../../../base/bytes.ts';
-import { openOffers, refusalOf } from '../../listings/rules/buyer-rules.ts';
-import { hasPaidFor } from '../../listings/rules/owner-rules.ts';
+import { hasPaidFor } from '../../listings/rules/order.ts';
 import type { SubscriptionWithSnapshot } from '../../subscriptions/findings.ts';
+import { openOffers, refusalOf } from '../../subscriptions/rules/buyer-rules.ts';
 import { stateOf } from '../../subscriptions/rules/snapshot.ts';
 
 /** A machine with the subscription of its present feed. */

@@ -6,13 +6,13 @@
 
 import { DAY_MS } from '../../../base/durations.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
-import { lastMessageMs } from '../../listings/purchases/stored-messages.ts';
 import { promiseOf } from '../../listings/rules/coverage.ts';
 import { isSkipped } from '../../listings/rules/listing.ts';
 import { isExpected } from '../../periods/rules/calendar.ts';
 import { type Cadence, periodAt } from '../../periods/rules/periods.ts';
 import { machineFindings, type SubscriptionWithSnapshot } from '../../subscriptions/findings.ts';
 import type { PeriodFinding } from '../../subscriptions/operations/subscriptions.ts';
+import { lastMessageMs } from '../../subscriptions/purchases/stored-messages.ts';
 import type { Subscription } from '../../subscriptions/subscription.ts';
 import { ATTENTION_MS } from '../../subscriptions/template-checks.ts';
 import { lastShownPeriod } from '../../subscriptions/views.ts';

@@ -6,9 +6,9 @@
 import type { ReadingHome } from '../../../platform/member/home/ports.ts';
 import type { Chunk, Series } from '../../../platform/tables/viewer/subject.ts';
 import { Viewer } from '../../../platform/tables/viewer/viewer.ts';
+import { promisedRange } from '../../feeds/chart-periods.ts';
 import type { Template } from '../../feeds/rules/template.ts';
 import type { Listing } from '../../listings/rules/listing.ts';
-import { promisedRange } from '../../listings/viewer/periods.ts';
 import type { SubscriptionWithSnapshot } from '../../subscriptions/findings.ts';
 import type { FleetRecord } from '../../subscriptions/fleet-records.ts';
 import { misfitIn } from '../../subscriptions/fleet-rules.ts';

@@ -13,7 +13,7 @@ import { termsHash } from '../../../platform/rules/market/terms-of-use.ts';
 import { saveTerms } from '../../../trade/datasets/terms-of-use.ts';
 import { statusNote } from '../../alarms/operations/machine-status.ts';
 import type { StoredFeed } from '../../feeds/selling/records.ts';
-import { sealedReaders } from '../../listings/partners/readers.ts';
+import { sealedReaders } from '../../listings/rules/seals/audience.ts';
 import { requireListing } from '../../listings/selling/own-listings.ts';
 import { periodAt, periodRange } from '../../periods/rules/periods.ts';
 import type { ShareChoice } from '../../shares/operations/shares.ts';

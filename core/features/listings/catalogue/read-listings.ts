@@ -5,9 +5,10 @@
  * `words` holds the description, and `sealed` says that it is encrypted.
  */
 
-import { AppError } from '../../../base/app-error.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
+import { mapConcurrently } from '../../../base/task-queue.ts';
 import { previewHash } from '../../../dataset/table/preview.ts';
 import { type Preview, readPreview } from '../../../dataset/table/preview-shape.ts';
 import type { LocalHome, TradingHome } from '../../../platform/member/home/ports.ts';
@@ -26,8 +27,9 @@ import { resultsOf } from '../../../platform/rules/messages/service-ports.ts';
 import { receivedBytes } from '../../../platform/system/link.ts';
 import { responseTimeout } from '../../../platform/system/timeout.ts';
 import { withTestRecords } from '../../../trade/buyer/requests/request-check.ts';
+import { type Calendar, calendarOf, type ListedHours } from '../../periods/rules/calendar.ts';
 import { periodRange } from '../../periods/rules/periods.ts';
-import { getListing, getListingPage, getListingPreview } from '../node-requests.ts';
+import { getListing, getListingPage, getListingPreview, getListingVersions } from '../node-requests.ts';
 import type { CadenceView, EntryView, PricedView } from '../operations/listings.ts';
 import { columnNotes } from '../rules/column-notes.ts';
 import { rowInterval } from '../rules/coverage.ts';
@@ -41,6 +43,7 @@ import {
   openWithLink,
   PAGE_LISTINGS,
   type SignedListing,
+  VERSIONS_ASKED_MAX,
 } from '../rules/listing.ts';
 
 export interface KnownListing {
@@ -88,12 +91,13 @@ export function unknownListing(): AppError {
 export async function newestCopies(sources: CatalogueSources, listingId: Hex, version?: number): Promise<SignedListing[]> {
   // The nodes usually have the same copy, whose signature is checked once.
   const isSigned = cachingVerifier((signed: SignedListing) => isListingSigned(signed, sources.deployment), new Set());
-  const copies = await queryAllNodes(sources, async (node, signal) => {
+  const answers = await queryAllNodes(sources, async (node, signal) => {
     const signed = await getListing(node, listingId, version, signal);
     if (signed === null) return [];
     if (signed.listingId !== listingId || signed.version !== (version ?? signed.version)) return null;
     return isSigned(signed) ? [signed] : null;
   });
+  const copies = answers.flat();
   const newest = Math.max(...copies.map((copy) => copy.version));
   return copies.filter((copy) => copy.version === newest);
 }
@@ -106,7 +110,7 @@ export async function newestListings(sources: CatalogueSources, whose: 'all' | '
   const before = verifiedIn.get(sources.documents);
   const verified = new Set<string>();
   const isSigned = cachingVerifier((signed: SignedListing) => isListingSigned(signed, sources.deployment), verified, before);
-  const copies = await queryAllNodes(sources, async (node, signal) => {
+  const answers = await queryAllNodes(sources, async (node, signal) => {
     const found: SignedListing[] = [];
     let from: Hex | null = `0x${'00'.repeat(32)}`;
     for (let page = 0; from !== null; page++) {
@@ -119,17 +123,76 @@ export async function newestListings(sources: CatalogueSources, whose: 'all' | '
     return found;
   });
   if (whose === 'all') verifiedIn.set(sources.documents, verified);
-  return [...new Map(copies.sort((left, right) => left.version - right.version).map((copy) => [copy.listingId, copy])).values()];
+  const copies = answers.flat().sort((left, right) => left.version - right.version);
+  return [...new Map(copies.map((copy) => [copy.listingId, copy])).values()];
 }
 
-/** Joins the answers of all nodes. `ask` returns null for a node that lies. A node that is too slow counts as silent. */
-async function queryAllNodes(
+type VersionNumbers = Map<Hex, number[]>;
+
+/**
+ * Asks for the newest version numbers of many listings at once, to find out cheaply which have changed.
+ * The numbers are not signed, so they are only a hint: the caller must then read and verify those listings.
+ */
+export function readVersionNumbers(openHome: TradingHome, listingIds: readonly Hex[]): Promise<VersionNumbers> {
+  return versionNumbersAt(catalogueSources(openHome, 0), listingIds);
+}
+
+/** Returns, for each listing, the version that each node reports. @throws AppError `CATALOGUE_UNREACHABLE` */
+export async function versionNumbersAt(sources: CatalogueSources, listingIds: readonly Hex[]): Promise<VersionNumbers> {
+  const answers = await queryAllNodes({ ...sources, retired: [] }, (node, signal) => numbersAt(node, listingIds, signal));
+  const complete = answers.filter((numbers) => numbers.length === listingIds.length);
+  return new Map(listingIds.map((listingId, index) => [listingId, complete.map((numbers) => numbers[index] as number)]));
+}
+
+/** Asks one node, in batches. */
+async function numbersAt(node: CatalogueProxy, listingIds: readonly Hex[], signal: AbortSignal): Promise<number[]> {
+  const numbers: number[] = [];
+  for (let done = 0; done < listingIds.length; done += VERSIONS_ASKED_MAX)
+    numbers.push(...(await getListingVersions(node, listingIds.slice(done, done + VERSIONS_ASKED_MAX), signal)));
+  return numbers;
+}
+
+/** Returns each node's answer. `ask` returns null for a node that lies. A node that is too slow counts as silent. */
+async function queryAllNodes<Item>(
   sources: CatalogueSources,
-  ask: (node: CatalogueProxy, signal: AbortSignal) => Promise<SignedListing[] | null>,
-): Promise<SignedListing[]> {
+  ask: (node: CatalogueProxy, signal: AbortSignal) => Promise<Item[] | null>,
+): Promise<Item[][]> {
   const timeout = responseTimeout(PROXY_READ_TIMEOUT_MS, receivedBytes);
   const inTime = (node: CatalogueProxy) => ask(node, timeout).catch((error: unknown) => (timeout.aborted ? null : Promise.reject(error)));
-  return [...(await readFromQuorum(sources, inTime)).values()].flat();
+  return [...(await readFromQuorum(sources, inTime)).values()];
+}
+
+const VERSIONS_CACHED = 10_000;
+const READS_AT_ONCE = 4;
+/** A version never changes, so each open home reads it once. */
+const versionCaches = new WeakMap<TradingHome, Map<string, ListedHours>>();
+
+/** Reads a feed's working hours over time, which needs all versions of its listing. @throws AppError `CATALOGUE_UNREACHABLE` */
+export async function readCalendar(openHome: TradingHome, { listing: newest, secret }: KnownListing): Promise<Calendar> {
+  if (newest.feed?.hours === undefined) return [];
+  const { listingId } = newest;
+  const known = versionCaches.getOrInsert(openHome, new Map());
+  if (known.size > VERSIONS_CACHED) known.clear();
+
+  const numbers = Array.from({ length: newest.version - 1 }, (_, index) => index + 1);
+  const earlier = await mapConcurrently(numbers, READS_AT_ONCE, async (version) => {
+    const key = `${listingId} ${version}`;
+    const read = known.get(key) ?? (await readVersion(openHome, linkOf({ listingId, secret }), version));
+    known.set(key, read);
+    return read;
+  });
+  return calendarOf([...earlier, newest], openHome.clock.nowMs());
+}
+
+/** Reads one version. A missing or invalid version is treated as having no working hours, so it cannot excuse missing data. */
+async function readVersion(openHome: TradingHome, link: string, version: number): Promise<ListedHours> {
+  try {
+    const { sinceSeconds, feed } = (await readListing(openHome, link, version)).listing;
+    return { version, sinceSeconds, feed };
+  } catch (error) {
+    if (isAppError(error) && error.code.startsWith('LISTING_')) return { version, sinceSeconds: 0, feed: null };
+    throw error;
+  }
 }
 
 /** Fetches the preview that a listing names. Returns null if it names none. @throws AppError `PREVIEW_MISSING` */

@@ -17,7 +17,7 @@ import { entryTexts } from '../../../trade/operations/catalogue.ts';
 import { quantitiesOf } from '../../../trade/rules/quantities.ts';
 import { storedListings } from '../listing-records.ts';
 import type { EntryView } from '../operations/listings.ts';
-import { searchedNames } from '../partners/searched-names.ts';
+import { searchedNames } from '../partners/partner-names.ts';
 import { openListing } from '../rules/listing.ts';
 import { type KnownListing, listingEntryView, newestListings } from './read-listings.ts';
 

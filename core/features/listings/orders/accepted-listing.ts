@@ -14,12 +14,14 @@ import { renewFirst } from '../../../platform/member/membership/identity/renewal
 import { requireOwnerName } from '../../../platform/member/membership/names/demands.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import { requireUpgraded } from '../../../platform/network-file/upgraded.ts';
+import type { Requirement } from '../../../proofs/conditions/requirement.ts';
+import { prepareRequest, requireJudgesForTests } from '../../../trade/buyer/requests/request-check.ts';
 import { agreeToTerms } from '../../../trade/datasets/terms-of-use.ts';
 import type { StoredTerms } from '../../../trade/rules/request-workflow.ts';
 import { type KnownListing, readListing } from '../catalogue/read-listings.ts';
 import type { acceptedListing } from '../operations/listings.ts';
-import { keepsVersion } from '../rules/later-chart.ts';
-import type { Listing } from '../rules/listing.ts';
+import { orderedConditions } from '../rules/listed-tests.ts';
+import { keepsVersion, type Listing } from '../rules/listing.ts';
 import { chainPrice } from '../rules/order.ts';
 
 type Accepted = z.infer<typeof acceptedListing>;
@@ -71,6 +73,28 @@ function listingChanged(what: Sentence): AppError {
     consequence: 'Nothing was paid.',
     remedy: 'Read the listing again. If you still want the data, repeat the step.',
   });
+}
+
+type Ordered = Parameters<typeof orderedConditions>[0];
+
+/**
+ * Adapts the order of a listing with quality tests to what the network can check (docs/spec/quality.md#tests-in-listings).
+ * Its other fields stay unchanged, and it never leaves out a test.
+ * The owner calls it too, before it publishes tests. @throws AppError `LISTING_UNREADABLE`, `SERVICE_UNREACHABLE`, `REQUIREMENT_*`
+ */
+export async function checkedOrder(openHome: TradingHome, listing: Ordered, order = orderedConditions(listing)): Promise<Requirement> {
+  if (listing.hasUnknownTests)
+    throw new AppError('LISTING_UNREADABLE', {
+      what: 'This listing has quality tests that this version of Vouchsafe cannot read.',
+      consequence: 'Nothing was published or paid.',
+      remedy: 'Update Vouchsafe.',
+    });
+  if (listing.tests === undefined) return order;
+
+  const { requirement, problem } = await prepareRequest(openHome, order, listing.everyReading);
+  if (problem !== null) throw problem;
+  await requireJudgesForTests(openHome, requirement);
+  return requirement;
 }
 
 /** Stores the buyer's agreement to a listing's terms of use, if it has any. */

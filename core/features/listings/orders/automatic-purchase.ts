@@ -7,20 +7,26 @@
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type LocalizedText, say } from '../../../base/sentence.ts';
+import { withChainErrors } from '../../../platform/chain/contracts/contract-events.ts';
+import type { ChainIndex } from '../../../platform/chain/index/chain-index.ts';
+import { finalStateTag } from '../../../platform/chain/readers/finality.ts';
+import { receiptPace } from '../../../platform/chain/transactions/transaction-delivery.ts';
+import { archiveOf } from '../../../platform/home/archive.ts';
 import type { CallOptions } from '../../../platform/hosting/link.ts';
 import type { ReadingHome } from '../../../platform/member/home/ports.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import type { Caller } from '../../../platform/member/work/progress.ts';
 import { isServed } from '../../../platform/rules/market/market.ts';
+import type { SealedFor } from '../../../platform/rules/market/sealed-payload.ts';
 import type { Guard } from '../../../platform/rules/workflows/outbox.ts';
+import { poll } from '../../../platform/system/polling.ts';
+import { beginWait } from '../../../platform/system/waits.ts';
 import { hasReceived } from '../../../platform/tables/received-files.ts';
 import { loadPurchase } from '../../../trade/buyer/purchases.ts';
 import { type BoughtWork, type BuyingRule, boughtDocument, restarted } from '../../../trade/rules/purchase-workflow.ts';
 import { isKept } from '../purchases/lost-payments.ts';
 import { isReceivedFor } from '../purchases/sealed-purchase.ts';
-import { emptiedByCorrection, findMessage } from '../purchases/stored-messages.ts';
-import type { SealedFor } from '../rules/seals/purpose.ts';
-import { finalNonce } from './final-nonce.ts';
+import type { Listing } from '../rules/listing.ts';
 
 /**
  * Returns a check to run just before a transaction is signed.
@@ -39,6 +45,28 @@ export function signingGuard(
     if (what === null) return nonce;
     throw new AppError('RULE_OBJECTS', { what, consequence: 'Nothing was sent.', remedy: 'You need not do anything.' });
   };
+}
+
+/**
+ * Returns the account's next nonce, once the index holds every transaction with a lower one.
+ * A guard's check against the index must see all earlier transactions of the account.
+ * The index may hold later transactions of the account too. One of them has then used the nonce, so nothing signed with it takes effect.
+ * @throws AppError `CHAIN_UNREACHABLE`
+ */
+async function finalNonce(index: ChainIndex, account: Hex, signal?: AbortSignal): Promise<number> {
+  const { provider, network } = index;
+  const read = withChainErrors(async () => {
+    const tag = await finalStateTag(provider, network.chain.confirmations);
+    if (tag !== 'latest') return { nonce: await provider.getTransactionCount(account, tag), block: tag };
+    // Our validators serve only the latest state, so read the nonce before and after the block number.
+    // If both reads agree, the nonce belongs to that block.
+    const nonce = await provider.getTransactionCount(account, tag);
+    const block = await provider.getBlockNumber();
+    return nonce === (await provider.getTransactionCount(account, tag)) ? { nonce, block } : undefined;
+  });
+  using _wait = beginWait('the chain to confirm your latest transactions');
+  const { nonce, block } = await poll(read, { ...receiptPace, signal });
+  return await poll(async () => ((await index.catchUp()).number >= block ? nonce : undefined), { ...receiptPace, signal });
 }
 
 /**
@@ -99,7 +127,16 @@ async function saveUsedNonces({ openHome: { index, trade, memory } }: MemberCont
   await memory.relyOn(await index.catchUp(), { from: offer.buyer, nonce: next - 1 });
 }
 
-export const notFromOwner = say`The data fails its check: the owner has not sealed it for this share, or it is damaged or larger than agreed. It is not used.`;
+export const emptiedByCorrection = say`The owner has corrected this period, and it has no rows now.`;
+
+const notFromOwner = say`The data fails its check: the owner has not sealed it for this share, or it is damaged or larger than agreed. It is not used.`;
+
+const failedCheck = say`The data failed its check. If it has a price, Vouchsafe complains to the network's operators, who decide whether you get the price back.`;
+
+/**
+ * Returns the message for data that failed its check. For a sealed share it does not mention the judges, because it is free.
+ */
+export const failedCheckMessage = ({ sealedData }: Pick<Listing, 'sealedData'>) => (sealedData ? notFromOwner : failedCheck);
 
 /**
  * Returns why the home lacks the checked data of a purchase, or null if it has the data. The purchase is either paid or kept (received, but
@@ -107,7 +144,7 @@ export const notFromOwner = say`The data fails its check: the owner has not seal
  * listing and period in `sealedFor`, because a forged chain could present any earlier purchase as this delivery.
  */
 export async function whyAbsent(openHome: ReadingHome, offerId: string, sealedFor: SealedFor | null): Promise<LocalizedText | null> {
-  const message = findMessage(openHome, offerId);
+  const message = archiveOf(openHome.home).messages.find(offerId);
   if (message?.datasetId === null) return emptiedByCorrection;
   const work = message === undefined ? await loadPurchase(openHome, offerId) : undefined;
   // A purchase that is repeated after a restore starts its record again, but the earlier data stays usable.

@@ -12,6 +12,7 @@ import type { MemberContext } from '../../../platform/member/work/member-context
 import type { Caller } from '../../../platform/member/work/progress.ts';
 import type { ChainChanges, IndexedOffer } from '../../../platform/rules/chain/chain-index.ts';
 import { describedHash } from '../../../platform/rules/market/messages.ts';
+import { sealedForOf } from '../../../platform/rules/market/sealed-payload.ts';
 import type { Task } from '../../../platform/scheduler/task.ts';
 import { tradeOfferId } from '../../../proofs/conditions/identifiers.ts';
 import { loadPurchase } from '../../../trade/buyer/purchases.ts';
@@ -21,14 +22,20 @@ import type { OrderView } from '../operations/listings.ts';
 import { confirmationFor } from '../partners/accepted-invitations.ts';
 import { privateLabel } from '../partners/partner-names.ts';
 import { isKept } from '../purchases/lost-payments.ts';
-import { offerReplaced, refusalOfOrdered } from '../rules/buyer-rules.ts';
-import { type Listing, needsApproval } from '../rules/listing.ts';
-import { chainPrice, orderIn } from '../rules/order.ts';
-import { hasPaidFor, roomForOffers } from '../rules/owner-rules.ts';
-import { lacksKey } from '../rules/seals/partner-key.ts';
-import { sealedForOf } from '../rules/seals/purpose.ts';
-import { otherPartner } from '../rules/share-rules.ts';
-import { fetchPaid, hasPassedCheck, ignoreRefusal, notFromOwner, runPurchase, signingGuard, whyAbsent } from './automatic-purchase.ts';
+import { offerReplaced, refusalOfOrdered } from '../rules/as-listed.ts';
+import { needsApproval } from '../rules/listing.ts';
+import { chainPrice, hasPaidFor, orderIn } from '../rules/order.ts';
+import { roomForOffers } from '../rules/owner-rules.ts';
+import { awaitsApproval, lacksKey, otherPartner } from '../rules/share-rules.ts';
+import {
+  failedCheckMessage,
+  fetchPaid,
+  hasPassedCheck,
+  ignoreRefusal,
+  runPurchase,
+  signingGuard,
+  whyAbsent,
+} from './automatic-purchase.ts';
 import { type OrderRecord, orderDocument, requestsOf } from './record.ts';
 import { draftSuccessor, hasRetiredNodes } from './successor.ts';
 
@@ -277,9 +284,3 @@ export class Order {
 }
 
 const boughtStates: Partial<Record<IndexedOffer['state'], OrderView['state']>> = { sold: 'buying', paid: 'paid' };
-export const awaitsApproval = say`The owner must approve you, and must be online.`;
-const failedCheck = say`The data failed its check. If it has a price, Vouchsafe complains to the network's operators, who decide whether you get the price back.`;
-/**
- * Returns the message for data that failed its check. For a sealed share it does not mention the judges, because it is free.
- */
-export const failedCheckMessage = ({ sealedData }: Pick<Listing, 'sealedData'>) => (sealedData ? notFromOwner : failedCheck);

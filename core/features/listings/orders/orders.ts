@@ -18,13 +18,11 @@ import { saveRequestDraft } from '../../../trade/buyer/requests/publish-request.
 import { type KnownListing, readListing, readListingPreview } from '../catalogue/read-listings.ts';
 import type { OrderView } from '../operations/listings.ts';
 import { claimFor } from '../partners/accepted-invitations.ts';
-import { isPreviewAsListed } from '../rules/as-listed.ts';
-import { canReusePaidOrder, requestTimes } from '../rules/buyer-rules.ts';
-import { buildOrderRequirement, orderIn } from '../rules/order.ts';
-import { agreeToListing, cannotBuy, readAcceptedListing, termsFor } from './accepted-listing.ts';
-import { hasPassedCheck, isStillServed } from './automatic-purchase.ts';
-import { failedCheckMessage, Order } from './order.ts';
-import { checkedOrder } from './prepare-order.ts';
+import { canReusePaidOrder, isPreviewAsListed } from '../rules/as-listed.ts';
+import { buildOrderRequirement, ORDER_SECONDS, orderIn } from '../rules/order.ts';
+import { agreeToListing, cannotBuy, checkedOrder, readAcceptedListing, termsFor } from './accepted-listing.ts';
+import { failedCheckMessage, hasPassedCheck, isStillServed } from './automatic-purchase.ts';
+import { Order } from './order.ts';
 import { type OrderRecord, orderDocument, requestsOf } from './record.ts';
 
 /** How often an order is polled while the user waits for it. */
@@ -142,7 +140,7 @@ async function draftOrder({ openHome }: MemberContext, known: KnownListing, pseu
       say`Look for other data in the catalogue.`,
     );
 
-  const deadline = Number(await openHome.trade.timeSeconds()) + requestTimes.life;
+  const deadline = Number(await openHome.trade.timeSeconds()) + ORDER_SECONDS;
   const buyer = openHome.keysOf(pseudonymIndex).account;
   const description = buildOrderRequirement(known, buyer.address, undefined, await claimFor(openHome, listing, buyer));
   const order = await checkedOrder(openHome, listing, description);
@@ -172,7 +170,7 @@ async function adoptOrder(
       if (bought?.datasetId !== datasetId || !(await canSupplyData(member, String(bought.offerId)))) continue;
       const known = await readListing(openHome, link, order.version);
       // Orders are sorted by their deadlines. Compute the original deadline, because closing the request has shortened it on the chain.
-      const deadline = atSeconds + requestTimes.life;
+      const deadline = atSeconds + ORDER_SECONDS;
       return { version: 1, ...known, pseudonymIndex, requestId, deadline, isCancelled: false };
     }
   return undefined;

@@ -12,12 +12,10 @@ import { derived } from '../../../platform/rules/seals/derived.ts';
 import { draftRequest, requestDocument } from '../../../trade/rules/request-workflow.ts';
 import { readListing } from '../catalogue/read-listings.ts';
 import { claimFor } from '../partners/accepted-invitations.ts';
-import { keepsVersion } from '../rules/later-chart.ts';
 import { linkOf } from '../rules/link.ts';
-import { withPublishedTests } from '../rules/listing.ts';
+import { keepsVersion, withPublishedTests } from '../rules/listing.ts';
 import { buildOrderRequirement } from '../rules/order.ts';
-import { termsFor } from './accepted-listing.ts';
-import { checkedOrder } from './prepare-order.ts';
+import { checkedOrder, termsFor } from './accepted-listing.ts';
 import type { OrderRecord } from './record.ts';
 
 /** Whether the market at `address` has a storage node that the newest market lacks. */

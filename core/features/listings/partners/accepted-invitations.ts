@@ -16,10 +16,9 @@ import { type ShareReadersView, shareConsent } from '../operations/partners.ts';
 import { invitedShareSchema } from '../rules/invitation.ts';
 import type { Listing } from '../rules/listing.ts';
 import type { ShareClaim } from '../rules/order.ts';
-import { audiences } from '../rules/seals/audience.ts';
+import { audiences, claimedReaders, sealedReaders } from '../rules/seals/audience.ts';
 import { type Confirmation, shareClaim, signPartnerKey } from '../rules/share-rules.ts';
 import { ownerLabel } from './partner-names.ts';
-import { claimedReaders, sealedReaders } from './readers.ts';
 
 const invitationRecordSchema = z.strictObject({
   version: z.literal(1),

@@ -5,7 +5,9 @@
 import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
+import { confirmedNames } from '../../../platform/member/membership/names/directory.ts';
 import { loadNames, savePartnerName, unconfirmedNames } from '../../../platform/member/membership/names/private-names.ts';
+import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import { storedListings } from '../listing-records.ts';
 import type { Claimed } from '../rules/share-rules.ts';
 
@@ -45,4 +47,11 @@ export async function ownerLabel(openHome: LocalHome, owner: Hex): Promise<Sente
 export async function nameDelegate(openHome: LocalHome, buyer: Hex, claimed: Claimed | undefined): Promise<boolean> {
   if (claimed === undefined || claimed.claimant === buyer || claimed.claimant !== claimed.share.confirmed?.partner) return false;
   return savePartnerName(openHome, buyer, (await loadNames(openHome, 'typed')).get(claimed.claimant) ?? claimed.share.with);
+}
+
+/** Returns the text by which a search finds each person: the names that the user gave it, and the one that the authorities have confirmed. */
+export async function searchedNames({ openHome }: MemberContext): Promise<Map<string, string>> {
+  const names: Map<string, string> = await privateNames(openHome);
+  for (const { address, name } of await confirmedNames(openHome)) names.set(address, `${names.get(address) ?? ''} ${name}`);
+  return names;
 }

@@ -7,7 +7,7 @@ import { hexOfLength } from '../../../base/hex-shapes.ts';
 import type { LocalHome, ReadingHome } from '../../../platform/member/home/ports.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
 import { deliveredPeriod } from '../../../platform/rules/market/delivery-claim.ts';
-import { FREE_WEI } from '../rules/feed-books.ts';
+import { FREE_WEI } from '../rules/order.ts';
 
 const lostPaymentSchema = z.strictObject({
   version: z.literal(1),

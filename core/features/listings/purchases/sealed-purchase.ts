@@ -7,15 +7,14 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { deliveryIn } from '../../../platform/rules/market/delivery-claim.ts';
-import { isSealedFor, NOT_SEALED } from '../../../platform/rules/market/sealed-payload.ts';
+import { isSealedFor, NOT_SEALED, type SealedFor } from '../../../platform/rules/market/sealed-payload.ts';
 import type { TransferOptions } from '../../../platform/rules/messages/service-ports.ts';
 import { readTableDocument } from '../../../platform/tables/table-folder.ts';
 import { saveOrigin } from '../../../trade/buyer/origin.ts';
 import type { BuyerPolicy, Purchase } from '../../../trade/buyer/policy.ts';
 import { roundingOf, type Stated } from '../../../trade/rules/offer-description.ts';
 import { openInnerKey } from '../../../trade/rules/seals/inner-key.ts';
-import { partnerKeyOf } from '../rules/seals/partner-key.ts';
-import type { SealedFor } from '../rules/seals/purpose.ts';
+import { partnerKeyOf } from '../rules/share-rules.ts';
 
 /** Returns the part of the buyer's policy for a purchase that must be sealed for `listingId`. */
 export function sealedPurchase(

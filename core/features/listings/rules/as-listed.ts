@@ -1,15 +1,19 @@
 /**
  * A listing advertises a dataset or a feed with its price, its columns, and the conditions that the data meets.
  * When the owner answers an order with an offer, these functions check that the offer and its preview describe the table that was
- * advertised (docs/spec/subscriptions.md).
+ * advertised, and so whether it may be bought (docs/spec/subscriptions.md).
  */
 
 import { z } from 'zod';
+import type { Hex } from '../../../base/bytes.ts';
 import { tryParseJson } from '../../../base/json.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
 import { isSameExtent, periodOf } from '../../../dataset/table/extent.ts';
 import { cutText } from '../../../dataset/table/preview.ts';
 import type { Preview } from '../../../dataset/table/preview-shape.ts';
+import { claimIn } from '../../../platform/rules/market/preview-claim.ts';
 import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
+import { statedIn } from '../../../trade/rules/offer-description.ts';
 import { type ListedPromise, testedConditions } from './listed-tests.ts';
 import type { Listing } from './listing.ts';
 
@@ -64,4 +68,43 @@ export function isPreviewAsListed(
     const shown = columns[position];
     return shown?.kind === kind && shown.title === cutText(title) && (kind !== 'number' || shown.unit === cutText(unit));
   });
+}
+
+export const unless = (holds: boolean, refusal: Sentence) => (holds ? null : refusal);
+export const otherOwner = say`The offer is not from the owner of the listing.`;
+export const otherTerms = say`The offer has other terms of use than those that you accepted.`;
+export const otherColumns = say`The offer proves the conditions on other columns than the listing names.`;
+export const offerReplaced = say`The owner has changed the offer.`;
+
+/** Returns why an offer for an ordered dataset must not be bought, or null. `words` is the offer's published JSON description. */
+export function refusalOfOrdered(
+  offer: { readonly owner: Hex; readonly datasetId: Hex; readonly words: string },
+  {
+    owner,
+    listing,
+  }: { readonly owner: Hex; readonly listing: Promised & Pick<Listing, 'datasetId' | 'terms' | 'preview' | 'rows' | 'period'> },
+): Sentence | null {
+  const claim = claimIn(offer.words);
+  const listed = listing.preview;
+  const { terms, extent } = statedIn(offer.words);
+  // An offer of sealed (end-to-end encrypted) data does not state its rows and time range.
+  // Instead, the encrypted data carries the owner's signature on the listing.
+  const isAsListed = listing.sealedData || (extent !== null && isSameExtent(extent, listing));
+  const isAsPreviewed = claim !== 'unknown' && claim?.hash === listed?.hash && claim?.level === listed?.level;
+  return (
+    unless(offer.owner === owner, otherOwner) ??
+    unless(offer.datasetId === listing.datasetId, say`The offer is for another dataset than the listing.`) ??
+    unless(terms === listing.terms, otherTerms) ??
+    unless(isAsPreviewed, say`The offer has another preview than the listing.`) ??
+    unless(isAsListed, say`The offer states other rows or another time range than the listing.`) ??
+    unless(isProvedAsListed(provedIn(offer.words), listing), otherColumns)
+  );
+}
+
+/**
+ * Whether an earlier paid order can serve a repeated order of the same dataset.
+ * It can if the data is still in the home, or was never fetched and is still available.
+ */
+export function canReusePaidOrder(paid: { readonly hasData: boolean; readonly wasReceived: boolean; readonly isServed: boolean }): boolean {
+  return paid.hasData || (!paid.wasReceived && paid.isServed);
 }

@@ -26,8 +26,7 @@ import { outliersField } from '../../../platform/rules/market/stated-outliers.ts
 import { contractDomain } from '../../../platform/rules/membership/enrolment.ts';
 import { derived, listingIdOf } from '../../../platform/rules/seals/derived.ts';
 import { hasTests, requirementSchemaFor } from '../../../proofs/conditions/requirement.ts';
-import { cadenceSchema } from '../../periods/rules/periods.ts';
-import { RECORD_WITHIN_SECONDS_MAX, RECORDING_SECONDS } from './deadline.ts';
+import { cadenceSchema, RECORD_WITHIN_SECONDS_MAX, RECORDING_SECONDS } from '../../periods/rules/periods.ts';
 import { columnsHash } from './delivery.ts';
 import type { ListingName } from './link.ts';
 import { hasValidTests, listedTestsSchema } from './listed-tests.ts';
@@ -201,6 +200,14 @@ export const listingPageSchema = z.object({
 });
 export type ListingPage = z.infer<typeof listingPageSchema>;
 
+/** The most listings in one request. This keeps the request within a service's usual limit for a body. */
+export const VERSIONS_ASKED_MAX = 500;
+
+/** The body of `POST /v2/listing-versions`. */
+export const versionsRequestSchema = z.object({ version: z.literal(2), listingIds: z.array(hexOfLength(32)).max(VERSIONS_ASKED_MAX) });
+/** The response. `newest` has the version numbers in the order of the request, with 0 for an unknown listing. */
+export const versionNumbersSchema = z.object({ version: z.literal(2), newest: z.array(z.int().min(0)).max(VERSIONS_ASKED_MAX) });
+
 /**
  * Returns the secret in the link of an unlisted listing. It is derived from the owner's key, so an owner who restores its keys gets the
  * same link. A listing for partners has its own derivation. Existing links depend on both derivations, so neither may change.
@@ -301,3 +308,41 @@ export function listingIn(json: string): Listing | null {
 
 /** Whether any member who asks gets an offer. */
 export const answersEveryMember = ({ admits, ended }: Pick<Listing, 'admits' | 'ended'>): boolean => admits === 'all' && !ended;
+
+/**
+ * Whether `next` directly follows `before`, and adds only a feed's chart and its number of rows.
+ * Comparing the JSON is safe, because parsed listings always have the same order of fields.
+ */
+export function onlyAddsChart(before: Listing, next: Listing): boolean {
+  const { version, sinceSeconds, preview, rows } = next;
+  if (before.feed === null || before.preview !== null || preview === null || version !== before.version + 1) return false;
+  return JSON.stringify({ ...before, version, sinceSeconds, preview, rows }) === JSON.stringify(next);
+}
+
+const withoutAdmission = ({ needsApproval: _, endedShares: __, partners: ___, vouched: ____, ...listing }: Listing) => listing;
+const admissionOf = ({ needsApproval, endedShares, partners, vouched }: Listing) =>
+  JSON.stringify([needsApproval, endedShares?.length, partners, vouched]);
+
+/** Whether a request for the version `before` stays valid after `next` (rule O6). Minor changes must not interrupt a buyer. */
+export function keepsVersion(before: Listing, next: Listing): boolean {
+  const { version, sinceSeconds } = next;
+  const isSame = JSON.stringify(withoutAdmission({ ...before, version, sinceSeconds })) === JSON.stringify(withoutAdmission(next));
+  const admitsOthers = admissionOf(before) !== admissionOf(next);
+  return (isSame && admitsOthers) || onlyAddsChart(before, next);
+}
+
+/**
+ * Whether a feed's version `next` differs from `before` only in its chart, in who may buy, in its working hours, in its pauses, and in
+ * its number of corrections. A subscriber need not accept such changes.
+ */
+export function needsNoAcceptance(before: Listing, next: Listing): boolean {
+  const { version, sinceSeconds, preview, rows } = next;
+  const textOf = (listing: Listing) =>
+    JSON.stringify({
+      ...withoutAdmission(listing),
+      feed: { ...listing.feed, hours: undefined },
+      skipped: undefined,
+      corrections: undefined,
+    });
+  return before.feed !== null && textOf({ ...before, version, sinceSeconds, preview, rows }) === textOf(next);
+}

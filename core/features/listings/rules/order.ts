@@ -27,6 +27,8 @@ import { type Listing, periodNumber } from './listing.ts';
  * The longest lifetime of a request for a listing, counted from its block (rule O7). Buyers ask for less, to allow for clock differences.
  */
 export const ORDER_SECONDS_MAX = 30 * 86_400;
+/** The lifetime that a buyer asks for. */
+export const ORDER_SECONDS = 28 * 86_400;
 
 const claimSchema = z.object({
   id: hexOfLength(8),
@@ -63,6 +65,17 @@ export function orderIn(requestJson: string): Order | null {
 /** Returns what a listed price costs on the chain. */
 export function chainPrice(price: bigint | string): bigint {
   return BigInt(price) < PRICE_MIN_WEI ? PRICE_MIN_WEI : BigInt(price);
+}
+
+/** The market's minimum price, which even a free period costs on the chain. */
+export const FREE_WEI = chainPrice(0n);
+
+/**
+ * Whether a buyer counts as a paying one, which needs an earlier sale at this price or more.
+ * A free sample therefore does not raise the limit for expensive offers (rule O4).
+ */
+export function hasPaidFor(price: bigint, highestPaid: bigint | undefined): boolean {
+  return highestPaid !== undefined && highestPaid >= price;
 }
 
 /**

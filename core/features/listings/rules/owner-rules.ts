@@ -136,14 +136,6 @@ export function staleOffers<Offer extends { readonly requestId: Hex }>(open: rea
 }
 
 /**
- * Whether a buyer counts as a paying one, which needs an earlier sale at this price or more.
- * A free sample therefore does not raise the limit for expensive offers (rule O4).
- */
-export function hasPaidFor(price: bigint, highestPaid: bigint | undefined): boolean {
-  return highestPaid !== undefined && highestPaid >= price;
-}
-
-/**
  * Each new request costs the owner proofs and fees.
  * A buyer therefore gets no more offers once its unsold offers of the last day reach this multiple of its limit of open offers.
  */

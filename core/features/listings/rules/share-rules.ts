@@ -8,16 +8,20 @@
 import { hashMessage } from 'ethers/hash';
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
+import { PRICE_MIN_WEI } from '../../../base/coins.ts';
 import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { say } from '../../../base/sentence.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
+import { type MessageKey, messageKeyFrom } from '../../../crypto/message-box.ts';
 import { isDigestSignedBy, signDigest, signerOfDigest } from '../../../platform/rules/chain/signatures.ts';
+import type { TradeOffer, TradeReader } from '../../../platform/rules/market/market.ts';
 import { inGroups } from '../../../platform/rules/network/signer-code.ts';
 import { derived } from '../../../platform/rules/seals/derived.ts';
+import { sealIn } from '../../../trade/rules/seals/inner-key.ts';
+import { recipientOf } from '../../../trade/rules/seals/recipient.ts';
 import { type Cadence, periodAt } from '../../periods/rules/periods.ts';
 import type { Listing } from './listing.ts';
-import type { ShareClaim } from './order.ts';
-import { partnerKeyOf } from './seals/partner-key.ts';
+import { orderIn, type ShareClaim } from './order.ts';
 
 /** A share as its owner stores it. */
 export const shareSchema = z.strictObject({
@@ -164,4 +168,35 @@ export function sharedPeriods(cadence: Cadence, { fromMs, untilMs }: Bounds, req
     first: fromMs === null ? requested.first : Math.max(requested.first, periodAt(cadence, fromMs - 1) + 1),
     last: untilMs === null ? requested.last : Math.min(requested.last, periodAt(cadence, untilMs) - 1),
   };
+}
+
+export const awaitsApproval = say`The owner must approve you, and must be online.`;
+
+/** Derives the key pair with which a partner receives the inner keys of one listing. The recovery phrase gives the same pair again. */
+export function partnerKeyOf({ privateKey }: ChainAccount, listingId: Hex): MessageKey {
+  return messageKeyFrom(derived(privateKey, 'partner-key', listingId));
+}
+
+/** Whether an order names no key for the seals of its offers: neither a partner's key, nor the field `to`. */
+export function lacksKey(request: Parameters<typeof recipientOf>[0]): boolean {
+  return orderIn(request.words)?.share?.seal === undefined && recipientOf(request) === null;
+}
+
+/**
+ * Whether a sale is that of a free share. Only these admit a channel, and their evidence has its own wording.
+ * A trade is sealed only if both the request and the offer say so, and its price is the market's minimum.
+ */
+export function isSealedTrade(price: bigint, requestDescription: string, offerDescription: string): boolean {
+  return price === PRICE_MIN_WEI && orderIn(requestDescription)?.share?.seal !== undefined && sealIn(offerDescription) !== null;
+}
+
+/** Reads a sale from the chain, and applies {@link isSealedTrade}. */
+export async function isSealedSale(
+  trade: Pick<TradeReader, 'request' | 'requestDescription' | 'publishedOffer'>,
+  { offerId, requestId }: Pick<TradeOffer, 'offerId' | 'requestId'>,
+): Promise<boolean> {
+  const request = await trade.request(requestId);
+  return (
+    request !== null && isSealedTrade(request.price, await trade.requestDescription(requestId), (await trade.publishedOffer(offerId)).words)
+  );
 }

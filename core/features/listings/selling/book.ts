@@ -15,10 +15,10 @@ import { depositOf } from '../../../platform/rules/market/market.ts';
 import { ifWritable } from '../../../platform/system/atomic-file.ts';
 import { parsePublished } from '../../../proofs/conditions/requirement.ts';
 import { requestHashOf } from '../../../trade/rules/seals/recipient.ts';
+import { PeriodSet } from '../../periods/rules/period-set.ts';
 import { newestListing, type StoredListing } from '../listing-records.ts';
 import { type Order, orderIn, testedSlotsIn } from '../rules/order.ts';
 import type { ListingRequest } from '../rules/owner-rules.ts';
-import { PeriodSet } from '../rules/period-set.ts';
 import { offeredPeriods, recordDeliveries } from './delivered.ts';
 
 export interface BookedRequest extends ListingRequest, Pick<IndexedRequest, 'market' | 'blockNumber'> {

@@ -6,8 +6,11 @@
  */
 
 import type { Hex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
 import type { FieldHash } from '../../../dataset/field.ts';
 import type { LocalHome, ReadingHome } from '../../../platform/member/home/ports.ts';
+import type { Notice } from '../../../platform/member/work/member-context.ts';
+import type { AboutView } from '../../../platform/operations/shapes.ts';
 import { loadPoseidon } from '../../../platform/proving/poseidon.ts';
 import { isEarlierMarket } from '../../../platform/rules/authorities/split.ts';
 import { qualityKeysAt } from '../../../platform/rules/network/quality-keys.ts';
@@ -15,9 +18,8 @@ import { encodeSlots, requirementHash } from '../../../proofs/conditions/encodin
 import type { Requirement } from '../../../proofs/conditions/requirement.ts';
 import { notedRecipients } from '../../../trade/owner/recipients.ts';
 import type { StoredListing } from '../listing-records.ts';
-import { keepsVersion } from '../rules/later-chart.ts';
 import { testedConditions } from '../rules/listed-tests.ts';
-import { type Listing, needsApproval } from '../rules/listing.ts';
+import { keepsVersion, type Listing, needsApproval } from '../rules/listing.ts';
 import { testedSlotsOf } from '../rules/order.ts';
 import { answeredRequest, brokenRule, firstAskedAt, type Promised } from '../rules/owner-rules.ts';
 import { brokenShareRule, type Claimed, hasShareEnded } from '../rules/share-rules.ts';
@@ -125,4 +127,23 @@ function partnerState(claimed: Claimed | undefined, newest: Listing, epoch: stri
   if (claimed === undefined || hasShareEnded(newest, claimed.share.shareId)) return 'refused';
   // After restoring its data from a backup, the owner must confirm each partner again (rule S3).
   return claimed.share.confirmed === null || broken === 'S3' ? 'asking' : 'refused';
+}
+
+/** Tells the owner that a buyer waits for approval or confirmation, or that somebody other than the partner has used an invitation. */
+export function unadmittedNotice(listing: Listing, { state, claimed }: Buyer, aboutListing: AboutView): Notice | null {
+  const { title } = listing;
+  if (claimed === undefined)
+    return state === 'asking'
+      ? { about: aboutListing, title: say`A buyer waits for your approval`, body: say`A buyer asks for "${title}".` }
+      : null;
+  const { shareId, confirmed, with: name } = claimed.share;
+  const about = { kind: 'share', id: shareId, side: 'owner' } as const;
+  const waits = name === '' ? say`A share waits for your confirmation` : say`The share with "${name}" waits for your confirmation`;
+  if (state === 'asking') return { about, title: waits, body: say`Nobody gets "${title}" until you confirm your partner.` };
+  if (hasShareEnded(listing, shareId) || confirmed?.partner === claimed.claimant) return null;
+  return {
+    about,
+    title: say`Somebody else has used an invitation`,
+    body: say`This member is not your partner, and does not get "${title}".`,
+  };
 }

@@ -31,7 +31,7 @@ import { describeDataset, proposedEntryContent } from '../../../trade/market/cat
 import { ownPreview } from '../../../trade/market/previews/previews.ts';
 import { type DatasetWork, isReadableByOperator, requirePlainDataset } from '../../../trade/rules/datasets/dataset-record.ts';
 import { newestListing, type StoredListing } from '../listing-records.ts';
-import { checkedOrder } from '../orders/prepare-order.ts';
+import { checkedOrder } from '../orders/accepted-listing.ts';
 import { exceedsProvingBudget, isAdjustedHealthy, type ListedPromise, splitTests, testedConditions } from '../rules/listed-tests.ts';
 import { fitsInOrders } from '../rules/order.ts';
 import { meetsConditions, suggestedConditions } from '../rules/suggestion.ts';

@@ -8,9 +8,9 @@ import type { Hex } from '../../../base/bytes.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
 import { saleDocument } from '../../../trade/rules/sale-record.ts';
+import { PeriodSet, runShape } from '../../periods/rules/period-set.ts';
 import { periodAt } from '../../periods/rules/periods.ts';
 import { listingDocument, newestListing } from '../listing-records.ts';
-import { PeriodSet, runShape } from '../rules/period-set.ts';
 import { sharesOf } from './partners.ts';
 
 /** The periods of each share of one listing, by the share's id. A delivered dataset has an entry without periods. */

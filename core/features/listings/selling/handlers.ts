@@ -5,22 +5,23 @@
  */
 
 import type { Hex } from '../../../base/bytes.ts';
+import type { IndexTables, SaleGroup } from '../../../platform/chain/index/index-tables.ts';
 import { renewFirst } from '../../../platform/member/membership/identity/renewal.ts';
 import type { Handlers, MemberContext } from '../../../platform/member/work/member-context.ts';
 import { requireUpgraded } from '../../../platform/network-file/upgraded.ts';
 import { matches, pageOf } from '../../../platform/operations/page.ts';
+import { deliveryIn } from '../../../platform/rules/market/delivery-claim.ts';
 import { describePreview } from '../../../trade/market/previews/previews.ts';
 import { entryTexts } from '../../../trade/operations/catalogue.ts';
-import { readCalendar } from '../catalogue/read-calendar.ts';
-import { listingEntryView, readListing, readListingPreview } from '../catalogue/read-listings.ts';
+import { listingEntryView, readCalendar, readListing, readListingPreview } from '../catalogue/read-listings.ts';
 import { catalogueSearch } from '../catalogue/search.ts';
 import { thumbnailOf } from '../catalogue/thumbnails.ts';
 import { newestListing, storedListings } from '../listing-records.ts';
 import type { ListingBuyerView, OwnListingView } from '../operations/listings.ts';
+import { orderIn } from '../rules/order.ts';
 import { suggestedConditions } from '../rules/suggestion.ts';
-import { trackRecord } from '../rules/track-record.ts';
+import { type Demand, trackRecord } from '../rules/track-record.ts';
 import { draftOfDataset, knownColumns, suggestListing } from './dataset-draft.ts';
-import { subscriberDemands } from './demands.ts';
 import { depositLimit, saveDepositLimit } from './deposits.ts';
 import { type ListingDraft, listingsOf, type OwnListing } from './own-listings.ts';
 import { suggestTests } from './suggested-tests.ts';
@@ -112,4 +113,19 @@ export function listingHandlers(member: MemberContext, seller: Seller): Handlers
       return deposits();
     },
   };
+}
+
+/**
+ * Reads which periods a feed's subscribers have ordered and left unbought, for its track record. Each request gives one entry.
+ * Only buyers who have bought from the feed count, because a request that the owner must refuse would otherwise spoil the track record.
+ */
+function subscriberDemands(tables: IndexTables, listingId: Hex, owner: Hex, sales: readonly SaleGroup[]): Demand[] {
+  const buyers = new Set(sales.flatMap(({ request }) => (orderIn(request.words)?.listing === listingId ? request.buyer : [])));
+  return tables.requests({ buyers: [...buyers] }).items.flatMap(({ requestId, words, deadline }) => {
+    const order = orderIn(words);
+    if (order?.listing !== listingId || order.subscription === undefined) return [];
+    const { first, last } = order.subscription;
+    const offers = tables.offers({ requestId, owners: [owner], states: ['open', 'unsold'] }).items;
+    return { first, last, deadlineMs: 1000 * Number(deadline), unbought: offers.flatMap((offer) => deliveryIn(offer.words)?.period ?? []) };
+  });
 }

@@ -15,14 +15,13 @@ import { transientErrors } from '../../../platform/rules/messages/service-ports.
 import { type NextRun, RECHECK_MS, type Task } from '../../../platform/scheduler/task.ts';
 import { newestListing, type StoredListing, storedListings } from '../listing-records.ts';
 import type { ListingBuyerView } from '../operations/listings.ts';
-import { needsNoAcceptance } from '../rules/later-chart.ts';
 import { linkOf } from '../rules/link.ts';
+import { needsNoAcceptance } from '../rules/listing.ts';
 import { chainPrice } from '../rules/order.ts';
 import { Book, type BookedRequest, type BookState, type RunningOffer } from './book.ts';
-import { latestSeconds, listBuyers } from './buyers.ts';
+import { latestSeconds, listBuyers, unadmittedNotice } from './buyers.ts';
 import { depositLimit, depositLimitError } from './deposits.ts';
 import { listingHandlers } from './handlers.ts';
-import { unadmittedNotice } from './notices.ts';
 import {
   isSent,
   knownListing,
@@ -36,9 +35,8 @@ import {
   storePartners,
   storeShareEnd,
 } from './own-listings.ts';
-import type { ListingChannels, ShareRef } from './ports.ts';
+import type { ListingChannels, ShareRef, Stock } from './ports.ts';
 import { type Findings, Responder } from './responder.ts';
-import type { Stock } from './stock.ts';
 import { suspensionError, suspensionOf } from './suspension.ts';
 
 const COINS_RECHECK_MS = 10_000;

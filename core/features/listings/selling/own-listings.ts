@@ -31,6 +31,7 @@ import { type KnownListing, newestCopies, newestListings, unknownListing } from 
 import { listingDocument, newestListing, type StoredListing, storedListings, type Version } from '../listing-records.ts';
 import { putListing, putListingPreview } from '../node-requests.ts';
 import type { Suspension } from '../operations/listings.ts';
+import { requireNoTests } from '../partners/public-conditions.ts';
 import { hasValidTests, testedConditions } from '../rules/listed-tests.ts';
 import {
   DESCRIPTION_LENGTH_MAX,
@@ -48,7 +49,6 @@ import {
 import { fitsInOrders } from '../rules/order.ts';
 import { type Audience, audienceOf, isSealedShare } from '../rules/seals/audience.ts';
 import { hasShareEnded, partnerTag, type Share, shareKey } from '../rules/share-rules.ts';
-import { requireNoTests } from '../rules/without-tests.ts';
 
 /** The parts of a listing that the owner chooses. The listing's id is `listingIdOf(owner, salt)`. */
 export interface ListingDraft

@@ -2,10 +2,12 @@
  * What the owner's side of listings needs from the features that build on it. program/member/open-selling.ts supplies these ports.
  */
 import type { Hex } from '../../../base/bytes.ts';
+import type { Delivery } from '../../../platform/rules/market/delivery-claim.ts';
+import type { Withheld } from '../../../platform/rules/market/withheld.ts';
 import type { StoredListing } from '../listing-records.ts';
+import type { Listing } from '../rules/listing.ts';
 import type { BookState } from './book.ts';
 import type { Buyer } from './buyers.ts';
-import type { StockItem } from './stock.ts';
 
 /** Names one share of a listing. */
 export interface ShareRef {
@@ -31,4 +33,36 @@ export interface KeyStock {
   dueItems(stored: StoredListing, buyer: Buyer): Promise<StockItem[]>;
   /** Deletes the datasets of old keys. */
   deleteExpired(listings: readonly StoredListing[]): Promise<void>;
+}
+
+export interface StockItem {
+  /**
+   * The dataset to offer. The offer's job records it on the chain if needed.
+   * Its columns are matched to the listing's conditions by their titles.
+   */
+  readonly datasetId: Hex;
+  /** Describes the feed's period that the dataset holds. Null for the listing of a dataset, and for a channel's key. */
+  readonly delivery: Delivery | null;
+  /** The periods before this one that failed a quality test. */
+  readonly withheld?: Withheld;
+}
+
+/** Describes which periods one subscriber should be offered next. */
+export interface Wanted {
+  /** The version of the listing that the subscriber has accepted. Each item's `delivery` must fit it. */
+  readonly listing: Listing;
+  /** The first and last period of the subscription. */
+  readonly first: number;
+  readonly last: number;
+  /** The periods that the subscriber has bought. Periods are only ever added to this object, never removed. */
+  readonly bought: { has(period: number): boolean };
+  /** Returns false for a period that the subscriber has bought, or for which it has an open offer. */
+  readonly isDue: (period: number) => boolean;
+  readonly count: number;
+}
+
+/** What a listing has for sale. A feed supplies one item for each closed period, and the listing of a dataset has just one. */
+export interface Stock {
+  /** Returns up to `count` due periods that are closed, meet the conditions and are on sale, oldest first. A paused feed returns none. */
+  next(wanted: Wanted): Promise<readonly StockItem[]> | readonly StockItem[];
 }

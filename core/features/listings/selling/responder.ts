@@ -23,11 +23,10 @@ import { newestListing, type StoredListing } from '../listing-records.ts';
 import type { Suspension } from '../operations/listings.ts';
 import { fundShare } from '../partners/coins.ts';
 import { nameDelegate } from '../partners/partner-names.ts';
-import { orderIn } from '../rules/order.ts';
+import { hasPaidFor, orderIn } from '../rules/order.ts';
 import {
   countedOffers,
   displacedOffers,
-  hasPaidFor,
   isPeriodDue,
   ownerLimits,
   promisedColumns,
@@ -40,8 +39,7 @@ import { sharedPeriods } from '../rules/share-rules.ts';
 import { type Book, type BookState, DAY_SECONDS, type RunningOffer, shareAccount } from './book.ts';
 import { type Buyer, isLive, listBuyers } from './buyers.ts';
 import { depositLimit, depositLimitError } from './deposits.ts';
-import type { ListingChannels } from './ports.ts';
-import type { Stock, StockItem } from './stock.ts';
+import type { ListingChannels, Stock, StockItem } from './ports.ts';
 import { suspensionOf } from './suspension.ts';
 
 /** What one round has found out about a listing. */

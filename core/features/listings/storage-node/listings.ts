@@ -19,8 +19,8 @@ import {
   PAGE_LISTINGS,
   PRICED_BYTES_MAX,
   type SignedListing,
+  versionsRequestSchema,
 } from '../rules/listing.ts';
-import { versionsRequestSchema } from '../rules/version-numbers.ts';
 
 /** The tables added in version 6 of the proxy's database. `shown` is 1 if any version of the listing was public. */
 export const listingTables = `

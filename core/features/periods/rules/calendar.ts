@@ -121,3 +121,28 @@ function shiftsOn(hours: WorkingHours, day: number): readonly PeriodRange[] {
     .map(({ from, to }) => ({ fromMs: timeOf(day, from), toMs: timeOf(to > from ? day : day + 1, to) }))
     .sort((left, right) => left.fromMs - right.fromMs);
 }
+
+export interface ListedHours {
+  readonly version: number;
+  readonly sinceSeconds: number;
+  readonly feed: { readonly hours?: WorkingHours | null } | null;
+}
+
+/**
+ * Builds the calendar from a listing's versions, which must be sorted oldest first. The calendar is empty if no version has working hours.
+ * The hours in a later version apply only from that version's time. Stored versions never change, so the past does not change either.
+ */
+export function calendarOf(versions: readonly ListedHours[], nowMs: number): Calendar {
+  let calendar: Calendar = [];
+  let earliestMs = 0;
+  for (const { version, sinceSeconds, feed } of versions) {
+    const sinceMs = Math.max(earliestMs, 1000 * sinceSeconds);
+    // A version that is dated in the future comes from a fast clock, and must not delay the versions after it.
+    if (sinceMs <= nowMs) earliestMs = sinceMs;
+    const hours = feed?.hours ?? null;
+    calendar = calendar.filter(({ fromMs }) => fromMs < sinceMs);
+    if (JSON.stringify(hours) !== JSON.stringify(calendar.at(-1)?.hours ?? null))
+      calendar = [...calendar, { fromMs: version === 1 ? -Infinity : sinceMs, hours }];
+  }
+  return calendar;
+}

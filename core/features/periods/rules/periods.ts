@@ -1,7 +1,8 @@
 /**
  * A feed sells a machine's readings in periods, such as hours or days.
  * This file converts between times and period numbers, and computes when a period closes, that is, stops waiting for more readings
- * (docs/spec/feeds.md). Periods are numbered from 1970. A period includes its start, but not its end. All times are Unix milliseconds.
+ * (docs/spec/feeds.md), and by when it must be recorded.
+ * Periods are numbered from 1970. A period includes its start, but not its end. All times are Unix milliseconds.
  */
 
 import { z } from 'zod';
@@ -103,4 +104,35 @@ export interface OpenPeriod {
  */
 export function closingTime({ toMs, quietSinceMs, hasLater }: OpenPeriod, rule: { graceMs: number; waitMs: number }): number {
   return Math.max(toMs + (hasLater ? 0 : rule.waitMs), quietSinceMs + rule.graceMs);
+}
+
+/** The minimum time that an owner has to upload a finished period and record it on the chain. */
+export const RECORDING_SECONDS = 600;
+export const RECORD_WITHIN_SECONDS_MAX = 7 * DAY_SECONDS;
+
+/**
+ * An owner can promise to record each period on the chain within a fixed time after the period ends.
+ * Only block timestamps count, and not the clocks of the parties.
+ */
+export interface DeadlinePromise {
+  readonly cadence: Cadence;
+  readonly recordWithinSeconds?: number | undefined;
+}
+
+/** Returns when a period must be recorded, in Unix milliseconds, or Infinity if the feed has no deadline. */
+export function deadlineMs({ cadence, recordWithinSeconds = Infinity }: DeadlinePromise, period: number): number {
+  return periodRange(cadence, period).toMs + 1000 * recordWithinSeconds;
+}
+
+/**
+ * Whether a period that was recorded at `blockSeconds` has met its deadline (rules O11 and B16).
+ * Null means that the period is not recorded.
+ */
+export function isInTime(promise: DeadlinePromise, period: number, blockSeconds: number | null): boolean {
+  return 1000 * (blockSeconds ?? Infinity) <= deadlineMs(promise, period);
+}
+
+/** Whether a feed promises this deadline or an earlier one. */
+export function recordsWithin(feed: DeadlinePromise | null, seconds = Infinity): boolean {
+  return (feed?.recordWithinSeconds ?? Infinity) <= seconds;
 }

@@ -21,7 +21,6 @@ import { writing } from '../../../platform/system/atomic-file.ts';
 import { exportReceived } from '../../../trade/buyer/purchases.ts';
 import { termsView } from '../../../trade/datasets/terms-of-use.ts';
 import { readListing } from '../../listings/catalogue/read-listings.ts';
-import { awaitsApproval } from '../../listings/orders/order.ts';
 import type { Orders } from '../../listings/orders/orders.ts';
 import {
   confirmationOf,
@@ -32,12 +31,12 @@ import {
 } from '../../listings/partners/accepted-invitations.ts';
 import { shortageOf } from '../../listings/partners/coins.ts';
 import { ownerLabel } from '../../listings/partners/partner-names.ts';
-import { limitsOf, openOffers } from '../../listings/rules/buyer-rules.ts';
 import { linkOf } from '../../listings/rules/link.ts';
 import { audienceOf, isSealedShare } from '../../listings/rules/seals/audience.ts';
-import { confirmationIn, hasShareEnded, partnerCode, partnerTag, principalOf } from '../../listings/rules/share-rules.ts';
+import { awaitsApproval, confirmationIn, hasShareEnded, partnerCode, partnerTag, principalOf } from '../../listings/rules/share-rules.ts';
 import { subscriptionSubject } from '../../subscriptions/health.ts';
 import { OPEN_END_MS } from '../../subscriptions/operations/subscriptions.ts';
+import { limitsOf, openOffers } from '../../subscriptions/rules/buyer-rules.ts';
 import { stateOf } from '../../subscriptions/rules/snapshot.ts';
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts';
 import {

@@ -6,9 +6,8 @@
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import type { Caller } from '../../../platform/member/work/progress.ts';
-import { sealedReaders, unsealedReaders } from '../../listings/partners/readers.ts';
 import type { Listing } from '../../listings/rules/listing.ts';
-import { audienceOf } from '../../listings/rules/seals/audience.ts';
+import { audienceOf, sealedReaders, unsealedReaders } from '../../listings/rules/seals/audience.ts';
 import type { ShareChoice, SharePlanView } from '../operations/shares.ts';
 import { shareError } from '../rules/lookup.ts';
 

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { axisPosition, rangeRef, subjectProcess, subjectRef } from '../../../platform/operations/viewer.ts';
 import { feedPeriodView } from '../../feeds/operations/feeds.ts';
-import { periodDetails, periodRun } from '../../listings/operations/period-views.ts';
+import { periodDetails, periodRun } from '../../listings/operations/listings.ts';
 import { deliveryView, periodFinding } from './subscriptions.ts';
 
 export const FINDINGS_MAX = 1000;

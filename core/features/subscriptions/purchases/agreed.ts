@@ -1,22 +1,26 @@
 /**
- * Finds what the buyer of an order or a subscription has agreed to: how large the data may be, and whether it must be sealed
+ * Finds what the buyer of an order or a subscription has agreed to: its size, its columns, and whether it must be sealed
  * (docs/spec/shares.md#sealed-shares). Shares and fleets buy through those two. The buyer's own records decide, because the network's
  * operator could forge the chain, and because a purchase can resume after a crash.
  */
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
 import type { SizeBound } from '../../../dataset/table/size-limit.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { deliveryIn } from '../../../platform/rules/market/delivery-claim.ts';
+import type { TransferOptions } from '../../../platform/rules/messages/service-ports.ts';
 import { statedIn } from '../../../trade/rules/offer-description.ts';
 import { requestDocument } from '../../../trade/rules/request-workflow.ts';
 import { orderDocument, requestsOf } from '../../listings/orders/record.ts';
-import { periodNumber } from '../../listings/rules/listing.ts';
+import { deliveryOf } from '../../listings/rules/delivery.ts';
+import { type Listing, periodNumber } from '../../listings/rules/listing.ts';
 import { orderIn } from '../../listings/rules/order.ts';
 import { keyBound } from '../../listings/rules/seals/key-trade.ts';
-import { datasetBound, deliveryBound, largestDelivery, refusalOfSize } from '../../listings/rules/size-bound.ts';
+import { datasetBound, deliveryBound, largestDelivery, refusalOfSize } from '../../periods/rules/size-bound.ts';
 import { fleetDocument, listingsOf } from '../fleet-records.ts';
 import { subscriptionDocument } from '../record.ts';
+import type { FeedOffer } from '../rules/feed-books.ts';
 
 /**
  * Returns the bound for an offer, or undefined if its request belongs to no order or subscription.
@@ -68,4 +72,22 @@ export async function sealedListingOf(openHome: LocalHome, requestId: Hex, publi
   // Check the stored subscriptions too, because a subscription adopts every request that the chain shows for its listing.
   const subscriptions = await openHome.records(subscriptionDocument);
   return subscriptions.some(({ listing }) => listing.listingId === order.listing && listing.sealedData) ? order.listing : null;
+}
+
+/**
+ * Checks the columns of a sealed (end-to-end encrypted) delivery after it is decrypted, because a sealed offer does not list them on the
+ * chain (rule B14). Returns a reason if they differ from those of `listing`, and otherwise null.
+ */
+export async function refusalOfSealed(
+  openHome: LocalHome,
+  { offerId, delivery }: FeedOffer,
+  listing: Listing,
+  options: TransferOptions,
+): Promise<Sentence | null> {
+  if (!listing.sealedData || delivery === null) return null;
+  const tables = await openHome.tables;
+  // A period from before a column was added lacks that column.
+  const columns = listing.columns.slice(0, Math.max(2, (await tables.received(offerId)).columns.length));
+  const listed = deliveryOf(listing.listingId, delivery.period, { fromMs: delivery.from, toMs: delivery.to }, columns);
+  return (await tables.matchesDelivery(offerId, listed, options)) ? null : say`The delivery has other columns than the feed.`;
 }

@@ -13,13 +13,13 @@ import { loadOrigin, storedPositions } from '../../../trade/buyer/origin.ts';
 import { requestDocument } from '../../../trade/rules/request-workflow.ts';
 import type { PaidDelivery } from '../../feeds/tables/shapes.ts';
 import { isFree, lostPayments } from '../../listings/purchases/lost-payments.ts';
-import { isProvedAsListed } from '../../listings/rules/as-listed.ts';
-import { otherColumns, otherOwner, type SubscriptionSnapshot } from '../../listings/rules/buyer-rules.ts';
+import { isProvedAsListed, otherColumns, otherOwner } from '../../listings/rules/as-listed.ts';
 import { deliveryOf } from '../../listings/rules/delivery.ts';
-import type { KeptPeriod, PaidPeriod } from '../../listings/rules/feed-books.ts';
 import type { Listing } from '../../listings/rules/listing.ts';
 import { type Order, orderIn } from '../../listings/rules/order.ts';
 import { periodRange } from '../../periods/rules/periods.ts';
+import type { SubscriptionSnapshot } from '../rules/buyer-rules.ts';
+import type { KeptPeriod, PaidPeriod } from '../rules/feed-books.ts';
 
 /**
  * Returns the order (the listing, version and subscription) under which the data of an offer was bought. The order is part of `words`, the

@@ -4,15 +4,9 @@
  */
 import { DAY_SECONDS } from '../../../base/durations.ts';
 import { say } from '../../../base/sentence.ts';
-import { isProvedAsListed } from '../../listings/rules/as-listed.ts';
-import {
-  otherColumns,
-  otherOwner,
-  type PurchaseRules,
-  purchaseRules,
-  type SubscriptionSnapshot,
-} from '../../listings/rules/buyer-rules.ts';
-import type { FeedOffer, FeedRequest } from '../../listings/rules/feed-books.ts';
+import { isProvedAsListed, otherColumns, otherOwner } from '../../listings/rules/as-listed.ts';
+import { type PurchaseRules, purchaseRules, type SubscriptionSnapshot } from './buyer-rules.ts';
+import type { FeedOffer, FeedRequest } from './feed-books.ts';
 
 const VERSIONS_PER_DAY = 10;
 

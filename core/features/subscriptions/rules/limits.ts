@@ -8,7 +8,7 @@ import { fromBigEndian, type Hex, toBigEndian, toHex } from '../../../base/bytes
 import { hexOfLength } from '../../../base/hex-shapes.ts';
 import type { Random } from '../../../base/ports.ts';
 import { derived } from '../../../platform/rules/seals/derived.ts';
-import type { Limits } from '../../listings/rules/feed-books.ts';
+import type { Limits } from './feed-books.ts';
 
 export const BUDGET_MAX = 2n ** 128n - 1n;
 

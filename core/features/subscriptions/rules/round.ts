@@ -10,19 +10,10 @@ import { isBlamedOn } from '../../../base/error-traits.ts';
 import { type LocalizedText, type Sentence, say } from '../../../base/sentence.ts';
 import { transientErrors } from '../../../platform/rules/messages/service-ports.ts';
 import type { BoughtWork } from '../../../trade/rules/purchase-workflow.ts';
-import {
-  limitsOf,
-  offerReplaced,
-  openOffers,
-  type Purchase,
-  purchaseRules,
-  type RequestStep,
-  refusal,
-  refusalOf,
-  requestStep,
-} from '../../listings/rules/buyer-rules.ts';
-import type { FeedOffer } from '../../listings/rules/feed-books.ts';
+import { offerReplaced } from '../../listings/rules/as-listed.ts';
 import { periodAt, periodRange } from '../../periods/rules/periods.ts';
+import { limitsOf, openOffers, type Purchase, purchaseRules, type RequestStep, refusal, refusalOf, requestStep } from './buyer-rules.ts';
+import type { FeedOffer } from './feed-books.ts';
 import { keyRules, openKeyOffers } from './key-rules.ts';
 import { type Snapshot, stateOf, type VerifiedSnapshot } from './snapshot.ts';
 

@@ -4,6 +4,8 @@
  * the subscription's requests, offers and payments on the chain.
  */
 import { english, type LocalizedText, type Sentence, say, sentenceOf } from '../../../base/sentence.ts';
+import { periodAt, periodRange } from '../../periods/rules/periods.ts';
+import type { SubscriptionView } from '../operations/subscriptions.ts';
 import {
   blockingPurchases,
   endSeconds,
@@ -15,10 +17,8 @@ import {
   periodsLeft,
   refusalOf,
   type SubscriptionSnapshot,
-} from '../../listings/rules/buyer-rules.ts';
-import type { FeedOffer } from '../../listings/rules/feed-books.ts';
-import { periodAt, periodRange } from '../../periods/rules/periods.ts';
-import type { SubscriptionView } from '../operations/subscriptions.ts';
+} from './buyer-rules.ts';
+import type { FeedOffer } from './feed-books.ts';
 
 export interface Snapshot extends SubscriptionSnapshot {
   /** The sold offers whose data has failed its check on this computer. */

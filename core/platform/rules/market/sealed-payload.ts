@@ -68,3 +68,15 @@ export interface Sealing {
   readonly origin: string;
   readonly owner: Hex;
 }
+
+/** The listing and, for a feed, the period for which a dataset is sealed. It is never offered for anything else. */
+export const sealedForSchema = checkedSealSchema.pick({ listingId: true, period: true });
+export type SealedFor = z.infer<typeof sealedForSchema>;
+
+/** Returns what the data of a listing must be sealed for, or null if the listing is not sealed. */
+export function sealedForOf(
+  listing: Pick<SealedFor, 'listingId'> & { readonly sealedData?: true },
+  period: number | null,
+): SealedFor | null {
+  return listing.sealedData ? { listingId: listing.listingId, period } : null;
+}

@@ -8,7 +8,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { storageQuorum } from '../../../base/quorums.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { FieldHash } from '../../../dataset/field.ts';
-import { isSealedTrade } from '../../../features/listings/rules/seals/sale.ts';
+import { isSealedTrade } from '../../../features/listings/rules/share-rules.ts';
 import { VerificationError } from '../../../ledger/chain-verifier.ts';
 import { isRecordSigned } from '../../../platform/rules/chain/typed-data.ts';
 import type { CallArguments, MarketCodec } from '../../../platform/rules/market/calls.ts';

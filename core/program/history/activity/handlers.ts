@@ -11,7 +11,7 @@ import { mapConcurrently } from '../../../base/task-queue.ts';
 import { clipped } from '../../../base/visible-text.ts';
 import { listingDocument, newestListing } from '../../../features/listings/listing-records.ts';
 import { orderDocument } from '../../../features/listings/orders/record.ts';
-import { searchedNames } from '../../../features/listings/partners/searched-names.ts';
+import { searchedNames } from '../../../features/listings/partners/partner-names.ts';
 import { type Order, orderIn } from '../../../features/listings/rules/order.ts';
 import { subscriptionDocument } from '../../../features/subscriptions/record.ts';
 import { timelineEntry } from '../../../platform/chain/index/timeline-entry.ts';

@@ -6,7 +6,7 @@
 
 import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
-import { findMessage } from '../../../features/listings/purchases/stored-messages.ts';
+import { findMessage } from '../../../features/subscriptions/purchases/stored-messages.ts';
 import { VerificationError } from '../../../ledger/chain-verifier.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import type { Handlers, MemberContext } from '../../../platform/member/work/member-context.ts';

@@ -4,7 +4,7 @@
  * `protection.block` verifies a block's signatures. While offline, the first two answer from the stored index of the chain.
  */
 
-import { findMessage } from '../../../features/listings/purchases/stored-messages.ts';
+import { findMessage } from '../../../features/subscriptions/purchases/stored-messages.ts';
 import type { CallContext } from '../../../platform/hosting/link.ts';
 import { type Handlers, type MemberContext, whileOnline } from '../../../platform/member/work/member-context.ts';
 import { refuseFirstTrade } from '../../first-market/views.ts';

@@ -4,7 +4,7 @@
  */
 
 import { say } from '../../../base/sentence.ts';
-import { compareWithSignedRoot } from '../../../features/listings/purchases/stored-messages.ts';
+import { compareWithSignedRoot } from '../../../features/subscriptions/purchases/stored-messages.ts';
 import type { ArchivedMessage } from '../../../platform/home/archive-messages.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import type { ResponseOf } from '../../../platform/operations/table.ts';

@@ -6,7 +6,7 @@
  */
 
 import type { Hex } from '../../../base/bytes.ts';
-import { searchedNames } from '../../../features/listings/partners/searched-names.ts';
+import { searchedNames } from '../../../features/listings/partners/partner-names.ts';
 import type { IndexTables, PriceTotal } from '../../../platform/chain/index/index-tables.ts';
 import { archiveOf, type DeliveryFilter } from '../../../platform/home/archive.ts';
 import { type MemberContext, whileOnline } from '../../../platform/member/work/member-context.ts';

@@ -8,9 +8,9 @@
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { isReceivedFor } from '../../../features/listings/purchases/sealed-purchase.ts';
-import { findMessage } from '../../../features/listings/purchases/stored-messages.ts';
 import { orderIn } from '../../../features/listings/rules/order.ts';
 import { sealedListingOf } from '../../../features/subscriptions/purchases/agreed.ts';
+import { findMessage } from '../../../features/subscriptions/purchases/stored-messages.ts';
 import { delegatesIn } from '../../../platform/member/membership/delegate-records.ts';
 import { blockingErrorOf, isQueued, type MemberContext, secondsView, whileOnline } from '../../../platform/member/work/member-context.ts';
 import type { Caller } from '../../../platform/member/work/progress.ts';

@@ -8,7 +8,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Hex } from '../../../base/bytes.ts';
 import { createQueue } from '../../../base/task-queue.ts';
-import { splitOffers } from '../../../features/listings/purchases/archived-offers.ts';
+import { splitOffers } from '../../../features/subscriptions/purchases/archived-offers.ts';
 import type { IndexTables } from '../../../platform/chain/index/index-tables.ts';
 import { type Archive, archiveOf } from '../../../platform/home/archive.ts';
 import type { LocalHome, ReadingHome } from '../../../platform/member/home/ports.ts';

@@ -8,8 +8,7 @@
 import { hasPassedCheck } from '../../../features/listings/orders/automatic-purchase.ts';
 import { orderDocument } from '../../../features/listings/orders/record.ts';
 import { type LostPayment, saveLostPayment } from '../../../features/listings/purchases/lost-payments.ts';
-import { FREE_WEI } from '../../../features/listings/rules/feed-books.ts';
-import { orderIn } from '../../../features/listings/rules/order.ts';
+import { FREE_WEI, orderIn } from '../../../features/listings/rules/order.ts';
 import { subscriptionDocument } from '../../../features/subscriptions/record.ts';
 import { archiveOf } from '../../../platform/home/archive.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';

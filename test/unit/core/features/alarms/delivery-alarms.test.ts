@@ -6,11 +6,11 @@ import { DeliveryAlarms } from '../../../../../core/features/alarms/deliveries.t
 import { emptyEvidence } from '../../../../../core/features/alarms/rules/evidence.ts';
 import { AlarmStore } from '../../../../../core/features/alarms/store.ts';
 import { whyAbsent } from '../../../../../core/features/listings/orders/automatic-purchase.ts';
-import { paymentsCovered } from '../../../../../core/features/listings/rules/buyer-rules.ts';
+import { paymentsCovered } from '../../../../../core/features/subscriptions/rules/buyer-rules.ts';
 import type { MemberContext } from '../../../../../core/platform/member/work/member-context.ts';
 
 vi.mock('../../../../../core/features/listings/orders/automatic-purchase.ts', () => ({ whyAbsent: vi.fn() }));
-vi.mock('../../../../../core/features/listings/rules/buyer-rules.ts', () => ({ paymentsCovered: vi.fn() }));
+vi.mock('../../../../../core/features/subscriptions/rules/buyer-rules.ts', () => ({ paymentsCovered: vi.fn() }));
 
 const PERIOD = 7;
 const template = { columns: [], cadence: { periodSeconds: 3600, zone: null, every: null }, promise: { between: [] } };

@@ -7,9 +7,8 @@ import type { Template } from '../../../../../core/features/feeds/rules/template
 import type { Miss } from '../../../../../core/features/feeds/rules/template-check.ts';
 import { hasGrownFrom, withColumn } from '../../../../../core/features/fleets/maker/columns.ts';
 import { findBlockedMachines } from '../../../../../core/features/fleets/maker/hold-ups.ts';
-import { readVersionNumbers, versionNumbersAt } from '../../../../../core/features/listings/catalogue/read-version-numbers.ts';
+import { readVersionNumbers, versionNumbersAt } from '../../../../../core/features/listings/catalogue/read-listings.ts';
 import { deliveryOf } from '../../../../../core/features/listings/rules/delivery.ts';
-import { FeedBooks, type FeedOffer, type FeedRequest } from '../../../../../core/features/listings/rules/feed-books.ts';
 import type { Listing } from '../../../../../core/features/listings/rules/listing.ts';
 import type { Calendar } from '../../../../../core/features/periods/rules/calendar.ts';
 import { periodRange } from '../../../../../core/features/periods/rules/periods.ts';
@@ -22,6 +21,7 @@ import {
   misfitIn,
 } from '../../../../../core/features/subscriptions/fleet-rules.ts';
 import { type SubscriptionRecord, subscribedIn } from '../../../../../core/features/subscriptions/record.ts';
+import { FeedBooks, type FeedOffer, type FeedRequest } from '../../../../../core/features/subscriptions/rules/feed-books.ts';
 import type { Snapshot } from '../../../../../core/features/subscriptions/rules/snapshot.ts';
 import { CheckResults, storedChecksSchema } from '../../../../../core/features/subscriptions/stored-checks.ts';
 import type { Subscription } from '../../../../../core/features/subscriptions/subscription.ts';
@@ -32,7 +32,7 @@ import type { TaskOptions } from '../../../../../core/platform/scheduler/task.ts
 import { usualBudget } from '../../../../../renderer/features/subscriptions/budget.ts';
 import { id } from '../../../../kit/tables/delivered-tables.ts';
 
-vi.mock('../../../../../core/features/listings/catalogue/read-version-numbers.ts', { spy: true });
+vi.mock('../../../../../core/features/listings/catalogue/read-listings.ts', { spy: true });
 
 const cadence = { periodSeconds: 3600, zone: null, every: null };
 const heat = { title: 'heat', unit: 'Cel', kind: 'number' } as const;

@@ -2,7 +2,7 @@
 import { expect, test, vi } from 'vitest';
 import { listingIdOf } from '../../../../../core/platform/rules/seals/derived.ts';
 // The policy loads this module on first use, which must not count towards a test's time limit.
-import '../../../../../core/features/listings/selling/sealed-offers.ts';
+import '../../../../../core/features/listings/selling/listed-offers.ts';
 import { ownerPolicy } from '../../../../../core/program/policies/owner.ts';
 import type { DatasetWork } from '../../../../../core/trade/rules/datasets/dataset-record.ts';
 

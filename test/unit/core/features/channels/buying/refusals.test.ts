@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Refusals } from '../../../../../../core/features/channels/buying/refusals.ts';
-import { messageRefusals } from '../../../../../../core/features/listings/rules/sent-periods.ts';
+import { messageRefusals } from '../../../../../../core/features/subscriptions/rules/sent-periods.ts';
 
 test('forgets a refusal only when its cause may have ended', () => {
   const refusals = new Refusals();

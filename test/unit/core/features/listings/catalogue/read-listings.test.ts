@@ -10,8 +10,14 @@ import {
   putListing,
   putListingPreview,
 } from '../../../../../../core/features/listings/node-requests.ts';
-import { onlyAddsChart } from '../../../../../../core/features/listings/rules/later-chart.ts';
-import { type Listing, openListing, PAGE_LISTINGS, secretOf, signListing } from '../../../../../../core/features/listings/rules/listing.ts';
+import {
+  type Listing,
+  onlyAddsChart,
+  openListing,
+  PAGE_LISTINGS,
+  secretOf,
+  signListing,
+} from '../../../../../../core/features/listings/rules/listing.ts';
 import { entityRoles } from '../../../../../../core/platform/rules/chain/chain-reader.ts';
 import type { CatalogueProxy } from '../../../../../../core/platform/rules/market/ports.ts';
 import { listingIdOf } from '../../../../../../core/platform/rules/seals/derived.ts';

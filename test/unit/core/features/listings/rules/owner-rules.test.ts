@@ -4,14 +4,13 @@ import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { columnsHash } from '../../../../../../core/features/listings/rules/delivery.ts';
 import { linkOf, listingNameIn } from '../../../../../../core/features/listings/rules/link.ts';
 import { type Listing, listingIn } from '../../../../../../core/features/listings/rules/listing.ts';
-import { ORDER_SECONDS_MAX, orderIn, orderMac } from '../../../../../../core/features/listings/rules/order.ts';
+import { hasPaidFor, ORDER_SECONDS_MAX, orderIn, orderMac } from '../../../../../../core/features/listings/rules/order.ts';
 import {
   answeredRequest,
   brokenRule,
   countedOffers,
   displacedOffers,
   firstAskedAt,
-  hasPaidFor,
   type ListingRequest,
   ownerLimits,
   type Promised,

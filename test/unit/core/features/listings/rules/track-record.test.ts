@@ -1,8 +1,8 @@
 /** Tests which sales count in a feed's track record. */
 import { expect, test } from 'vitest';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
-import { calendarOf } from '../../../../../../core/features/listings/rules/listing-calendar.ts';
 import { trackRecord } from '../../../../../../core/features/listings/rules/track-record.ts';
+import { calendarOf } from '../../../../../../core/features/periods/rules/calendar.ts';
 import type { SaleState } from '../../../../../../core/platform/rules/market/market.ts';
 import { typedHours } from '../../../../../kit/feeds/working-hours.ts';
 

@@ -5,8 +5,6 @@ import { type Hex, toHex } from '../../../../../../../core/base/bytes.ts';
 import { DAY_SECONDS } from '../../../../../../../core/base/durations.ts';
 import { boxOverheadBytes, messageKeyFrom } from '../../../../../../../core/crypto/message-box.ts';
 import { periodOfSalt } from '../../../../../../../core/features/feeds/rules/period-salt.ts';
-import { blockingPurchases, refusalOf, type SubscriptionSnapshot } from '../../../../../../../core/features/listings/rules/buyer-rules.ts';
-import { FeedBooks, type FeedOffer } from '../../../../../../../core/features/listings/rules/feed-books.ts';
 import {
   buildKeyTable,
   isKeySalt,
@@ -15,6 +13,12 @@ import {
   keySalt,
   openKeyCell,
 } from '../../../../../../../core/features/listings/rules/seals/key-trade.ts';
+import {
+  blockingPurchases,
+  refusalOf,
+  type SubscriptionSnapshot,
+} from '../../../../../../../core/features/subscriptions/rules/buyer-rules.ts';
+import { FeedBooks, type FeedOffer } from '../../../../../../../core/features/subscriptions/rules/feed-books.ts';
 import { hasTooManyVersions, isKeyRetryDue, keyRules } from '../../../../../../../core/features/subscriptions/rules/key-rules.ts';
 import { seededRandom } from '../../../../../../kit/runner/seeded-random.ts';
 

@@ -10,13 +10,10 @@ import type { Hex } from '../../../base/bytes.ts';
 import type { SentRevision } from '../../../platform/rules/archive/sent-revision.ts';
 import type { Delivery } from '../../../platform/rules/market/delivery-claim.ts';
 import type { SaleState } from '../../../platform/rules/market/market.ts';
-import type { Proved } from './as-listed.ts';
-import { chainPrice } from './order.ts';
-import { type PeriodRun, PeriodSet } from './period-set.ts';
+import type { Proved } from '../../listings/rules/as-listed.ts';
+import { FREE_WEI } from '../../listings/rules/order.ts';
+import { type PeriodRun, PeriodSet } from '../../periods/rules/period-set.ts';
 import { SentPeriods } from './sent-periods.ts';
-
-/** The market's minimum price, which even a free period costs on the chain. */
-export const FREE_WEI = chainPrice(0n);
 
 /** What a buyer can change in a subscription. Each change raises `revision`. */
 export interface Limits {

@@ -2,22 +2,25 @@
 import { expect, test } from 'vitest';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { english } from '../../../../../../core/base/sentence.ts';
-import { isPreviewAsListed, type Promised } from '../../../../../../core/features/listings/rules/as-listed.ts';
 import {
   canReusePaidOrder,
+  isPreviewAsListed,
+  type Promised,
+  refusalOfOrdered,
+} from '../../../../../../core/features/listings/rules/as-listed.ts';
+import { deliveryOf } from '../../../../../../core/features/listings/rules/delivery.ts';
+import type { Listing } from '../../../../../../core/features/listings/rules/listing.ts';
+import {
   isOver,
   limitsOf,
   nextDeadline,
   paymentsCovered,
   periodsLeft,
   refusalOf,
-  refusalOfOrdered,
   requestStep,
   type SubscriptionSnapshot,
-} from '../../../../../../core/features/listings/rules/buyer-rules.ts';
-import { deliveryOf } from '../../../../../../core/features/listings/rules/delivery.ts';
-import { FeedBooks, type FeedOffer, type FeedRequest } from '../../../../../../core/features/listings/rules/feed-books.ts';
-import type { Listing } from '../../../../../../core/features/listings/rules/listing.ts';
+} from '../../../../../../core/features/subscriptions/rules/buyer-rules.ts';
+import { FeedBooks, type FeedOffer, type FeedRequest } from '../../../../../../core/features/subscriptions/rules/feed-books.ts';
 import { BUDGET_MAX, limitsField, limitsIn } from '../../../../../../core/features/subscriptions/rules/limits.ts';
 import { isActiveSubscription, stateOf, warningsOf } from '../../../../../../core/features/subscriptions/rules/snapshot.ts';
 import { isSuccessor } from '../../../../../../core/features/subscriptions/versions.ts';

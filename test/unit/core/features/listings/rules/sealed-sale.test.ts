@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Hex } from '../../../../../../../core/base/bytes.ts';
-import { isSealedSale } from '../../../../../../../core/features/listings/rules/seals/sale.ts';
-import type { PublishedOfferData, TradeRequest } from '../../../../../../../core/platform/rules/market/market.ts';
+import type { Hex } from '../../../../../../core/base/bytes.ts';
+import { isSealedSale } from '../../../../../../core/features/listings/rules/share-rules.ts';
+import type { PublishedOfferData, TradeRequest } from '../../../../../../core/platform/rules/market/market.ts';
 
 const bytes = (count: number): Hex => `0x${'01'.repeat(count)}`;
 const claim = { id: bytes(8), mac: bytes(32) };

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { FeedBooks, type FeedRequest } from '../../../../../../core/features/listings/rules/feed-books.ts';
+import { FeedBooks, type FeedRequest } from '../../../../../../core/features/subscriptions/rules/feed-books.ts';
 import { PeriodMap } from '../../../../../../core/platform/rules/archive/period-map.ts';
 
 const periods = Array.from({ length: 20 }, (_, period) => period);

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { PeriodSet } from '../../../../../../core/features/listings/rules/period-set.ts';
+import { PeriodSet } from '../../../../../../core/features/periods/rules/period-set.ts';
 
 test('behaves like a plain set, and joins all neighbouring periods', async () => {
   const period = fc.nat(15);

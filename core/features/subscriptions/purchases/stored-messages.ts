@@ -1,7 +1,6 @@
 /** Reads what a buyer's home has stored of data messages, the periods that came through a channel (docs/spec/channels.md). */
 
 import { assert } from '../../../base/assert.ts';
-import { say } from '../../../base/sentence.ts';
 import { archiveOf } from '../../../platform/home/archive.ts';
 import type { ArchivedMessage, ReceivedFeed } from '../../../platform/home/archive-messages.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
@@ -14,8 +13,6 @@ interface SubscribedFeed {
   readonly pseudonymIndex: number;
   readonly listing: Pick<ReceivedFeed, 'listingId'>;
 }
-
-export const emptiedByCorrection = say`The owner has corrected this period, and it has no rows now.`;
 
 const loaded = new WeakMap<LocalHome, Map<string, SentPeriods>>();
 

@@ -4,10 +4,10 @@
  * A period is a numbered time span in which the feed is sold, and the feed's *cadence* gives its length and time zone.
  */
 
-import type { Range, Series } from '../../../platform/tables/viewer/subject.ts';
-import { type Cadence, periodAt, periodRange } from '../../periods/rules/periods.ts';
-import type { PeriodRun } from '../operations/period-views.ts';
-import { type FeedPromise, type PeriodPromise, promiseOf } from '../rules/coverage.ts';
+import type { Range, Series } from '../../platform/tables/viewer/subject.ts';
+import type { PeriodRun } from '../listings/operations/listings.ts';
+import { type FeedPromise, type PeriodPromise, promiseOf } from '../listings/rules/coverage.ts';
+import { type Cadence, periodAt, periodRange } from '../periods/rules/periods.ts';
 
 /** A chart cannot show more single periods than this. */
 const SINGLE_MAX = 400;

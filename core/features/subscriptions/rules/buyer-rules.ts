@@ -9,25 +9,20 @@
 import type { Hex } from '../../../base/bytes.ts';
 import { DAY_SECONDS } from '../../../base/durations.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
-import { isSameExtent } from '../../../dataset/table/extent.ts';
-import { claimIn } from '../../../platform/rules/market/preview-claim.ts';
-import { statedIn } from '../../../trade/rules/offer-description.ts';
-import { periodRange } from '../../periods/rules/periods.ts';
-import { isProvedAsListed, type Promised, provedIn } from './as-listed.ts';
-import { type DeadlinePromise, isInTime } from './deadline.ts';
-import { claimedColumns, claimsFirstColumns, columnsHash } from './delivery.ts';
 import {
-  type FeedBooks,
-  type FeedOffer,
-  type FeedRequest,
-  FREE_WEI,
-  type Limits,
-  type PaidPeriod,
-  type WantedRange,
-} from './feed-books.ts';
-import type { Listing } from './listing.ts';
-import { ORDER_SECONDS_MAX } from './order.ts';
-import type { PeriodSet } from './period-set.ts';
+  isProvedAsListed,
+  offerReplaced,
+  otherColumns,
+  otherOwner,
+  otherTerms,
+  type Promised,
+  unless,
+} from '../../listings/rules/as-listed.ts';
+import { claimedColumns, claimsFirstColumns, columnsHash } from '../../listings/rules/delivery.ts';
+import { FREE_WEI, ORDER_SECONDS, ORDER_SECONDS_MAX } from '../../listings/rules/order.ts';
+import type { PeriodSet } from '../../periods/rules/period-set.ts';
+import { type DeadlinePromise, isInTime, periodRange } from '../../periods/rules/periods.ts';
+import type { FeedBooks, FeedOffer, FeedRequest, Limits, PaidPeriod, WantedRange } from './feed-books.ts';
 
 /** A subscription as it is stored in the buyer's home, the folder with its keys and data. */
 export interface Subscribed extends DeadlinePromise {
@@ -137,12 +132,6 @@ export function periodsLeft(snapshot: SubscriptionSnapshot): number {
 /** The rules by their numbers. Each returns why the purchase is refused, or null to allow it. */
 export type PurchaseRules = Readonly<Record<string, (purchase: Purchase, snapshot: SubscriptionSnapshot) => Sentence | null>>;
 
-const unless = (holds: boolean, refusal: Sentence) => (holds ? null : refusal);
-export const otherOwner = say`The offer is not from the owner of the listing.`;
-const otherTerms = say`The offer has other terms of use than those that you accepted.`;
-export const otherColumns = say`The offer proves the conditions on other columns than the listing names.`;
-export const offerReplaced = say`The owner has changed the offer.`;
-
 export const purchaseRules = {
   B1: ({ offer }, { subscribed }) =>
     unless(offer.owner === subscribed.owner, otherOwner) ??
@@ -248,7 +237,7 @@ export interface RequestTimes {
   readonly late: number;
 }
 export const requestTimes: RequestTimes = {
-  life: 28 * DAY_SECONDS,
+  life: ORDER_SECONDS,
   longest: ORDER_SECONDS_MAX,
   ahead: 3 * DAY_SECONDS,
   late: 7 * DAY_SECONDS,
@@ -305,37 +294,4 @@ export function requestStep(snapshot: SubscriptionSnapshot, times: RequestTimes 
   // Replace a request that a fast clock made too long, once that clock has been corrected.
   const isTooLong = isRefused(newest, times) && newest.deadline > nowSeconds + times.life;
   return publishIf(newest.market !== market || isTooLong || nowSeconds > newest.deadline - (isLast ? 0 : times.ahead));
-}
-
-/** Returns why an offer for an ordered dataset must not be bought, or null. `words` is the offer's published JSON description. */
-export function refusalOfOrdered(
-  offer: { readonly owner: Hex; readonly datasetId: Hex; readonly words: string },
-  {
-    owner,
-    listing,
-  }: { readonly owner: Hex; readonly listing: Promised & Pick<Listing, 'datasetId' | 'terms' | 'preview' | 'rows' | 'period'> },
-): Sentence | null {
-  const claim = claimIn(offer.words);
-  const listed = listing.preview;
-  const { terms, extent } = statedIn(offer.words);
-  // An offer of sealed (end-to-end encrypted) data does not state its rows and time range.
-  // Instead, the encrypted data carries the owner's signature on the listing.
-  const isAsListed = listing.sealedData || (extent !== null && isSameExtent(extent, listing));
-  const isAsPreviewed = claim !== 'unknown' && claim?.hash === listed?.hash && claim?.level === listed?.level;
-  return (
-    unless(offer.owner === owner, otherOwner) ??
-    unless(offer.datasetId === listing.datasetId, say`The offer is for another dataset than the listing.`) ??
-    unless(terms === listing.terms, otherTerms) ??
-    unless(isAsPreviewed, say`The offer has another preview than the listing.`) ??
-    unless(isAsListed, say`The offer states other rows or another time range than the listing.`) ??
-    unless(isProvedAsListed(provedIn(offer.words), listing), otherColumns)
-  );
-}
-
-/**
- * Whether an earlier paid order can serve a repeated order of the same dataset.
- * It can if the data is still in the home, or was never fetched and is still available.
- */
-export function canReusePaidOrder(paid: { readonly hasData: boolean; readonly wasReceived: boolean; readonly isServed: boolean }): boolean {
-  return paid.hasData || (!paid.wasReceived && paid.isServed);
 }

@@ -7,7 +7,7 @@ import { type Sentence, say } from '../../../base/sentence.ts';
 import { CELLS_MAX } from '../../../dataset/readings/table-of-readings.ts';
 import { CELL_BYTES, type SizeBound } from '../../../dataset/table/size-limit.ts';
 import type { Column } from '../../../dataset/table/table.ts';
-import { type Cadence, periodRange } from '../../periods/rules/periods.ts';
+import { type Cadence, periodRange } from './periods.ts';
 
 const MIB = 2 ** 20;
 /** A source stores texts of up to 10,000 characters, and a character has up to three bytes. */
