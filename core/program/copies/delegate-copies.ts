@@ -115,10 +115,10 @@ export async function suspendCopies(member: MemberContext, sourceIds: readonly H
 }
 
 /** Saves the decision to delete the copies of these datasets, and their parts. Returns their ids. */
-export function deleteCopies({ openHome, agenda }: MemberContext, sourceIds: readonly Hex[]): Promise<Hex[]> {
+export function deleteCopies({ openHome, ownerPolicy, agenda }: MemberContext, sourceIds: readonly Hex[]): Promise<Hex[]> {
   return mutexOf(openHome, async () => {
     const ids = (await heldCopies(openHome)).filter(({ sourceId }) => sourceIds.includes(sourceId)).map(({ datasetId }) => datasetId);
-    for (const id of ids) await beginDeletion(openHome, member.ownerPolicy, id);
+    for (const id of ids) await beginDeletion(openHome, ownerPolicy, id);
     agenda.resume(ids.map((id) => ({ kind: 'deletion', id })));
     return ids;
   });

@@ -50,7 +50,6 @@ async function advanceJob(member: MemberContext, job: Job, caller: Attendant): P
   await renewFirst(member, caller.signal);
   const watch = watchFor(caller, kind);
   const { openHome } = member;
-  const { documents } = openHome;
   if (kind === 'dataset') return advanceDatasetJob(member, job, watch, caller);
   if (kind === 'offer') return advanceOfferJob(member, id, watch, caller);
   if (kind === 'requirement') {

@@ -15,7 +15,6 @@ import { roundingNote } from '../../dataset/table/rounding.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import type { OpenHome } from '../../platform/member/home/open-home.ts';
 import { requireOwnName } from '../../platform/member/membership/names/demands.ts';
-import { whileOnline } from '../../platform/member/work/member-context.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
 import { whileOnline } from '../../platform/rules/chain/while-online.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
