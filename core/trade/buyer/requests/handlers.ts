@@ -1,5 +1,5 @@
 /**
- * Handles the operations on a buyer's own requests: publishing, listing, discarding and closing.
+ * Handles the operations with which a buyer publishes, lists, discards and closes its own requests.
  * A request, which the code also calls a requirement, says what data the buyer wants and at what price.
  * It is first saved as a draft, and then published by a job in the agenda, the member's queue of background jobs.
  */

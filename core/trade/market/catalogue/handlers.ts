@@ -63,8 +63,8 @@ export function catalogueHandlers(
       return { items: items.map(withTerms), total };
     },
     'catalogue.own': async ({ datasetId }) => {
-      const listing = await ownEntryContent(openHome, datasetId as Hex);
-      return listing && withTerms(listing);
+      const content = await ownEntryContent(openHome, datasetId as Hex);
+      return content && withTerms(content);
     },
     'catalogue.proposal': async ({ datasetId }, { signal }) =>
       withTerms(await proposedEntryContent(openHome, datasetId as Hex, { signal })),
