@@ -7,12 +7,12 @@
 
 import { type AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import { isPast } from '../../base/durations.ts';
 import type { IndexTables } from '../../platform/chain/index/index-tables.ts';
 import type { OpenHome } from '../../platform/member/home/open-home.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
 import type { MethodCall } from '../../platform/rules/chain/chain.ts';
 import { hasReceived } from '../../platform/tables/received-files.ts';
-import { isPast } from '../../trade/rules/deadline.ts';
 import { type FirstOffer, firstCredit, firstOffers, fundedRequests } from './chain-state.ts';
 
 /** A step can wait for a year, and the other party can change a trade meanwhile. */

@@ -5,6 +5,7 @@
 
 import type { Hex } from '../../base/bytes.ts';
 import { isFree } from '../../base/coins.ts';
+import { isPast } from '../../base/durations.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { privateLabel } from '../../features/listings/partners/partner-names.ts';
 import type { Order } from '../../features/listings/rules/order.ts';
@@ -15,7 +16,6 @@ import type { ChainChanges } from '../../platform/rules/chain/chain-index.ts';
 import type { TradeOffer } from '../../platform/rules/market/market.ts';
 import { loadPublishedRequest } from '../../trade/market/requests/published-requests.ts';
 import { bestMatch } from '../../trade/owner/open-requests.ts';
-import { isPast } from '../../trade/rules/deadline.ts';
 import { pricedOffer } from '../history/trades/own-trades.ts';
 import { roleNames } from '../identity/roles.ts';
 

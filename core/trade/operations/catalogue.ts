@@ -7,11 +7,11 @@
 import { z } from 'zod';
 import { licenceNames, TERMS_LENGTH_MAX } from '../../base/licences.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
+import { quantitiesOf } from '../../dataset/units/quantities.ts';
 import { vault } from '../../platform/operations/operation.ts';
 import { pageView, searchRequest } from '../../platform/operations/page.ts';
 import { address, datasetRef, done, id32, line, wei } from '../../platform/operations/shapes.ts';
 import { datasetDescriptionSchema } from '../../platform/rules/market/dataset-description.ts';
-import { quantitiesOf } from '../rules/quantities.ts';
 import { requirementDescriptionView } from './requests.ts';
 
 /** A dataset's terms of use, or null if it has none. `licence` is null if the owner wrote a custom text instead of choosing a licence. */

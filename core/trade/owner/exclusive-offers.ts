@@ -9,6 +9,7 @@
 
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import { isPast } from '../../base/durations.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { createKeyedQueue } from '../../base/task-queue.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../platform/member/home/ports.ts';
@@ -23,7 +24,6 @@ import { type Overlapping, overlapFinder } from '../datasets/overlaps.ts';
 import { requireNoBacklog } from '../datasets/restore-backlog.ts';
 import type { ExclusiveSale } from '../operations/datasets.ts';
 import { notForSaleError, onSaleRefusal } from '../operations/offers.ts';
-import { isPast } from '../rules/deadline.ts';
 import { type ExclusiveConflict, exclusiveConflict } from '../rules/exclusivity.ts';
 import { endOf } from '../rules/offer-end.ts';
 import type { Footprint } from '../rules/overlap.ts';

@@ -2,9 +2,9 @@
 
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import { isPast } from '../../base/durations.ts';
 import type { DatasetUse, RequestTerms, TradeRequest } from '../../platform/rules/market/market.ts';
 import { jointUse, type Markets } from '../../platform/rules/market/markets.ts';
-import { isPast } from './deadline.ts';
 
 /**
  * The reasons for refusing a new offer of a dataset:

@@ -2,9 +2,10 @@
  * Determines who acts next in a trade, which actions are possible, and the deadline.
  * The command line, the services and the app's window all use these rules.
  */
+
+import { isPast } from '../../base/durations.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { MarketOutcome, SaleState } from '../../platform/rules/market/market.ts';
-import { isPast } from './deadline.ts';
 
 export type TradeSide = 'owner' | 'buyer';
 export type TradeAction = 'buy' | 'take-back' | 'receive' | 'settle';

@@ -2,8 +2,8 @@
 import { BookOpen } from 'lucide-react';
 import { useState } from 'react';
 import { Redirect, useLocation, useRoute } from 'wouter';
+import { namedQuantities } from '../../../core/dataset/units/quantities.ts';
 import type { EntryView } from '../../../core/features/listings/operations/listings.ts';
-import { namedQuantities } from '../../../core/trade/rules/quantities.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';

@@ -2,9 +2,9 @@
 
 import { Copy, Trash2 } from 'lucide-react';
 import { useState } from 'react';
+import { isPast } from '../../../core/base/durations.ts';
 import { checksOf } from '../../../core/proofs/conditions/coverage.ts';
 import type { RequirementView } from '../../../core/trade/operations/requests.ts';
-import { isPast } from '../../../core/trade/rules/deadline.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {

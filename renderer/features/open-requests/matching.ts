@@ -3,10 +3,10 @@
  * offers, whether a dataset lacks only units, and which value ranges buyers ask for. A slot is one column that a request asks for.
  */
 
+import { isPast } from '../../../core/base/durations.ts';
 import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
 import type { ColumnView } from '../../../core/trade/operations/datasets.ts';
 import type { DryRunView, OpenRequestView, RequirementDescriptionView, RequirementView } from '../../../core/trade/operations/requests.ts';
-import { isPast } from '../../../core/trade/rules/deadline.ts';
 import { type AskedRange, slotRange } from '../received/asked-range.ts';
 
 /** Returns why the user cannot offer any dataset for this request, or null if offers are possible. */

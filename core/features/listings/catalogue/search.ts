@@ -5,6 +5,7 @@
  */
 
 import type { Hex } from '../../../base/bytes.ts';
+import { quantitiesOf } from '../../../dataset/units/quantities.ts';
 import type { TradingHome } from '../../../platform/member/home/ports.ts';
 import { catalogueSources } from '../../../platform/member/home/storage-nodes.ts';
 import type { Handlers, MemberContext } from '../../../platform/member/work/member-context.ts';
@@ -14,7 +15,6 @@ import { PAGE_ENTRIES } from '../../../platform/rules/market/catalogue.ts';
 import { termsView } from '../../../trade/datasets/terms-of-use.ts';
 import { ofActiveOwners, readCatalogue } from '../../../trade/market/catalogue/entries.ts';
 import { entryTexts } from '../../../trade/operations/catalogue.ts';
-import { quantitiesOf } from '../../../trade/rules/quantities.ts';
 import { storedListings } from '../listing-records.ts';
 import type { EntryView } from '../operations/listings.ts';
 import { searchedNames } from '../partners/partner-names.ts';

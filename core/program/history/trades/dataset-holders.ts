@@ -5,6 +5,7 @@
 
 import type { Hex } from '../../../base/bytes.ts';
 import { isFree } from '../../../base/coins.ts';
+import { isPast } from '../../../base/durations.ts';
 import { clipped } from '../../../base/visible-text.ts';
 import { previewLevels } from '../../../dataset/table/preview-shape.ts';
 import { newestListing, type StoredListing, storedListings } from '../../../features/listings/listing-records.ts';
@@ -31,7 +32,6 @@ import { sales } from '../../../trade/owner/offers.ts';
 import { notedRecipients } from '../../../trade/owner/recipients.ts';
 import { type DatasetWork, datasetDocument, isReadableByOperator } from '../../../trade/rules/datasets/dataset-record.ts';
 import type { Lineage } from '../../../trade/rules/datasets/lineage.ts';
-import { isPast } from '../../../trade/rules/deadline.ts';
 import { statedIn } from '../../../trade/rules/offer-description.ts';
 import { isDraft, type SaleWork } from '../../../trade/rules/sale-record.ts';
 import { isFromSource } from '../../../trade/rules/same-readings.ts';

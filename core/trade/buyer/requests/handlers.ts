@@ -7,7 +7,7 @@
 import { z } from 'zod';
 import { AppError, afterEffect, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import { DAY_SECONDS } from '../../../base/durations.ts';
+import { DAY_SECONDS, isPast } from '../../../base/durations.ts';
 import { say } from '../../../base/sentence.ts';
 import type { CallContext } from '../../../platform/hosting/link.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
@@ -17,7 +17,6 @@ import type { RequestOf } from '../../../platform/operations/table.ts';
 import { documentFamily, hexIdsIn } from '../../../platform/rules/documents/documents.ts';
 import { inNewestEdition } from '../../../proofs/conditions/requirement.ts';
 import { requirementDescriptionView } from '../../operations/requests.ts';
-import { isPast } from '../../rules/deadline.ts';
 import { type RequestWork, requestDocument } from '../../rules/request-workflow.ts';
 import { listOwnRequests, loadOwnRequest, requestJob, requestView, storedRequestView } from './own-requests.ts';
 import { closeRequest, isMarketClosed, requireOwnRequest, saveRequestDraft } from './publish-request.ts';

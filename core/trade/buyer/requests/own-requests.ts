@@ -6,6 +6,7 @@
 
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { isPast } from '../../../base/durations.ts';
 import { viewOfError } from '../../../platform/hosting/link.ts';
 import { memoized, revisionsOf } from '../../../platform/member/home/memo.ts';
 import { orStoredIndex } from '../../../platform/member/home/stored-index.ts';
@@ -16,7 +17,6 @@ import { depositOf } from '../../../platform/rules/market/market.ts';
 import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { offerCount, publishedRequestView } from '../../market/requests/views.ts';
 import { type RequirementView, requestTexts } from '../../operations/requests.ts';
-import { isPast } from '../../rules/deadline.ts';
 import { type RequestWork, requestDocument, requirementOf } from '../../rules/request-workflow.ts';
 import { recipientOf } from '../../rules/seals/recipient.ts';
 import { isMarketClosed, requests } from './publish-request.ts';

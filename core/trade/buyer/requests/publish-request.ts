@@ -7,6 +7,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { Hex } from '../../../base/bytes.ts';
+import { isPast } from '../../../base/durations.ts';
 import { say } from '../../../base/sentence.ts';
 import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import type { LocalHome, TradingHome } from '../../../platform/member/home/ports.ts';
@@ -27,7 +28,6 @@ import { inNewestEdition, type Requirement, serializeRequest } from '../../../pr
 import { requirementStatement } from '../../../proofs/conditions/statements.ts';
 import { requireTestSupport } from '../../market/judge-check.ts';
 import { marketOfRequest, requirePublishedRequest } from '../../market/requests/published-requests.ts';
-import { isPast } from '../../rules/deadline.ts';
 import { unknownHere } from '../../rules/purchase-workflow.ts';
 import {
   draftRequest,

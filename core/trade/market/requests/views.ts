@@ -4,12 +4,12 @@
  */
 
 import type { Hex } from '../../../base/bytes.ts';
+import { isPast } from '../../../base/durations.ts';
 import { orStoredIndex } from '../../../platform/member/home/stored-index.ts';
 import { isOwn, type MemberContext, secondsView, whileOnline } from '../../../platform/member/work/member-context.ts';
 import { isEarlierMarket } from '../../../platform/rules/authorities/split.ts';
 import { depositOf } from '../../../platform/rules/market/market.ts';
 import type { RequirementView } from '../../operations/requests.ts';
-import { isPast } from '../../rules/deadline.ts';
 import type { CheckedRequest } from './published-requests.ts';
 
 export async function publishedRequestView(

@@ -1,6 +1,7 @@
 /** Tests the owner's rules, and the formats that they read. */
 import { expect, test } from 'vitest';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
+import { quantityName } from '../../../../../../core/dataset/units/quantities.ts';
 import { columnsHash } from '../../../../../../core/features/listings/rules/delivery.ts';
 import { linkOf, listingNameIn } from '../../../../../../core/features/listings/rules/link.ts';
 import { type Listing, listingIn } from '../../../../../../core/features/listings/rules/listing.ts';
@@ -20,7 +21,6 @@ import {
   type WaitingBuyer,
 } from '../../../../../../core/features/listings/rules/owner-rules.ts';
 import { roundRange } from '../../../../../../core/features/listings/rules/suggestion.ts';
-import { quantityName } from '../../../../../../core/trade/rules/quantities.ts';
 
 const hex = (byte: string, length = 32): Hex => `0x${byte.repeat(length)}`;
 const listing = hex('aa');
