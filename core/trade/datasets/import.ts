@@ -16,7 +16,7 @@ import type { FileIdentity, ImportChoices, ImportedTable } from '../../platform/
 import type { Inputs } from '../../platform/tables/import/input-file.ts';
 import type { Requirement } from '../../proofs/conditions/requirement.ts';
 import { type ImportRequest, type SimilarDataset, similarDataset } from '../operations/datasets.ts';
-import { describeDoubts } from '../operations/inspection.ts';
+import { describeDoubts } from '../operations/doubts.ts';
 import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
 import type { Lineage } from '../rules/datasets/lineage.ts';
 import { isNewest, proposedMode } from '../rules/datasets/versions.ts';

@@ -18,7 +18,8 @@ import { countTableRows } from '../../dataset/import/rows/filled-table.ts';
 import { COLUMNS_MAX } from '../../dataset/table/constants.ts';
 import { withScratchFile } from '../../platform/tables/import/scratch-file.ts';
 import { titleLengthMax, unitLengthMax } from '../operations/datasets.ts';
-import { type ContentView, describeDoubts } from '../operations/inspection.ts';
+import { describeDoubts } from '../operations/doubts.ts';
+import type { ContentView } from '../operations/inspection.ts';
 
 /** The number of significant digits that are shown for a mean. More digits would suggest a precision that the mean does not have. */
 const MEAN_DIGITS = 6;

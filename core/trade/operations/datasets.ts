@@ -37,7 +37,7 @@ import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
 import { TAG_LENGTH_MAX } from '../rules/datasets/tags.ts';
 import { updateMode } from '../rules/datasets/versions.ts';
 import { footprintShape } from '../rules/overlap.ts';
-import { doubtsView } from './inspection.ts';
+import { doubtsView } from './doubts.ts';
 
 /** The most decimal places that a column is shown with. */
 export const scaleMax = 18;

@@ -4,49 +4,9 @@
  */
 
 import { z } from 'zod';
-import { english } from '../../base/sentence.ts';
-import { importOptionsSchema } from '../../dataset/import/options.ts';
-import type { Reading } from '../../dataset/import/recipe.ts';
 import { line, localizedText } from '../../platform/operations/shapes.ts';
 import { columnView, titleLengthMax, unitLengthMax } from './datasets.ts';
-
-const doubt = z.strictObject({
-  topic: z.tuple([z.string()], z.string()).readonly(),
-  needsAnswer: z.boolean(),
-  about: localizedText,
-  /** The ids of the columns, if it concerns only these. */
-  columns: z.array(z.string()).readonly().optional(),
-});
-
-/** The questions and losses of an import. A window answers with import options, and with the topics that it accepts. */
-export const doubtsView = z.strictObject({
-  /** The file was read with the choice that has the index `suggested`. */
-  questions: z.array(
-    doubt.extend({ suggested: z.int(), choices: z.array(z.strictObject({ words: localizedText, answer: importOptionsSchema })) }),
-  ),
-  losses: z.array(doubt),
-  /** Whether the times need a zone. That question has no choices, so the form has a field for it. */
-  lacksZone: z.boolean(),
-});
-export type DoubtsView = z.infer<typeof doubtsView>;
-
-export function describeDoubts({ questions, losses }: Pick<Reading, 'questions' | 'losses'>): DoubtsView {
-  return {
-    questions: questions
-      .filter(({ topic }) => topic[0] !== 'zone')
-      .map(({ topic, needsAnswer, about, columns, suggested, choices, answers }) => ({
-        topic,
-        needsAnswer,
-        about,
-        columns,
-        suggested: choices.map(english).indexOf(english(suggested)),
-        // A question without answers can only be confirmed. Another zone is chosen in the form's field.
-        choices: (answers.length > 0 ? answers : [{}]).map((answer, index) => ({ words: choices[index] ?? '', answer })),
-      })),
-    losses: losses.map(({ topic, needsAnswer, columns, ...about }) => ({ topic, needsAnswer, about, columns })),
-    lacksZone: questions.some(({ topic }) => topic[0] === 'zone'),
-  };
-}
+import { doubtsView } from './doubts.ts';
 
 const figure = line(100).nullable();
 /** A row of the import preview. A cell is `odd` if it holds text in a column of numbers, or if it holds an invalid time. */

@@ -12,7 +12,7 @@ import type { TaskView } from '../../../core/platform/operations/shapes.ts';
 import { inspectTable } from '../../../core/platform/tables/import/inspect.ts';
 import { contentView } from '../../../core/trade/datasets/inspection.ts';
 import type { SimilarDataset } from '../../../core/trade/operations/datasets.ts';
-import type { DoubtsView } from '../../../core/trade/operations/inspection.ts';
+import type { DoubtsView } from '../../../core/trade/operations/doubts.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { failure, fileNamed, pending, type Responses, type Screen, show } from '../kit/recorded.ts';
 import { ids, nowMs, recorded } from '../kit/recording.ts';
