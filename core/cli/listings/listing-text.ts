@@ -7,6 +7,7 @@ import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { daysOffText, shiftsText } from '../../dataset/typed/hours.ts';
+import type { ColumnCoverage, FeedPromise } from '../../features/feeds/rules/coverage.ts';
 import type {
   CadenceView,
   ListingBuyerView,
@@ -14,7 +15,6 @@ import type {
   PricedView,
   TrackRecordView,
 } from '../../features/listings/operations/listings.ts';
-import type { ColumnCoverage, FeedPromise } from '../../features/listings/rules/coverage.ts';
 import { checksOf } from '../../proofs/conditions/coverage.ts';
 import { describeTime } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';

@@ -1,7 +1,7 @@
 /** Gathers what a maker knows of a machine's present condition. The machine's state and its alarm for lost contact both build on this. */
 
+import { promiseOf } from '../feeds/rules/coverage.ts';
 import type { Template } from '../feeds/rules/template.ts';
-import { promiseOf } from '../listings/rules/coverage.ts';
 import { PeriodSet } from '../periods/rules/period-set.ts';
 import { periodAt, periodRange } from '../periods/rules/periods.ts';
 import { expectedPeriods } from '../periods/rules/silence.ts';

@@ -6,8 +6,8 @@
 
 import type { Range, Series } from '../../platform/tables/viewer/subject.ts';
 import type { PeriodRun } from '../listings/operations/listings.ts';
-import { type FeedPromise, type PeriodPromise, promiseOf } from '../listings/rules/coverage.ts';
 import { type Cadence, periodAt, periodRange } from '../periods/rules/periods.ts';
+import { type FeedPromise, type PeriodPromise, promiseOf } from './rules/coverage.ts';
 
 /** A chart cannot show more single periods than this. */
 const SINGLE_MAX = 400;

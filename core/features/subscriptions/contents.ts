@@ -6,7 +6,7 @@
 import type { Sentence } from '../../base/sentence.ts';
 import { roundingNote } from '../../dataset/table/rounding.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
-import type { ColumnCoverage } from '../listings/rules/coverage.ts';
+import type { ColumnCoverage } from '../feeds/rules/coverage.ts';
 import type { Cadence } from '../periods/rules/periods.ts';
 import type { PaidPeriod } from './rules/feed-books.ts';
 import type { Versions } from './versions.ts';

@@ -4,8 +4,8 @@
  * A *finding* marks a period that has values outside their range, lacks readings, or has not arrived although later ones have.
  */
 import { say } from '../../base/sentence.ts';
+import { promiseOf } from '../feeds/rules/coverage.ts';
 import { describeMiss } from '../feeds/rules/template-check.ts';
-import { promiseOf } from '../listings/rules/coverage.ts';
 import { isSkipped } from '../listings/rules/listing.ts';
 import { isExpected } from '../periods/rules/calendar.ts';
 import { periodAt, periodRange } from '../periods/rules/periods.ts';

@@ -8,7 +8,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { misfitOf, shapeMisfitOf, sharedColumnCount, type Template, type TemplateColumn } from '../feeds/rules/template.ts';
 import { cannotBuy } from '../listings/orders/accepted-listing.ts';
-import { absentColumns, conversionsOf, type Listing } from '../listings/rules/listing.ts';
+import { absentColumns, conversionsOf } from '../listings/rules/column-notes.ts';
+import type { Listing } from '../listings/rules/listing.ts';
 import { isSuccessor, withoutEmptyAdditions } from './versions.ts';
 
 /** What a machine's feed must fit. A machine with a `customer` has joined by an invitation, and needs only the template's shape. */

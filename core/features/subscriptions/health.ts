@@ -10,8 +10,8 @@ import type { MemberContext } from '../../platform/member/work/member-context.ts
 import { forkErrorOf } from '../../platform/network-file/verification-view.ts';
 import type { HealthView } from '../../platform/operations/health.ts';
 import { neededParts } from '../feeds/needed-parts.ts';
+import { promiseOf } from '../feeds/rules/coverage.ts';
 import { confirmationFor } from '../listings/partners/accepted-invitations.ts';
-import { promiseOf } from '../listings/rules/coverage.ts';
 import { periodRange } from '../periods/rules/periods.ts';
 import { endedSubscription, type SubscriptionFacts, subscriptionHealth } from './health-rules.ts';
 import { lastMessageMs } from './purchases/stored-messages.ts';

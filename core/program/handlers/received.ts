@@ -11,7 +11,6 @@ import { orderDocument, requestsOf } from '../../features/listings/orders/record
 import { searchedNames } from '../../features/listings/partners/partner-names.ts';
 import { isReceivedFor } from '../../features/listings/purchases/sealed-purchase.ts';
 import type { Listing } from '../../features/listings/rules/listing.ts';
-import { receivedName } from '../../features/listings/rules/received-name.ts';
 import { compareWithSignedRoot, findMessage } from '../../features/subscriptions/purchases/stored-messages.ts';
 import { archiveOf } from '../../platform/home/archive.ts';
 import { pseudonymsOfCompany } from '../../platform/member/membership/names/past-trades.ts';
@@ -30,7 +29,7 @@ import { checkReceived, exportReceived, saveBought } from '../../trade/buyer/pur
 import { termsView } from '../../trade/datasets/terms-of-use.ts';
 import { tableColumnView } from '../../trade/operations/datasets.ts';
 import type { OfferView } from '../../trade/operations/offers.ts';
-import type { ReceivedView } from '../../trade/operations/purchases.ts';
+import { type ReceivedView, receivedName } from '../../trade/operations/purchases.ts';
 import { refuseFirstTrade } from '../first-market/views.ts';
 import { listedTrades } from '../history/trades/offer-list.ts';
 import { listedView, requireOfferView } from '../history/trades/offer-views.ts';

@@ -17,7 +17,7 @@ import {
   unitStatement,
 } from '../../../core/features/feeds/rules/template-series.ts';
 import { describeRule } from '../../../core/features/fleets/rules/consent.ts';
-import { conversionExample } from '../../../core/features/listings/rules/conversion-notes.ts';
+import { conversionExample } from '../../../core/features/listings/rules/column-notes.ts';
 import type { SourceSeriesView } from '../../../core/features/sources/operations/sources.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';

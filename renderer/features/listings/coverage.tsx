@@ -2,7 +2,7 @@
  * Shows how complete the readings are in one period of a feed, such as one hour. For each column, the table gives the share of the expected
  * values that are present, the gaps, and which of these figures are proved. The owner and the buyer see the same table.
  */
-import type { ColumnCoverage } from '../../../core/features/listings/rules/coverage.ts';
+import type { ColumnCoverage } from '../../../core/features/feeds/rules/coverage.ts';
 import { localeOf } from '../../../electron/language.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';

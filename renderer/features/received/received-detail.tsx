@@ -4,8 +4,7 @@
  */
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
-import { receivedName } from '../../../core/features/listings/rules/received-name.ts';
-import type { ReceivedView } from '../../../core/trade/operations/purchases.ts';
+import { type ReceivedView, receivedName } from '../../../core/trade/operations/purchases.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localInteger } from '../../model/figures.ts';

@@ -4,8 +4,7 @@
  */
 import { FileDown, Pencil, Tags, Trash2 } from 'lucide-react';
 import { useState } from 'react';
-import { receivedName } from '../../../core/features/listings/rules/received-name.ts';
-import type { ReceivedView } from '../../../core/trade/operations/purchases.ts';
+import { type ReceivedView, receivedName } from '../../../core/trade/operations/purchases.ts';
 import { useAction } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { ConfirmDialog, Dialog, DialogButtons, ErrorPanel, Form, Menu, type MenuEntry, Text, TextField, toast } from '../../ui/index.ts';

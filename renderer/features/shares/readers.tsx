@@ -3,7 +3,7 @@
  * operator can read what a release up to 0.7.0 has shared without a seal. For a sealed share, the components also list what sealing does not protect.
  */
 import { Lock, LockKeyhole, LockOpen } from 'lucide-react';
-import type { ShareReadersView } from '../../../core/features/listings/operations/partners.ts';
+import type { ShareReadersView } from '../../../core/features/listings/operations/listings.ts';
 import { limitsOfSealing } from '../../../core/features/shares/operations/shares.ts';
 import type { ClaimedSeal } from '../../../electron/ipc-contract.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';

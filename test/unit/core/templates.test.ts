@@ -19,7 +19,7 @@ import {
 import { matchSeries, seriesFit, seriesLike, suggestedSeries } from '../../../core/features/feeds/rules/template-series.ts';
 import { listedTakes } from '../../../core/features/feeds/selling/listing.ts';
 import { planFeed } from '../../../core/features/feeds/selling/plan.ts';
-import { absentColumns } from '../../../core/features/listings/rules/listing.ts';
+import { absentColumns } from '../../../core/features/listings/rules/column-notes.ts';
 import { presses } from '../../kit/feeds/templates.ts';
 
 const NOW_MS = Date.UTC(2027, 0, 5, 12);

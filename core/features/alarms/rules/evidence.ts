@@ -1,8 +1,8 @@
 /** Reduces a delivered period or a status message to what alarms need: the spans beyond a limit, and each column's latest value. */
 import { visibleLine } from '../../../base/visible-text.ts';
 import { EMPTY, type Table } from '../../../dataset/table/table.ts';
+import { rowTimes } from '../../feeds/rules/coverage.ts';
 import type { Template, TemplateColumn } from '../../feeds/rules/template.ts';
-import { rowTimes } from '../../listings/rules/coverage.ts';
 import { type PeriodRange, periodAt, periodRange } from '../../periods/rules/periods.ts';
 import { excess, type Limit, type Side, sides } from './limits.ts';
 import type { ColumnStatus } from './machine-status.ts';

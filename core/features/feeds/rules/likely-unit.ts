@@ -6,7 +6,7 @@ import { type Sentence, say } from '../../../base/sentence.ts';
 import { type Decimal, formatDecimal, parseDecimal } from '../../../dataset/decimal.ts';
 import type { SeriesSummary } from '../../../dataset/readings/readings.ts';
 import { unitForPeople } from '../../../dataset/units/for-people.ts';
-import { convertReading } from '../../listings/rules/conversion-notes.ts';
+import { convertReading } from '../../listings/rules/column-notes.ts';
 import { isOrdered, type Template, type TemplateColumn } from './template.ts';
 import { rangeOf } from './template-extremes.ts';
 import { matchSeries } from './template-series.ts';

@@ -16,9 +16,9 @@ import { describeFound, describeReadings } from '../../../proofs/quality/finding
 import { describeTest } from '../../../proofs/quality/sentences.ts';
 import { columnTests } from '../../../proofs/quality/table-tests.ts';
 import { explainResult } from '../../../proofs/quality/trial.ts';
-import { type ColumnCoverage, coverageOfPeriod, type PeriodPromise, rowTimes } from '../../listings/rules/coverage.ts';
 import { allowedRun, testedConditions } from '../../listings/rules/listed-tests.ts';
 import { type PeriodRange, periodRange } from '../../periods/rules/periods.ts';
+import { type ColumnCoverage, coverageOfPeriod, type PeriodPromise, rowTimes } from './coverage.ts';
 
 export interface PeriodCheck {
   readonly known: readonly KnownColumn[];

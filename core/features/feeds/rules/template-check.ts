@@ -9,9 +9,9 @@ import { compareDecimals, type Decimal, formatDecimal, parseDecimal } from '../.
 import { intervalText } from '../../../dataset/table/intervals.ts';
 import { EMPTY, type Table } from '../../../dataset/table/table.ts';
 import { unitForPeople } from '../../../dataset/units/for-people.ts';
-import { neededValues, rowTimes } from '../../listings/rules/coverage.ts';
 import { type PeriodRange, periodRange } from '../../periods/rules/periods.ts';
 import { deliveryBound, tooManyRows } from '../../periods/rules/size-bound.ts';
+import { neededValues, rowTimes } from './coverage.ts';
 import type { Template, TemplateColumn } from './template.ts';
 import { rangeOf } from './template-extremes.ts';
 

@@ -20,7 +20,6 @@ import { isConverted, readUnit } from '../../../dataset/units/spelling.ts';
 import { isLaterSpelling } from '../../../dataset/units/vocabulary.ts';
 import { columnsAsked, plain } from '../../../proofs/conditions/columns-asked.ts';
 import { type RequirementSlot, SLOTS_MAX } from '../../../proofs/conditions/requirement.ts';
-import { boundIn, neededValues } from '../../listings/rules/coverage.ts';
 import type { ListedFeed, Listing } from '../../listings/rules/listing.ts';
 import {
   type Cadence,
@@ -30,6 +29,7 @@ import {
   recordsWithin,
   shortestPeriodMs,
 } from '../../periods/rules/periods.ts';
+import { boundIn, neededValues } from './coverage.ts';
 
 export const TEMPLATE_LENGTH_MAX = 65_536;
 /** Each range takes one slot of a request, and the time takes another. */

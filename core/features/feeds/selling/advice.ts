@@ -9,9 +9,9 @@ import { READINGS_MAX } from '../../../dataset/readings/readings.ts';
 import { CELLS_MAX } from '../../../dataset/readings/table-of-readings.ts';
 import { indexOfFact } from '../../../dataset/table/facts.ts';
 import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
-import { expectedValues, type FeedPromise, rowInterval } from '../../listings/rules/coverage.ts';
-import { isRowLength, shortestPeriodMs } from '../../periods/rules/periods.ts';
+import { isRowLength, rowInterval, shortestPeriodMs } from '../../periods/rules/periods.ts';
 import type { FeedPlanView } from '../operations/feeds.ts';
+import { expectedValues, type FeedPromise } from '../rules/coverage.ts';
 import { countedColumns, type Layout, onlyChanges, unknownRateReason } from './conditions.ts';
 import { cellInterval, type Rate } from './rates.ts';
 

@@ -17,7 +17,6 @@ import type { MemberContext } from '../../../platform/member/work/member-context
 import type { Task } from '../../../platform/scheduler/task.ts';
 import { ClockWatch } from '../../../platform/system/clock-watch.ts';
 import { newestListing, type StoredListing } from '../../listings/listing-records.ts';
-import type { PeriodPromise } from '../../listings/rules/coverage.ts';
 import { isSkipped, type Listing } from '../../listings/rules/listing.ts';
 import type { Selling } from '../../listings/selling/listings.ts';
 import { loadListing } from '../../listings/selling/own-listings.ts';
@@ -25,6 +24,7 @@ import type { StockItem, Wanted } from '../../listings/selling/ports.ts';
 import { type Calendar, calendarOf } from '../../periods/rules/calendar.ts';
 import { periodRange } from '../../periods/rules/periods.ts';
 import type { Sources } from '../../sources/sources.ts';
+import type { PeriodPromise } from '../rules/coverage.ts';
 import { adoptPeriods } from './adoption.ts';
 import { type ChannelUse, readChannelUse } from './channel-use.ts';
 import { closePeriod } from './close-period.ts';

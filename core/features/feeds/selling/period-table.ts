@@ -9,8 +9,8 @@ import { type LocalizedText, listed, say } from '../../../base/sentence.ts';
 import { type Cursor, type JournalReader, NS_PER_MS, numberOfReading, type SeriesReadings } from '../../../dataset/readings/readings.ts';
 import { convertedTable, type MadeTable, readableTable, tableOfReadings } from '../../../dataset/readings/table-of-readings.ts';
 import { decimalText } from '../../../dataset/table/facts.ts';
-import type { PeriodPromise } from '../../listings/rules/coverage.ts';
 import { type PeriodRange, periodRange } from '../../periods/rules/periods.ts';
+import type { PeriodPromise } from '../rules/coverage.ts';
 import { checkPeriod, type PeriodCheck } from '../rules/period-check.ts';
 import { type StoredFeed, seriesOf } from './records.ts';
 

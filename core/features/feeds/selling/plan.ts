@@ -18,15 +18,14 @@ import { provedTests, type Requirement } from '../../../proofs/conditions/requir
 import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
 import { qualityProofCount } from '../../../proofs/quality/statements.ts';
 import { requireNoTests } from '../../listings/partners/public-conditions.ts';
-import { absenceNote } from '../../listings/rules/column-notes.ts';
-import { conversionExample } from '../../listings/rules/conversion-notes.ts';
-import { type PeriodPromise, rowInterval, summaryOf } from '../../listings/rules/coverage.ts';
+import { absenceNote, conversionExample } from '../../listings/rules/column-notes.ts';
 import { fitsInOffers } from '../../listings/rules/delivery.ts';
 import { testedConditions } from '../../listings/rules/listed-tests.ts';
 import { roundRange } from '../../listings/rules/suggestion.ts';
 import { fixedCalendar, isOff } from '../../periods/rules/calendar.ts';
-import { periodAt, periodRange } from '../../periods/rules/periods.ts';
+import { periodAt, periodRange, rowInterval } from '../../periods/rules/periods.ts';
 import { type FeedChoice, type FeedPeriodView, type FeedPlanView, readersOfHours } from '../operations/feeds.ts';
+import { type PeriodPromise, summaryOf } from '../rules/coverage.ts';
 import { planWarnings, suggestedEvery, suggestedPromise } from './advice.ts';
 import { cadenceOf, checkDeadline, columnsOf, firstPeriodOf, invalidChoice } from './choice.ts';
 import { observeRoles, withRules } from './column-rules.ts';

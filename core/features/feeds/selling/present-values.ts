@@ -6,7 +6,7 @@ import { type Sentence, say } from '../../../base/sentence.ts';
 import { formatDecimal, parseDecimal } from '../../../dataset/decimal.ts';
 import type { SeriesSummary } from '../../../dataset/readings/readings.ts';
 import { unitForPeople } from '../../../dataset/units/for-people.ts';
-import { convertReading } from '../../listings/rules/conversion-notes.ts';
+import { convertReading } from '../../listings/rules/column-notes.ts';
 import type { Template } from '../rules/template.ts';
 import type { FeedColumn } from './records.ts';
 

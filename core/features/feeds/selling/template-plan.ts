@@ -7,9 +7,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { Series, SeriesSummary } from '../../../dataset/readings/readings.ts';
-import { expectedValues, neededValues, type PeriodPromise } from '../../listings/rules/coverage.ts';
 import { periodRange, shortestPeriodMs } from '../../periods/rules/periods.ts';
 import type { FeedChoice, FeedPlanView } from '../operations/feeds.ts';
+import { expectedValues, neededValues, type PeriodPromise } from '../rules/coverage.ts';
 import { contentOf, misfitOf, type Shaped, shapeMisfitOf, type Template, type TemplateColumn, takeOf } from '../rules/template.ts';
 import { differenceQuestion, matchSeries, type SeriesAnswers } from '../rules/template-series.ts';
 import { columnsOf, invalidChoice } from './choice.ts';

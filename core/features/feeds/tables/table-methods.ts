@@ -8,7 +8,7 @@ import type { TransferOptions } from '../../../platform/rules/messages/service-p
 import type { ExportFile } from '../../../platform/tables/export/export-table.ts';
 import type { HomeTables } from '../../../platform/tables/home-tables.ts';
 import { openCells, withTable } from '../../../platform/tables/table-folder.ts';
-import { type ColumnCoverage, coverageOfPeriod, type PeriodPromise } from '../../listings/rules/coverage.ts';
+import { type ColumnCoverage, coverageOfPeriod, type PeriodPromise } from '../rules/coverage.ts';
 import { checkPeriod, type PeriodCheck } from '../rules/period-check.ts';
 import type { Template } from '../rules/template.ts';
 import { checkTemplate, type Miss } from '../rules/template-check.ts';

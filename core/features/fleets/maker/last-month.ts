@@ -6,7 +6,7 @@
 
 import { DAY_MS } from '../../../base/durations.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
-import { promiseOf } from '../../listings/rules/coverage.ts';
+import { promiseOf } from '../../feeds/rules/coverage.ts';
 import { isSkipped } from '../../listings/rules/listing.ts';
 import { isExpected } from '../../periods/rules/calendar.ts';
 import { type Cadence, periodAt } from '../../periods/rules/periods.ts';

@@ -13,7 +13,7 @@ import { watchMachine } from '../../alarms/machine-watch.ts';
 import type { AlarmStore } from '../../alarms/store.ts';
 import { currentAlarms, describeLimits, describeWatchedMachine, openAlarmsOf } from '../../alarms/views.ts';
 import { readersFor } from '../../listings/partners/accepted-invitations.ts';
-import { conversionsOf } from '../../listings/rules/listing.ts';
+import { conversionsOf } from '../../listings/rules/column-notes.ts';
 import { periodRange } from '../../periods/rules/periods.ts';
 import type { Invitations } from '../../shares/invitations/invitations.ts';
 import type { SubscriptionWithSnapshot } from '../../subscriptions/findings.ts';

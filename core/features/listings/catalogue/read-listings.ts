@@ -28,11 +28,10 @@ import { receivedBytes } from '../../../platform/system/link.ts';
 import { responseTimeout } from '../../../platform/system/timeout.ts';
 import { withTestRecords } from '../../../trade/buyer/requests/request-check.ts';
 import { type Calendar, calendarOf, type ListedHours } from '../../periods/rules/calendar.ts';
-import { periodRange } from '../../periods/rules/periods.ts';
+import { periodRange, rowInterval } from '../../periods/rules/periods.ts';
 import { getListing, getListingPage, getListingPreview, getListingVersions } from '../node-requests.ts';
 import type { CadenceView, EntryView, PricedView } from '../operations/listings.ts';
 import { columnNotes } from '../rules/column-notes.ts';
-import { rowInterval } from '../rules/coverage.ts';
 import { linkOf, listingNameIn } from '../rules/link.ts';
 import { countAliveColumns, orderedConditions } from '../rules/listed-tests.ts';
 import {

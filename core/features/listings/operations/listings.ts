@@ -95,7 +95,7 @@ export type PeriodDetails<State extends string> = z.infer<typeof periodDetails> 
 
 const proofState = z.enum(['proved', 'on-delivery', 'none']);
 
-/** How complete one column of a period is. core/features/listings/rules/coverage.ts explains the fields. */
+/** How complete one column of a period is. core/features/feeds/rules/coverage.ts explains the fields. */
 export const columnCoverageView = z.strictObject({
   title: line(300),
   values: z.int(),
@@ -212,6 +212,16 @@ export type TrackRecordView = z.infer<typeof trackRecordView>;
 const thumbnailView = z.strictObject({ title: line(100), unit: line(100), ranges: z.array(z.tuple([z.number(), z.number()]).nullable()) });
 
 const depositsView = z.strictObject({ limit: wei, locked: wei });
+
+/**
+ * Who can read a share. `partners`: only its owner and partners who were confirmed by code. `unconfirmed`: sealed, without a partner yet.
+ * `vouched`: sealed, but the authorities vouch for a partner. `operator`: not sealed.
+ */
+export const shareReadersView = z.strictObject({ level: z.enum(['partners', 'unconfirmed', 'vouched', 'operator']), text: localizedText });
+export type ShareReadersView = z.infer<typeof shareReadersView>;
+
+/** What the partner has seen and accepts. A free share without terms needs none of it. A feed with a price needs a budget. */
+export const shareConsent = z.strictObject({ price: wei.optional(), terms: id32.optional(), budget: wei.optional() });
 
 export const listingOperations = {
   /** The whole catalogue, with and without prices. `quantities` lists what its columns measure, for the filter. */

@@ -12,7 +12,7 @@ import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { destinationFields } from '../../../platform/operations/destination.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
-import { type ShareReadersView, shareConsent } from '../operations/partners.ts';
+import { type ShareReadersView, shareConsent } from '../operations/listings.ts';
 import { invitedShareSchema } from '../rules/invitation.ts';
 import type { Listing } from '../rules/listing.ts';
 import type { ShareClaim } from '../rules/order.ts';

@@ -138,19 +138,6 @@ export function needsApproval(listing: Listing): boolean {
   return listing.admits === 'approved' || listing.needsApproval === true;
 }
 
-/**
- * Returns the titles of the columns for which the machine has no sensor.
- * They keep their position in the table, but are empty and unchecked.
- */
-export function absentColumns({ columns, absent = [] }: Pick<Listing, 'columns' | 'absent'>): string[] {
-  return absent.filter((title) => columns.some((column) => column.title === title));
-}
-
-/** Returns the columns that the owner's feed converts, each with the unit of its series. */
-export function conversionsOf({ columns, converted = [] }: Pick<Listing, 'columns' | 'converted'>): NonNullable<Listing['converted']> {
-  return converted.filter(({ title }) => columns.some((column) => column.title === title));
-}
-
 /** Whether the period lies in a pause whose readings the owner has chosen never to send. */
 export function isSkipped(versions: readonly Pick<Listing, 'skipped'>[], period: number): boolean {
   return versions.some(({ skipped = [] }) => skipped.some(([first, last]) => period >= first && period <= last));

@@ -136,3 +136,9 @@ export function isInTime(promise: DeadlinePromise, period: number, blockSeconds:
 export function recordsWithin(feed: DeadlinePromise | null, seconds = Infinity): boolean {
   return (feed?.recordWithinSeconds ?? Infinity) <= seconds;
 }
+
+/** Returns the expected interval between rows, which is that of the fastest sensor, or null if no interval is known. */
+export function rowInterval(intervalsMs: readonly (number | null)[]): number | null {
+  const known = intervalsMs.filter((interval) => interval !== null);
+  return known.length === 0 ? null : Math.min(...known);
+}

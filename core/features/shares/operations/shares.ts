@@ -28,8 +28,7 @@ import {
 import { invitationExtrasSchema } from '../../../platform/rules/membership/admission.ts';
 import { termsOfUseView } from '../../../trade/operations/catalogue.ts';
 import { feedChoice, gapWaitSeconds } from '../../feeds/operations/feeds.ts';
-import { keepsSelling } from '../../listings/operations/listings.ts';
-import { shareConsent, shareReadersView } from '../../listings/operations/partners.ts';
+import { keepsSelling, shareConsent, shareReadersView } from '../../listings/operations/listings.ts';
 import { INVITATION_EXTENSION, INVITATION_LENGTH_MAX } from '../../listings/rules/invitation.ts';
 
 /**

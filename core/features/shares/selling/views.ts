@@ -14,7 +14,7 @@ import { datasetNameOf } from '../../../trade/datasets/lineage.ts';
 import { sales } from '../../../trade/owner/offers.ts';
 import { acknowledgedPeriods } from '../../channels/selling/acknowledged.ts';
 import { newestListing } from '../../listings/listing-records.ts';
-import type { ShareReadersView } from '../../listings/operations/partners.ts';
+import type { ShareReadersView } from '../../listings/operations/listings.ts';
 import { isSealedShare, sealedReaders, unsealedReaders } from '../../listings/rules/seals/audience.ts';
 import { hasShareEnded } from '../../listings/rules/share-rules.ts';
 import type { BookState } from '../../listings/selling/book.ts';

@@ -27,8 +27,14 @@ import {
 } from '../../../platform/operations/shapes.ts';
 import { termsOfUseView } from '../../../trade/operations/catalogue.ts';
 import { requirementDescriptionView } from '../../../trade/operations/requests.ts';
-import { acceptedListing, cadenceView, columnCoverageView, pricedView, promiseView } from '../../listings/operations/listings.ts';
-import { shareReadersView } from '../../listings/operations/partners.ts';
+import {
+  acceptedListing,
+  cadenceView,
+  columnCoverageView,
+  pricedView,
+  promiseView,
+  shareReadersView,
+} from '../../listings/operations/listings.ts';
 
 /** The end time that is used if the user has chosen none. */
 export const OPEN_END_MS = Date.UTC(2100, 0);

@@ -5,7 +5,7 @@
  */
 import type { Hex } from '../../../../base/bytes.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
-import type { ShareReadersView } from '../../operations/partners.ts';
+import type { ShareReadersView } from '../../operations/listings.ts';
 import type { InvitedShare } from '../invitation.ts';
 import type { Listing } from '../listing.ts';
 

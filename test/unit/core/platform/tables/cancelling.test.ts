@@ -8,7 +8,7 @@ import type { TableDestination } from '../../../../../core/dataset/import/rows/f
 import { csvOf } from '../../../../../core/dataset/table/csv.ts';
 import { blocksOf } from '../../../../../core/dataset/table/exported.ts';
 import { numberFacts, timeFacts } from '../../../../../core/dataset/table/facts.ts';
-import type { PeriodPromise } from '../../../../../core/features/listings/rules/coverage.ts';
+import type { PeriodPromise } from '../../../../../core/features/feeds/rules/coverage.ts';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
 import type { Delivery } from '../../../../../core/platform/rules/market/delivery-claim.ts';
 import { copyTable } from '../../../../../core/platform/tables/table-copy.ts';

@@ -3,10 +3,10 @@ import { expect, test } from 'vitest';
 import { english } from '../../../../../../core/base/sentence.ts';
 import type { JournalReader } from '../../../../../../core/dataset/readings/readings.ts';
 import type { FeedChoice } from '../../../../../../core/features/feeds/operations/feeds.ts';
+import { promiseOf } from '../../../../../../core/features/feeds/rules/coverage.ts';
 import { periodTable } from '../../../../../../core/features/feeds/selling/period-table.ts';
 import { type Plan, planFeed } from '../../../../../../core/features/feeds/selling/plan.ts';
 import { revisedConditions } from '../../../../../../core/features/feeds/selling/revision.ts';
-import { promiseOf } from '../../../../../../core/features/listings/rules/coverage.ts';
 import { coverageOf } from '../../../../../../core/proofs/conditions/coverage.ts';
 
 const START_MS = Date.parse('2026-01-05T00:00Z');

@@ -7,6 +7,7 @@ import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { english } from '../../../../../../core/base/sentence.ts';
 import { type MadeTable, readableTable } from '../../../../../../core/dataset/readings/table-of-readings.ts';
+import type { PeriodPromise } from '../../../../../../core/features/feeds/rules/coverage.ts';
 import { checkPeriod } from '../../../../../../core/features/feeds/rules/period-check.ts';
 import { EMPTY_ROOT } from '../../../../../../core/features/feeds/rules/revisions.ts';
 import { closePeriod } from '../../../../../../core/features/feeds/selling/close-period.ts';
@@ -16,7 +17,6 @@ import { OpenPeriods } from '../../../../../../core/features/feeds/selling/open-
 import type { FeedColumn, StoredFeed } from '../../../../../../core/features/feeds/selling/records.ts';
 import type { RevisingContext } from '../../../../../../core/features/feeds/selling/revise-period.ts';
 import { RevisionQueue } from '../../../../../../core/features/feeds/selling/revision-queue.ts';
-import type { PeriodPromise } from '../../../../../../core/features/listings/rules/coverage.ts';
 import { Journal } from '../../../../../../core/features/sources/journal/journal-reader.ts';
 import { JournalWriter } from '../../../../../../core/features/sources/journal/journal-writer.ts';
 import type { MemberContext } from '../../../../../../core/platform/member/work/member-context.ts';

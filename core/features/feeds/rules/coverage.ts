@@ -8,8 +8,8 @@ import { powerOfTen } from '../../../dataset/table/integers.ts';
 import { EMPTY, type Table } from '../../../dataset/table/table.ts';
 import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
 import { boundOf, type RequirementSlot } from '../../../proofs/conditions/requirement.ts';
-import { type Cadence, periodRange } from '../../periods/rules/periods.ts';
-import type { Listing } from './listing.ts';
+import type { Listing } from '../../listings/rules/listing.ts';
+import { type Cadence, periodRange, rowInterval } from '../../periods/rules/periods.ts';
 
 /** What one version of a feed's listing says about each period. */
 export type PeriodPromise = Pick<Listing, 'columns' | 'conditions' | 'everyReading' | 'sampling' | 'absent' | 'moreSlots' | 'tests'> & {
@@ -44,12 +44,6 @@ export function expectedValues(lengthMs: number, intervalMs: number): number {
  */
 export function neededValues(coverage: number, lengthMs: number, intervalMs: number): number {
   return Math.ceil((Math.round(1e4 * coverage) * expectedValues(lengthMs, intervalMs)) / 1e6);
-}
-
-/** Returns the expected interval between rows, which is that of the fastest sensor, or null if no interval is known. */
-export function rowInterval(intervalsMs: readonly (number | null)[]): number | null {
-  const known = intervalsMs.filter((interval) => interval !== null);
-  return known.length === 0 ? null : Math.min(...known);
 }
 
 /**
