@@ -4,7 +4,7 @@ import { Download, FileText, Printer, Sheet } from 'lucide-react';
 import type { StatementView } from '../../electron/views.ts';
 import { call } from '../api/client.ts';
 import { useLanguage, useTexts } from '../app/texts.ts';
-import { type ButtonKind } from './button.tsx';
+import type { ButtonKind } from './button.tsx';
 import { MenuButton, toast, toastError } from './overlays.tsx';
 
 type Statement = Omit<StatementView, 'language'>;

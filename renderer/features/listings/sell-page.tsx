@@ -1,6 +1,6 @@
 /** The page on which an owner sells a dataset. Beside the form, it shows the listing as a buyer will see it. */
 
-import { type ReactNode } from 'react';
+import type { ReactNode } from 'react';
 import { previewLevels } from '../../../core/dataset/table/preview-shape.ts';
 import type { OwnListingView, PricedView } from '../../../core/features/listings/operations/listings.ts';
 import { orderedConditions, splitTests } from '../../../core/features/listings/rules/listed-tests.ts';
