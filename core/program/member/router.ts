@@ -93,7 +93,7 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
   );
   const quality = handlersOnly(async () => (await import('../handlers/quality.ts')).qualityHandlers(member));
   const catalogue = handlersOnly(async () => {
-    const { searchedNames } = await import('../../features/listings/partners/searched-names.ts');
+    const { searchedNames } = await import('../../features/listings/partners/partner-names.ts');
     return (await import('../../trade/market/catalogue/handlers.ts')).catalogueHandlers(member, searchedNames);
   });
   const previews = handlersOnly(async () => (await import('../handlers/previews.ts')).previewHandlers(member));

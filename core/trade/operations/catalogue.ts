@@ -7,7 +7,7 @@
 import { z } from 'zod';
 import { licenceNames, TERMS_LENGTH_MAX } from '../../base/licences.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
-import { quantitiesOf } from '../../dataset/units/quantities.ts';
+import { quantitiesOf } from '../../dataset/units/quantity-names.ts';
 import { vault } from '../../platform/operations/operation.ts';
 import { pageView, searchRequest } from '../../platform/operations/page.ts';
 import { address, datasetRef, done, id32, line, wei } from '../../platform/operations/shapes.ts';

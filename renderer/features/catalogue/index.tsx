@@ -2,7 +2,7 @@
 import { BookOpen } from 'lucide-react';
 import { useState } from 'react';
 import { Redirect, useLocation, useRoute } from 'wouter';
-import { namedQuantities } from '../../../core/dataset/units/quantities.ts';
+import { namedQuantities } from '../../../core/dataset/units/quantity-names.ts';
 import type { EntryView } from '../../../core/features/listings/operations/listings.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';

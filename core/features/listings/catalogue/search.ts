@@ -5,7 +5,7 @@
  */
 
 import type { Hex } from '../../../base/bytes.ts';
-import { quantitiesOf } from '../../../dataset/units/quantities.ts';
+import { quantitiesOf } from '../../../dataset/units/quantity-names.ts';
 import type { TradingHome } from '../../../platform/member/home/ports.ts';
 import { catalogueSources } from '../../../platform/member/home/storage-nodes.ts';
 import type { Handlers, MemberContext } from '../../../platform/member/work/member-context.ts';

@@ -1,7 +1,7 @@
 /** Tests the owner's rules, and the formats that they read. */
 import { expect, test } from 'vitest';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
-import { quantityName } from '../../../../../../core/dataset/units/quantities.ts';
+import { quantityName } from '../../../../../../core/dataset/units/quantity-names.ts';
 import { columnsHash } from '../../../../../../core/features/listings/rules/delivery.ts';
 import { linkOf, listingNameIn } from '../../../../../../core/features/listings/rules/link.ts';
 import { type Listing, listingIn } from '../../../../../../core/features/listings/rules/listing.ts';

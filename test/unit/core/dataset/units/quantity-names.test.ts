@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { quantitiesOf } from '../../../../../core/dataset/units/quantities.ts';
+import { quantitiesOf } from '../../../../../core/dataset/units/quantity-names.ts';
 
 test('names the quantities of the number columns that have a unit', () => {
   const numbers = ['bar', '', 'cd'].map((unit) => ({ kind: 'number' as const, unit }));
