@@ -35,7 +35,17 @@ export type CheckedSeal = z.infer<typeof checkedSealSchema>;
 export const sealPurposeSchema = checkedSealSchema.omit({ listingId: true });
 export type SealPurpose = z.infer<typeof sealPurposeSchema>;
 
-type SealedFor = Pick<CheckedSeal, 'listingId' | 'period'>;
+/** The listing and, for a feed, the period for which a dataset is sealed. It is never offered for anything else. */
+export const sealedForSchema = checkedSealSchema.pick({ listingId: true, period: true });
+export type SealedFor = z.infer<typeof sealedForSchema>;
+
+/** Returns what the data of a listing must be sealed for, or null if the listing is not sealed. */
+export function sealedForOf(
+  listing: Pick<SealedFor, 'listingId'> & { readonly sealedData?: true },
+  period: number | null,
+): SealedFor | null {
+  return listing.sealedData ? { listingId: listing.listingId, period } : null;
+}
 
 export function isSealedFor(seal: SealedFor | undefined, { listingId, period }: SealedFor): boolean {
   return seal?.listingId === listingId && seal.period === period;
@@ -67,16 +77,4 @@ export interface Sealing {
   /** The owner's signed statement. `owner` is the address that has signed it. */
   readonly origin: string;
   readonly owner: Hex;
-}
-
-/** The listing and, for a feed, the period for which a dataset is sealed. It is never offered for anything else. */
-export const sealedForSchema = checkedSealSchema.pick({ listingId: true, period: true });
-export type SealedFor = z.infer<typeof sealedForSchema>;
-
-/** Returns what the data of a listing must be sealed for, or null if the listing is not sealed. */
-export function sealedForOf(
-  listing: Pick<SealedFor, 'listingId'> & { readonly sealedData?: true },
-  period: number | null,
-): SealedFor | null {
-  return listing.sealedData ? { listingId: listing.listingId, period } : null;
 }
