@@ -22,6 +22,7 @@ import { createThrottle } from '../../platform/member/work/throttle.ts';
 import type { Topic } from '../../platform/operations/shapes.ts';
 import type { OperationName } from '../../platform/operations/table.ts';
 import type { ViewerSubject } from '../../platform/operations/viewer.ts';
+import { networkNeeded } from '../../platform/rules/network/network-needed.ts';
 import { Scheduler } from '../../platform/scheduler/scheduler.ts';
 import type { Task } from '../../platform/scheduler/task.ts';
 import { hasBacklog } from '../../trade/datasets/restore-backlog.ts';
@@ -32,7 +33,6 @@ import { offlineQueries } from '../operations/offline.ts';
 import { operations } from '../operations/table.ts';
 import { ownerPolicy } from '../policies/owner.ts';
 import { openRouter } from './router.ts';
-import { standaloneHandlers } from './standalone.ts';
 
 /** A query from the app's window does not ask the chain if the local index of the chain is at most this old. */
 const FRESH_MS = 2000;
@@ -189,4 +189,19 @@ function createCall(member: MemberContext, handlers: Handlers, onSent: () => voi
       }
     }
   };
+}
+
+/** The commands on datasets also ask these queries, whose results are certain without a network. */
+const constantQueries: Partial<Handlers> = {
+  'network.freshness': () => ({ state: 'current', checkedAtMs: null, fraction: null }),
+  'listing.mine': () => ({ items: [], total: 0 }),
+  'share.list': () => [],
+  'feed.list': () => [],
+};
+
+/** Makes each handler that needs a network refuse before it does anything (docs/spec/app.md#a-home-without-a-network). */
+function standaloneHandlers(handlers: Handlers): Handlers {
+  const refuse = () => Promise.reject(networkNeeded());
+  const refusing = Object.entries(operations).flatMap(([name, { worksStandalone }]) => (worksStandalone ? [] : [[name, refuse]]));
+  return { ...handlers, ...Object.fromEntries(refusing), ...constantQueries };
 }

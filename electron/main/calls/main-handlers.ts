@@ -14,8 +14,12 @@ import { readOwnTemplate } from '../../../core/features/fleets/rules/own-templat
 import { INVITATION_EXTENSION } from '../../../core/features/listings/rules/invitation.ts';
 import type { SubscriptionView } from '../../../core/features/subscriptions/operations/subscriptions.ts';
 import { endSchedule, scheduleView } from '../../../core/network/company/backup-schedule.ts';
+import { recoveriesIn, stopWaiting } from '../../../core/network/validator/stop-waiting.ts';
+import { confirmClock, jumpedDaysIn } from '../../../core/platform/hosting/clock-jumps.ts';
+import type { CallContext } from '../../../core/platform/hosting/link.ts';
 import { NETWORK_INVITATION_EXTENSION } from '../../../core/platform/rules/membership/admission.ts';
 import { diagnosticsText, logsText } from '../../../core/platform/system/diagnostics.ts';
+import type { ComparisonView, EvidenceView } from '../../../core/program/operations/evidence.ts';
 import { statementCsv } from '../../../core/program/operations/statement-file.ts';
 import { statementPage } from '../../../core/program/operations/statement-page.ts';
 import type { WatchedFolderView } from '../../../core/trade/operations/datasets.ts';
@@ -56,10 +60,7 @@ import type { Dialogs } from '../windows/dialogs.ts';
 import { pdfOf } from '../windows/pdf.ts';
 import type { MainWindow } from '../windows/windows.ts';
 import type { MainHandlers } from './call-routing.ts';
-import { clockHandlers } from './clock-handlers.ts';
-import { evidenceHandlers } from './evidence-handlers.ts';
 import type { ChosenFiles } from './file-tokens.ts';
-import { recoveryHandlers } from './recovery-handlers.ts';
 
 interface HandlerParts extends Omit<GatewayPorts, 'services'>, MainPorts {
   readonly window: MainWindow;
@@ -257,7 +258,7 @@ function profileHandlers(parts: HandlerParts): MainHandlers {
       installation.updateProfile(profileId, { name });
       return buildAppView(parts);
     },
-    'network.file': async () => viewOfNetworkFile(await readNetworkText(join(appFolders.profile(profiles.activeId()), 'network.json'))),
+    'network.file': async () => viewOfNetworkFile(await ownNetworkText(parts)),
     'share.networkCodes': ({ shareId }) => networkCodesOf(installation, shareId),
     'profile.showPhrase': () => profiles.showPhrase(),
     'profile.rehearsePhrase': async () => ({ correct: await profiles.rehearsePhrase() }),
@@ -415,4 +416,82 @@ function diagnosticsInput({ installation, services, logs }: HandlerParts) {
 
 function withoutUndefined(change: RequestOf<'app.settings'>): Partial<SettingsView> {
   return Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined));
+}
+
+/**
+ * Handles the window's calls about a jump of the system clock.
+ * Each profile, network and validator detects such a jump in its own folder, but the user should have to confirm the new date only once.
+ * So these handlers report the largest jump, and confirm the clock in all folders.
+ */
+function clockHandlers({ installation, appFolders }: HandlerParts): MainHandlers {
+  const folders = () => {
+    const { profiles, networks, validators } = installation.state;
+    return [
+      ...profiles.map(({ id }) => appFolders.profile(id)),
+      ...networks.map(({ id }) => appFolders.network(id)),
+      ...validators.map(({ id }) => appFolders.validator(id)),
+    ];
+  };
+  return {
+    'clock.show': async () => {
+      const days = await Promise.all(folders().map((folder) => jumpedDaysIn(folder, { onlySeen: true })));
+      return { jumpedDays: Math.max(0, ...days) };
+    },
+    'clock.confirm': async () => {
+      for (const folder of folders()) await confirmClock(folder);
+    },
+  };
+}
+
+/** Handles the window's calls about this computer's validators that wait for other companies, because they recover lost votes. */
+function recoveryHandlers({ installation, appFolders }: HandlerParts): MainHandlers {
+  /** The operator decides for each network separately. A hosted network includes the validators that were added to it here. */
+  const networks = () => {
+    const { networks: hosted, validators } = installation.state;
+    const added = (id: string) => validators.filter(({ networkId }) => networkId === id).map((each) => appFolders.validator(each.id));
+    const joined = validators.filter(({ networkId }) => !hosted.some(({ id }) => id === networkId));
+    return [
+      ...hosted.map(({ id, name }) => ({ networkName: name, folders: [appFolders.network(id), ...added(id)] as const })),
+      ...joined.map(({ id, networkName }) => ({ networkName, folders: [appFolders.validator(id)] as const })),
+    ];
+  };
+  return {
+    'validator.recoveries': async () => {
+      const all = await Promise.all(
+        networks().map(async ({ networkName, folders }) => ({ networkName, ...(await recoveriesIn(folders)) })),
+      );
+      return all.filter(({ ids }) => ids.length > 0);
+    },
+    'validator.stopWaiting': async ({ ids }) => {
+      const folders = networks().flatMap((network) => network.folders);
+      await stopWaiting(folders, ids);
+    },
+  };
+}
+
+/**
+ * Handles the window's calls that verify or compare evidence files, with which an auditor checks a trade offline.
+ * The files are untrusted, so the separate data process reads them. Verifying needs no profile and no key.
+ */
+function evidenceHandlers(parts: HandlerParts): MainHandlers {
+  const { files, dialogs, services, profiles, networkText } = parts;
+  async function check<View>(name: string, { file, network, acceptLarge }: RequestOf<'evidence.verify'>, context: CallContext, more = {}) {
+    const networkFile = await (network === undefined ? ownNetworkText(parts) : networkText(network));
+    const request = { path: files.get(file).path, networkFile, acceptLarge, ...more };
+    return services.call<View>(await profiles.dataService(), name, request, context);
+  }
+  return {
+    'evidence.verify': (request, context) => check<EvidenceView>('evidence.verify', request, context),
+    'evidence.compare': (request, context) =>
+      check<ComparisonView>('evidence.compare', request, context, { otherPath: files.get(request.otherFile).path }),
+    'evidence.export': async ({ format, ...request }, context) => {
+      const path = await dialogs.askWhereToSave(`table.${format.replace(/-.*/, '')}`);
+      if (path !== null) await check('evidence.verify', request, context, { saveData: { path, format, replaces: true } });
+      return { path };
+    },
+  };
+}
+
+function ownNetworkText({ appFolders, profiles }: HandlerParts): Promise<string> {
+  return readNetworkText(join(appFolders.profile(profiles.activeId()), 'network.json'));
 }

@@ -17,8 +17,9 @@ import { type ChannelName, contract, type RequestOf as WindowRequest } from '../
 import type { SavedInvitations } from '../links/saved-invitations.ts';
 import type { Copies } from '../profiles/copies.ts';
 import type { Delegates } from '../profiles/delegates.ts';
-import { type Ask, exchangeNames } from '../profiles/partner-names.ts';
 import type { DelegateCallPorts } from './delegate-calls.ts';
+
+type Ask = <Name extends OperationName>(name: Name, request: RequestOf<Name>) => Promise<ResponseOf<Name>>;
 
 export interface HomePorts extends Pick<DelegateCallPorts, 'ask' | 'vaultOf'> {
   readonly delegates: Delegates;
@@ -278,4 +279,22 @@ async function withCopies({ ask, delegates, profile, context }: Homes, own: read
   const all = (await ask(await delegates.of(profile), 'copyDeletions', {}, context)) as DeletionView[];
   const copyDeletionsById = Map.groupBy(all, ({ datasetId }) => datasetId);
   return own.map((view) => (copyDeletionsById.get(view.datasetId) ?? []).reduce(mergeDeletions, view));
+}
+
+/**
+ * Synchronises the private names of trading partners. The window reads them from the vault, but both homes use them in notifications.
+ * Copies the names of the delegate's partners to the vault, if the vault has none for them. Then copies the vault's names to the delegate,
+ * but only for members that the delegate already knows. Each home announces its changes, so the window reloads the names.
+ */
+async function exchangeNames(vault: Ask, delegate: Ask): Promise<void> {
+  const names = new Map((await vault('person.names', {})).map(({ address, name }) => [address, name]));
+  for (const { address, name } of await delegate('person.partners', {})) {
+    if (names.get(address)) continue;
+    await vault('person.name', { address, name, ofShare: true });
+    names.set(address, name);
+  }
+  for (const { address, name, mine } of await delegate('person.names', {})) {
+    const wanted = names.get(address) ?? null;
+    if (!mine && wanted !== name) await delegate('person.name', { address, name: wanted ?? '' });
+  }
 }
