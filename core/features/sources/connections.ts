@@ -5,22 +5,23 @@
  * Invariant: a login is sent only to the address for which it was given.
  */
 
-import { randomBytes } from 'node:crypto';
+import { randomBytes, X509Certificate } from 'node:crypto';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
+import { createQueue } from '../../base/task-queue.ts';
 import { viewOfError } from '../../platform/hosting/link.ts';
 import type { Handlers } from '../../platform/member/work/member-context.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
-import type { Documents } from '../../platform/rules/documents/documents.ts';
+import { type Documents, singleDocument } from '../../platform/rules/documents/documents.ts';
+import { writeFileAtomically } from '../../platform/system/atomic-file.ts';
 import { ExplorerChild } from './connectors/explorer-child.ts';
 import { kindAt, loadKind, type SourceKindName } from './connectors/kinds.ts';
-import { failedStep } from './connectors/machine-errors.ts';
+import { describeServerCertificate, failedStep } from './connectors/machine-errors.ts';
 import type { Pin } from './connectors/pins.ts';
 import { addressInvalid, choiceInvalid, type KeyPair, type SourceAddress } from './connectors/source-kind.ts';
 import { mergeAccessForAddress } from './machine-access.ts';
 import { type ConnectionView, certificateView, type machineOperations, type RuleView } from './operations/machines.ts';
-import { ownCertificate, ownCertificateView, saveCertificate } from './own-certificate.ts';
-import { requireSource, type StoredAccess, type StoredSource } from './stored-sources.ts';
+import { keyPair, requireSource, type StoredAccess, type StoredSource } from './stored-sources.ts';
 
 const IDLE_MS = 10 * 60_000;
 /** Each connection is a process, so their number is limited. Opening one more ends the least recently used. */
@@ -228,4 +229,38 @@ function connectionEnded(): AppError {
     consequence: 'Nothing was changed.',
     remedy: 'Test the connection again.',
   });
+}
+
+const certificateDocument = singleDocument('source-certificate', keyPair);
+
+/**
+ * Manages the client certificate with which this home identifies itself to OPC UA servers when it reads a machine's data.
+ * All connections of the home share one certificate. It is created on first use, and its key is stored encrypted.
+ * Returns a function that loads the home's certificate, or creates it in a child process.
+ * A caller that already has such a process passes it as `child`, which avoids starting another.
+ */
+function ownCertificate(documents: Documents): (child?: ExplorerChild) => Promise<KeyPair> {
+  const mutex = createQueue();
+  return (child) =>
+    mutex(async () => {
+      const stored = await documents.load(certificateDocument);
+      if (stored) return stored;
+      const maker = child ?? new ExplorerChild();
+      try {
+        const made = await maker.ask('makeOwnCertificate', 'opcua');
+        await documents.save(certificateDocument, made);
+        return made;
+      } finally {
+        if (child === undefined) await maker.close();
+      }
+    });
+}
+
+function ownCertificateView({ certificate }: KeyPair) {
+  return { ...describeServerCertificate(certificate), pem: certificate };
+}
+
+/** Writes the certificate without its key. Most servers want DER, so only a name that ends in `.pem` gives PEM. */
+async function saveCertificate({ certificate }: KeyPair, path: string): Promise<void> {
+  await writeFileAtomically(path, /\.pem$/i.test(path) ? Buffer.from(certificate) : new X509Certificate(certificate).raw);
 }

@@ -30,15 +30,28 @@ import {
 import { quotaSettings } from '../../platform/operations/unattended.ts';
 import { operatorWebhookOperations } from '../../platform/operations/webhook.ts';
 import { currencyCode, moneyText, rateChange, ratesSchema } from '../../platform/rules/accounting/rates.ts';
+import { auditorOrderSchema, auditorSchema, chainReadersSchema } from '../../platform/rules/chain/auditors.ts';
 import { planProgressSchema } from '../rules/nodes/plan-progress.ts';
 import { noteLengthMax } from '../rules/settlement.ts';
 import { admissionOperations } from './admissions.ts';
-import { chainReaderOperations } from './chain-readers.ts';
 import { authorityAddresses, foundingOperations } from './founding.ts';
 import { networkHealthView } from './network-health.ts';
 import { nodeStatusView } from './node-status.ts';
 import * as views from './operator-views.ts';
 import { letterheadChange, letterheadView, monthText, owedWei, settledMonthView, settlementView } from './statements.ts';
+
+/**
+ * An operator can close a network, so that only members, services and named auditors may read its chain (docs/spec/chain-access.md).
+ * These calls close the network, and list, add or remove auditors.
+ */
+const chainReaderOperations = {
+  'ownNetwork.chainReaders': noWindow.query(nothing, chainReadersSchema, []),
+  /** Closes the network. Safe to repeat. */
+  'ownNetwork.closeChain': noWindow.action(nothing, z.strictObject({ isNew: z.boolean() })),
+  /** Writes the auditor's access file. `node` is the chain endpoint at which it works. */
+  'ownNetwork.addAuditor': noWindow.action(auditorOrderSchema.extend({ path }), auditorSchema.extend({ path, node: line(400) })),
+  'ownNetwork.removeAuditor': noWindow.action(auditorSchema.pick({ auditorId: true }), auditorSchema),
+} as const;
 
 const blockRef = z.strictObject({ number: z.int().min(0) });
 const applicationRef = z.strictObject({ applicationId: applicationIdText });

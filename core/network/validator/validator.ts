@@ -4,13 +4,16 @@
  */
 
 import { setImmediate as nextEvents } from 'node:timers/promises';
+import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { release } from '../../base/release.ts';
 import { ethereumMethods } from '../../ledger/ethereum-methods.ts';
-import { parseGenesisDocument } from '../../ledger/genesis.ts';
+import { type GenesisDocument, parseGenesisDocument } from '../../ledger/genesis.ts';
 import { isStoreFailure } from '../../ledger/head-record.ts';
+import { RpcError, type RpcMethod, rpcErrorCodes } from '../../ledger/json-rpc.ts';
+import type { Ledger } from '../../ledger/ledger.ts';
 import type { Keccak256 } from '../../ledger/merkle-patricia-trie.ts';
 import type { OrderedLedger, Ordering } from '../../ledger/ordering.ts';
 import { type FollowedLedger, PaceHistory } from '../../ledger/pace.ts';
@@ -20,8 +23,8 @@ import { systemWorld } from '../../platform/scheduler/service-scheduler.ts';
 import { rememberingVerifier } from '../../platform/system/node-ed25519.ts';
 import { systemClock, systemTimers } from '../../platform/system/system-clock.ts';
 import { systemRandom } from '../../platform/system/system-random.ts';
+import { blockMethods } from './block-methods.ts';
 import type { LedgerSettings, OpenLedger } from './open-ledger.ts';
-import { type OrderedChain, orderingMethods } from './ordering-methods.ts';
 import { type LedgerControls, type LedgerUser, ledgerFor } from './shared-ledger.ts';
 
 /** Starts consensus on an open ledger. */
@@ -174,4 +177,44 @@ function serve(config: ValidatorConfig, chain: OrderedChain, keccak256: Keccak25
     gate: config.gate,
     refusal: chain.ordering.isRefilling ? 'this validator is copying the ledger: ask another one' : undefined,
   });
+}
+
+const epochOrNone = z.union([z.tuple([]), z.tuple([z.int().min(0).max(Number.MAX_SAFE_INTEGER)])]);
+const oneTime = z.tuple([z.int().min(0).max(Number.MAX_SAFE_INTEGER)]);
+
+/** The parts of a validator that these methods read. */
+interface OrderedChain {
+  readonly genesis: GenesisDocument;
+  readonly ledger: Ledger;
+  readonly ordering: Ordering;
+  readonly pace: PaceHistory;
+}
+
+/**
+ * The JSON-RPC methods that a validator serves in addition to Ethereum's: the genesis document, the status of the consensus (called
+ * ordering), block timings, validator lists and block certificates.
+ */
+function orderingMethods({ genesis, ledger, ordering, pace }: OrderedChain): ReadonlyMap<string, RpcMethod> {
+  return new Map<string, RpcMethod>([
+    ['vouchsafe_genesis', () => genesis],
+    ['vouchsafe_status', () => ordering.status()],
+    [
+      'vouchsafe_pace',
+      (params) => {
+        const times = oneTime.safeParse(params);
+        if (!times.success) throw new RpcError(rpcErrorCodes.params, 'expected one parameter: the start time in Unix milliseconds');
+        return pace.since(times.data[0]);
+      },
+    ],
+    [
+      'vouchsafe_validators',
+      (params) => {
+        const epochs = epochOrNone.safeParse(params);
+        if (!epochs.success) throw new RpcError(rpcErrorCodes.params, 'expected at most one parameter: an epoch number');
+        const [epoch] = epochs.data;
+        return epoch === undefined ? ledger.epoch : (ledger.epochAt(epoch) ?? null);
+      },
+    ],
+    ...Object.entries(blockMethods(ledger)),
+  ]);
 }

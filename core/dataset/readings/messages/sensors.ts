@@ -9,8 +9,7 @@ import { BoundedMap } from '../../fields/bounded-map.ts';
 import type { ReadingSink, SeriesName } from '../readings.ts';
 import { NAME_LENGTH_MAX } from '../set-aside.ts';
 import type { Label } from './labels.ts';
-import { Succession } from './succession.ts';
-import type { When } from './times.ts';
+import { isTime, type Time, type When } from './times.ts';
 import { seriesBelow, shortened } from './values.ts';
 
 /**
@@ -238,4 +237,48 @@ function missingLabelQuestion(series: SeriesName, claimed: readonly Label[], lab
   const lost = claimed.find(({ path }) => !labels.some((each) => each.path === path));
   const added = labels.find(({ path }) => !claimed.some((each) => each.path === path));
   return { series, question: lost === undefined ? `${added?.path}: ? → ${added?.value}` : `${lost.path}: ${lost.value} → ?` };
+}
+
+const HISTORY_LENGTH = 16;
+
+/**
+ * In a machine's messages, a field such as `phase` or `probeNr` can have two meanings. It may number consecutive process phases or samples,
+ * whose readings belong in one series. Or it may name sensors that measure in parallel, and need a series each. This class decides between
+ * the two from the order in which the field's values arrive (docs/spec/messages.md).
+ * Tracks the values of one such field for one series.
+ */
+class Succession {
+  /** Whether the field has turned out to name sensors. This decision is final. */
+  namesSensors = false;
+  readonly #history: string[] = [];
+  #time: Time | null = null;
+
+  /** Whether readings with different values have shared the series. */
+  get isMixed(): boolean {
+    return new Set(this.#history).size > 1;
+  }
+
+  /**
+   * Records the field's value in a message.
+   * The field names sensors if two values share a time, if a sample returns, or if a phase returns after it lasted only one message.
+   */
+  note({ value, maySucceed }: Label, when: When): void {
+    if (!isTime(when)) return;
+    const history = this.#history;
+    const step = this.#time === null ? 1 : when.ms - this.#time.ms || when.ns - this.#time.ns;
+    const isOther = value !== history.at(-1);
+    // A message that is late or repeated shows no order.
+    if (step < 0 || (step === 0 && !isOther)) return;
+    this.namesSensors = isOther && (step === 0 || (maySucceed === 'sample' ? history.includes(value) : this.#hadOneMessage(value)));
+    if (this.namesSensors) return;
+    this.#time = when;
+    if (history.push(value) > HISTORY_LENGTH) history.shift();
+  }
+
+  #hadOneMessage(value: string): boolean {
+    const history = this.#history;
+    const last = history.lastIndexOf(value);
+    // The oldest value may have had more messages before the history began.
+    return last === 0 ? history.every((each, at) => each !== history[at - 1]) : last > 0 && history[last - 1] !== value;
+  }
 }

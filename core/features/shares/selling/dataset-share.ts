@@ -4,19 +4,34 @@
  * description through which the partner orders the data. A share is sealed, so only the owner and the partner can read it.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { Hex } from '../../../base/bytes.ts';
+import { type Hex, toHex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import { watchFor } from '../../../platform/member/work/progress.ts';
+import { statedOutliers } from '../../../platform/rules/market/stated-outliers.ts';
 import { listingIdOf } from '../../../platform/rules/seals/derived.ts';
 import type { Watch } from '../../../platform/rules/workflows/watch.ts';
 import { SLOTS_MAX } from '../../../proofs/conditions/requirement.ts';
 import { requireDataset, requireKnownZone } from '../../../trade/datasets/datasets.ts';
-import { daysOf, existingPart, makePart, originalOf, type PlannedPart, planPart, sameParts } from '../../../trade/datasets/parts.ts';
+import { requireUndeleted } from '../../../trade/datasets/deletion-records.ts';
+import {
+  addPart,
+  betweenCuts,
+  countOutliers,
+  daysOf,
+  defaultPartName,
+  existingPart,
+  makePart,
+  originalOf,
+  type PlannedPart,
+  planPart,
+  sameParts,
+} from '../../../trade/datasets/parts.ts';
+import { newDataset } from '../../../trade/datasets/tables.ts';
 import { requireVersion2Dataset } from '../../../trade/datasets/terms-of-use.ts';
-import { isReadableByOperator } from '../../../trade/rules/datasets/dataset-record.ts';
+import { type DatasetWork, isReadableByOperator } from '../../../trade/rules/datasets/dataset-record.ts';
 import { newestListing, type StoredListing } from '../../listings/listing-records.ts';
 import { newPublicConditions, requireNoNewPublicColumns } from '../../listings/partners/public-conditions.ts';
 import { leastConditions } from '../../listings/rules/suggestion.ts';
@@ -28,7 +43,6 @@ import type { ShareChoice } from '../operations/shares.ts';
 import { shareError } from '../rules/lookup.ts';
 import { otherReadersFinder } from './other-readers.ts';
 import { isFreeShare, plannedReaders, publicTrade, requireNoSourceOptions, type SharePlan, seenWithInvitation } from './own-share.ts';
-import { makeSealedPart } from './sealed-part.ts';
 
 export async function planDatasetShare(
   member: MemberContext,
@@ -165,4 +179,19 @@ function becomesPublic({ plan, outliers }: PlannedPart, onlyColumn: string | und
     ...(outliers.length > 0 ? [say`They can see how many outliers or error codes count as missing.`] : []),
     seenWithInvitation,
   ];
+}
+
+/**
+ * Cuts the part that a sealed (end-to-end encrypted) share of a dataset delivers. Each such share has its own part.
+ * Makes a new part for a sealed share whose listing does not exist yet. Works offline.
+ */
+function makeSealedPart(openHome: OpenHome, planned: PlannedPart, watch: Watch): Promise<DatasetWork> {
+  return betweenCuts(openHome, async () => {
+    await requireUndeleted(openHome.documents, planned.source.datasetId);
+    const outliers = await countOutliers(openHome, planned, watch);
+    const sealed = { listingSalt: toHex(openHome.random.bytes(32)), period: null, outliers: statedOutliers(outliers, []) };
+    const work = { ...newDataset(openHome, planned.source.pseudonymIndex, await defaultPartName(openHome, planned)), sealed };
+    await addPart(openHome, planned, work, { forOffer: true, outliers }, watch);
+    return work;
+  });
 }

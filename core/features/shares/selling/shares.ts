@@ -4,9 +4,11 @@
  * and its price), so the background work in listings/selling delivers the data like a sale.
  */
 
-import type { Hex } from '../../../base/bytes.ts';
+import { assert } from '../../../base/assert.ts';
+import { type Hex, utf8 } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { createQueue, mapConcurrently } from '../../../base/task-queue.ts';
+import { networkTextOf } from '../../../platform/member/home/person-home.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { renewFirst } from '../../../platform/member/membership/identity/renewal.ts';
 import type { Feature } from '../../../platform/member/work/feature.ts';
@@ -14,13 +16,18 @@ import type { MemberContext } from '../../../platform/member/work/member-context
 import type { Caller } from '../../../platform/member/work/progress.ts';
 import { requireUpgraded } from '../../../platform/network-file/upgraded.ts';
 import type { RequestOf } from '../../../platform/operations/table.ts';
+import type { InvitationExtras } from '../../../platform/rules/membership/admission.ts';
+import { readNetworkFile } from '../../../platform/rules/network/network-file.ts';
+import { signerCode } from '../../../platform/rules/network/signer-code.ts';
+import { writeFileAtomically } from '../../../platform/system/atomic-file.ts';
 import type { OpenFeeds } from '../../feeds/selling/feeds.ts';
 import { newestListing, storedListings } from '../../listings/listing-records.ts';
+import { invitationText } from '../../listings/rules/invitation.ts';
 import { isSealedShare } from '../../listings/rules/seals/audience.ts';
 import { hasShareEnded } from '../../listings/rules/share-rules.ts';
 import type { Selling } from '../../listings/selling/listings.ts';
-import { currentListing, isSent, sendListing, storeConfirmation } from '../../listings/selling/own-listings.ts';
-import { ensureEpoch, type OwnShare, sharesOf, undecidedBackupMs } from '../../listings/selling/partners.ts';
+import { currentListing, isSent, knownListing, sendListing, storeConfirmation } from '../../listings/selling/own-listings.ts';
+import { ensureEpoch, keyOfShare, type OwnShare, sharesOf, undecidedBackupMs } from '../../listings/selling/partners.ts';
 import type { Sources } from '../../sources/sources.ts';
 import { requireAdmissionFits } from '../common/invitation-checks.ts';
 import type { ShareChoice, SharePlanView, ShareView } from '../operations/shares.ts';
@@ -29,7 +36,6 @@ import { findShare, shareError } from '../rules/lookup.ts';
 import { identifyPartner } from './confirm-partner.ts';
 import { planDatasetShare } from './dataset-share.ts';
 import { type FeedShareChoice, planFeedShare } from './feed-share.ts';
-import { type InvitationFile, writeInvitation } from './invitation-file.ts';
 import { footprintsOfListing, otherReadersFinder } from './other-readers.ts';
 import type { SharePlan } from './own-share.ts';
 import { shareView } from './views.ts';
@@ -176,4 +182,36 @@ async function requireActiveShare(openHome: LocalHome, idOrName: string): Promis
   const own = await requireShare(openHome, idOrName);
   if (isEnded(own)) throw shareError('SHARE_ENDED', say`This share has ended.`, say`Share the data again.`);
   return own;
+}
+
+/** The path of the file to write, and what the invitation carries in addition to the share. */
+type InvitationFile = InvitationExtras & { readonly path: string };
+
+/**
+ * Writes the invitation file that an owner sends to the partner with whom it shares data. The file holds the share's key and the network
+ * file, so even a newcomer can join and accept it. The function also returns the text of an email to send with the file.
+ */
+async function writeInvitation(openHome: LocalHome, { stored, share }: OwnShare, { path, ...extras }: InvitationFile) {
+  const { listing, owner, secret } = knownListing(openHome, stored);
+  assert(secret !== null, 'the listing of a share is unlisted');
+  const { listingId, title, price, terms } = listing;
+  const { shareId, fromMs, untilMs } = share;
+  const key = keyOfShare(openHome, stored, shareId);
+  const kind = listing.feed === null ? 'dataset' : 'feed';
+  const periodSeconds = listing.feed?.cadence.periodSeconds ?? null;
+  const invitation = { shareId, key, listingId, secret, owner, kind, title, price, periodSeconds, terms, fromMs, untilMs } as const;
+  const network = await networkTextOf(openHome);
+  await writeFileAtomically(
+    path,
+    utf8(invitationText(isSealedShare(listing) ? { ...invitation, sealed: true } : invitation, network, extras)),
+  );
+
+  // The mail leaves out the network's code, because somebody who can replace the file can also edit the mail.
+  const body = [
+    say`We would like to share "${title}" with you. Please open the attached file with the app Vouchsafe.`,
+    say`You get the app's installer from the operator of the network "${openHome.network.name}". Reply to this mail, and we will pass it on.`,
+    say`If you are new to this network, call us before you join, so we can check that Vouchsafe shows you the right code for the network.`,
+    say`Vouchsafe then shows a code for this share. Tell it to us by phone. We send data only to the partner whom we confirm.`,
+  ];
+  return { path, networkCode: signerCode(readNetworkFile(network).signer), mail: { subject: say`Data for you: ${title}`, body } };
 }

@@ -6,8 +6,10 @@
 
 import { isAppError } from '../../../base/app-error.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
+import { classOf } from '../../../dataset/import/columns/cell-class.ts';
 import { withNames } from '../../../dataset/import/columns/renaming.ts';
 import { comtradeRefusal, formatRefusal } from '../../../dataset/import/formats/unread-formats.ts';
+import { layoutOf } from '../../../dataset/import/layout/layout.ts';
 import { inRange } from '../../../dataset/import/layout/tables.ts';
 import { FILES_MAX, requireReadable } from '../../../dataset/import/limits.ts';
 import { type ImportOptions, tableLocationOptions } from '../../../dataset/import/options.ts';
@@ -22,8 +24,6 @@ import { checkOptionsUsed } from '../../../dataset/import/unused-options.ts';
 import { requireRecordable, widthOf } from '../../../dataset/import/width.ts';
 import { titleList } from '../../../dataset/table/cut-plan.ts';
 import type { TransferOptions } from '../../rules/messages/service-ports.ts';
-import { filesProgress } from './files-progress.ts';
-import { isLoneHeader, withoutHeaderOnly } from './header-only.ts';
 import { headOf } from './input-bytes.ts';
 import { headOfSettings, type InputFile, type Inputs, type Listing, loadInputs, type SourceFile } from './input-file.ts';
 import { isJson, jsonRows } from './json-file.ts';
@@ -196,4 +196,57 @@ async function openRows(file: SourceFile & InputFile, importOptions: ImportOptio
     hasNuls: text.hasNuls,
     questions: [...text.questions, ...(source.questions ?? [])],
   };
+}
+
+/** Each file's progress is counted in this many steps. Whole numbers keep the running sum exact. */
+const STEPS = 1000;
+
+/**
+ * Adds up the progress of reading several files.
+ * Returns a function that records one file's progress. An import reads the files in several passes, so a file that starts again resets it.
+ */
+function filesProgress(files: number, onProgress: ((done: number, total: number) => void) | undefined) {
+  const stepsByFile = new Map<number, number>();
+  let sum = 0;
+  return (file: number, done: number, total: number): void => {
+    const steps = done >= total ? STEPS : Math.floor((STEPS * done) / total);
+    const before = stepsByFile.get(file) ?? 0;
+    const isRestart = steps < before || before === STEPS;
+    if (isRestart) stepsByFile.clear();
+    sum = isRestart ? steps : sum + steps - before;
+    stepsByFile.set(file, steps);
+    onProgress?.(sum, files * STEPS);
+  };
+}
+
+const HEADER_LENGTH_MAX = 100_000;
+
+/**
+ * Recognizes a text with only a header, as a logger writes it on an idle day.
+ * Such a text has no rows that show its delimiter, so a name such as `Probe 1` could otherwise count as a text and a number.
+ * Whether the text is one line without any number or time between the usual delimiters.
+ */
+function isLoneHeader({ header }: RowSource, text: string): boolean {
+  const line = text.trim();
+  if (header !== undefined || /[\r\n]|\d{4}|\d:\d/.test(line)) return false;
+  return line.split(/[,;\t|]/).every((cell) => classOf(cell.replaceAll('"', '').trim()) !== 'number');
+}
+
+/** Drops the texts whose last line stands above the data in the longest file. */
+function withoutHeaderOnly(files: readonly NamedSource[], options: ImportOptions): readonly NamedSource[] {
+  const [longest] = files.toSorted((left, right) => right.source.first.length - left.source.first.length);
+  if (longest === undefined || longest.source.header !== undefined) return files;
+  const lines = linesOf(longest.source);
+  return files.filter(({ source }) => {
+    const own = linesOf(source);
+    if (own.length >= lines.length || !own.at(-1) || own.at(-1) !== lines[own.length - 1]?.trimEnd()) return true;
+    return own.length >= layoutOf(longest.source, options).dataLine;
+  });
+}
+
+function linesOf({ beginning = '' }: RowSource): readonly string[] {
+  return beginning
+    .slice(0, HEADER_LENGTH_MAX)
+    .trimEnd()
+    .split(/\r\n?|\n/);
 }

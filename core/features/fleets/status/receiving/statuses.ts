@@ -2,19 +2,39 @@
  * Receives the status messages of a maker's customers, and keeps the newest one of each computer (docs/spec/alarms.md#status-messages).
  * It also finds out whether the maker's own connection works, because only then does a missing status say something about the customer.
  */
+
+import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
+import { hexOfLength } from '../../../../base/hex-shapes.ts';
 import type { Feature } from '../../../../platform/member/work/feature.ts';
 import type { MemberContext } from '../../../../platform/member/work/member-context.ts';
+import { documentFamily } from '../../../../platform/rules/documents/documents.ts';
 import type { NextRun, Task } from '../../../../platform/scheduler/task.ts';
+import { machineStatusSchema } from '../../../alarms/rules/machine-status.ts';
 import { CHECK_MS, HEARTBEAT_MS, isFresh, isNewer } from '../../../alarms/rules/status-rules.ts';
 import { fetchSlot, type ListedSlot, listSlots, watchSlots } from '../../../channels/slots.ts';
+import type { FleetRecord } from '../../../subscriptions/fleet-records.ts';
 import type { Subscriptions } from '../../../subscriptions/subscriptions.ts';
-import { customerDocument } from '../../customers/record.ts';
+import { type CustomerRecord, customerDocument } from '../../customers/record.ts';
 import { FLEET_PSEUDONYM } from '../../fleet-letters.ts';
+import { invitationIdOf } from '../../rules/invitation.ts';
 import { CUSTOMER_MACHINES_MAX } from '../../rules/limits.ts';
-import { openStatus, statusBytes } from '../../rules/status.ts';
-import { type ReceivedStatus, statusDocument, statusIdOf } from './record.ts';
-import { type StatusSender, statusSenders } from './senders.ts';
+import { openStatus, statusBytes, statusSchema, statusSlotName } from '../../rules/status.ts';
+
+const receivedSchema = statusSchema.extend({
+  invitationId: hexOfLength(8),
+  author: hexOfLength(20),
+  /** Only the machines that the author supplies to the fleet. `sinceMs` is the time of the first status with their present state. */
+  machines: z.array(machineStatusSchema.extend({ listingId: hexOfLength(32), sinceMs: z.int().optional() })),
+  /** The machines for which the author has turned its status messages off with this one. */
+  withdrawn: z.array(hexOfLength(32)).optional(),
+});
+type ReceivedStatus = z.infer<typeof receivedSchema>;
+
+/** The document in which a maker keeps the newest status message from one computer of a customer. */
+const statusDocument = documentFamily('machine-status-', receivedSchema);
+
+const statusIdOf = ({ invitationId, author }: Pick<ReceivedStatus, 'invitationId' | 'author'>) => `${invitationId}-${author.slice(2)}`;
 
 /** The pause before new messages are read. It limits the work that a customer or a storage node can cause. */
 const READ_DELAY_MS = 3000;
@@ -198,3 +218,30 @@ export class Statuses implements Feature<never> {
 
 /** The key includes the nodes, so a node that lists a message and withholds it cannot keep the maker from asking another node. */
 const keyOf = ({ sender, name, tag, nodes }: ListedSlot) => [sender, name, tag, nodes].join();
+
+interface StatusSender {
+  readonly invitationId: Hex;
+  /** The invitation's key. */
+  readonly key: Hex;
+  readonly slotName: Hex;
+  readonly author: Hex;
+  /** The number of the template's columns. */
+  readonly columns: number;
+  readonly shares: readonly { readonly shareId: Hex; readonly listingId: Hex }[];
+}
+
+/** Lists the computers from which a maker accepts status messages, and the machines for which each of them may speak. */
+function statusSenders(maker: Hex, fleet: FleetRecord, customers: readonly CustomerRecord[]): StatusSender[] {
+  const owners = new Map(fleet.machines.map(({ listingId, owner }) => [listingId, owner]));
+  const columns = fleet.template.columns.length;
+  const invited = customers.filter(({ tableId, withdrawnAtMs }) => tableId === fleet.tableId && withdrawnAtMs === null);
+  return invited.flatMap(({ key, letters, places }) => {
+    const joined = new Set(places.filter(({ state }) => state === 'joined').map(({ listings }) => listings.at(-1)));
+    return letters.flatMap(({ author, machines }) => {
+      const offered = machines.filter(({ state }) => state !== 'ended').map(({ share }) => share);
+      const shares = offered.filter(({ listingId }) => joined.has(listingId) && owners.get(listingId) === author);
+      if (shares.length === 0) return [];
+      return { invitationId: invitationIdOf({ key, maker }), key, slotName: statusSlotName(key), author, columns, shares };
+    });
+  });
+}
