@@ -17,7 +17,7 @@ export type ExportFormat = (typeof exportFormats)[number];
 /** The cells of one column in one block. */
 export type Cells = BigInt64Array | readonly string[];
 
-export function emptyCells(kind: Column['kind'], rows: number): Cells {
+export function emptyCells(kind: Column['kind'], rows: number): BigInt64Array | string[] {
   return kind === 'text' ? new Array<string>(rows).fill('') : new BigInt64Array(rows).fill(EMPTY);
 }
 

@@ -14,10 +14,10 @@ import { BLOCK_ROWS, COLUMNS_MAX, ROWS_MAX, SPREAD_MAX } from './constants.ts';
 import { recordedUnit } from './conversion.ts';
 import { extendEnds } from './converted.ts';
 import type { BlockTable } from './cut-plan.ts';
-import { type Cells, UNKNOWN_ZONE } from './exported.ts';
+import { type Cells, emptyCells, UNKNOWN_ZONE } from './exported.ts';
 import { decimalText } from './facts.ts';
 import { greater, lesser, powerOfTen } from './integers.ts';
-import { type Cell, cellsAt, emptyCells, isTime, isValue, type MergedRows, mergeRows, NO_ROW, NO_TIME, rescale } from './merged-rows.ts';
+import { type Cell, cellsAt, isTime, isValue, type MergedRows, mergeRows, NO_ROW, NO_TIME, rescale } from './merged-rows.ts';
 import type { ColumnOutliers } from './outliers.ts';
 import { blockCount, FRAMES_BYTES_MAX } from './payload.ts';
 import { isFineRounding, precisionOf, timeStepOf } from './rounding.ts';
@@ -283,7 +283,7 @@ async function mergeCells(pair: Pair, column: Column, block: MergedRows, rules: 
   const { stored } = pair;
   if (keepsFormat(stored, column) && block.added.every((row) => row === NO_ROW))
     return cellsAt(stored.table, stored.position, block.stored);
-  const cells = emptyCells(column, block.stored.length);
+  const cells = emptyCells(column.kind, block.stored.length);
   await visitCells(pair, block, rules, (side, cell, row) => {
     const places = column.decimals - side.column.decimals;
     cells[row] = typeof cell === 'string' ? cell : rescale(cell, places);

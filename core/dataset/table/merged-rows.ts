@@ -1,6 +1,7 @@
 /** Walks through two tables in the order of their times, block by block. Joining them (merge.ts) and comparing them (changes.ts) build on it. */
 import { BLOCK_ROWS } from './constants.ts';
 import type { BlockTable } from './cut-plan.ts';
+import { emptyCells } from './exported.ts';
 import { powerOfTen, roundDivide } from './integers.ts';
 import { type Column, EMPTY } from './table.ts';
 
@@ -71,10 +72,6 @@ export async function* mergeRows(stored: BlockTable, added: BlockTable, rules: R
   if (block.times.length > 0) yield block;
 }
 
-export function emptyCells({ kind }: Column, length: number): BigInt64Array | string[] {
-  return kind === 'text' ? new Array<string>(length).fill('') : new BigInt64Array(length).fill(EMPTY);
-}
-
 /** Returns a copy of the cells in at most a block's number of rows. A negative row has an empty cell, and an unknown column has no cells. */
 export async function cellsAt(table: BlockTable, position: number, rows: readonly number[]): Promise<BigInt64Array | string[]> {
   const column = table.columns[position];
@@ -83,7 +80,7 @@ export async function cellsAt(table: BlockTable, position: number, rows: readonl
   const [first = NO_ROW] = rows;
   if (first % BLOCK_ROWS === 0 && rows.every((row, at) => row === first + at))
     return (await read(first / BLOCK_ROWS)).slice(0, rows.length);
-  const cells = emptyCells(column, rows.length);
+  const cells = emptyCells(column.kind, rows.length);
   const blocks: ArrayLike<Cell>[] = [];
   for (let at = 0; at < rows.length; at++) {
     const row = rows[at] as number;

@@ -182,7 +182,7 @@ function serve(config: ValidatorConfig, chain: OrderedChain, keccak256: Keccak25
 const epochOrNone = z.union([z.tuple([]), z.tuple([z.int().min(0).max(Number.MAX_SAFE_INTEGER)])]);
 const oneTime = z.tuple([z.int().min(0).max(Number.MAX_SAFE_INTEGER)]);
 
-/** The parts of a validator that these methods read. */
+/** The parts of a validator that its own JSON-RPC methods read. */
 interface OrderedChain {
   readonly genesis: GenesisDocument;
   readonly ledger: Ledger;

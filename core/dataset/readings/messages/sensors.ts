@@ -245,7 +245,7 @@ const HISTORY_LENGTH = 16;
  * In a machine's messages, a field such as `phase` or `probeNr` can have two meanings. It may number consecutive process phases or samples,
  * whose readings belong in one series. Or it may name sensors that measure in parallel, and need a series each. This class decides between
  * the two from the order in which the field's values arrive (docs/spec/messages.md).
- * Tracks the values of one such field for one series.
+ * An instance tracks the values of one such field for one series.
  */
 class Succession {
   /** Whether the field has turned out to name sensors. This decision is final. */

@@ -3,6 +3,7 @@
  * The feed needs these rates to promise buyers how complete its data is.
  */
 
+import { fallBackTo } from '../../../base/app-error.ts';
 import { DAY_MS } from '../../../base/durations.ts';
 import { type JournalReader, NS_PER_MS, type SeriesSummary } from '../../../dataset/readings/readings.ts';
 import { steadyInterval } from '../../../dataset/readings/steady-interval.ts';
@@ -57,10 +58,7 @@ export async function measureRates(
  * The feed's preview reports that error separately, with the affected periods.
  */
 export function readIfPossible(journal: JournalReader, names: readonly string[], fromMs: number, toMs: number) {
-  return journal.read(names, fromMs, toMs).catch((error: unknown) => {
-    if (isUnreadable(error)) return null;
-    throw error;
-  });
+  return journal.read(names, fromMs, toMs).catch(fallBackTo(null, isUnreadable));
 }
 
 /** Returns the expected time between two values in a series' column, or null if the series has no steady rate. */

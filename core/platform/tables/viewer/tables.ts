@@ -200,7 +200,7 @@ const SHARE_MIN = 0.9;
 
 /**
  * Recognises the columns that only number a table's rows, such as a logger's record number. Their chart says nothing.
- * Returns the positions. A counter falls if its file began with the newest row.
+ * Returns their positions. A counter falls if its file began with the newest row.
  */
 async function findRowCounters(table: Omit<TableBlocks, 'close'>): Promise<Set<number>> {
   const counters = new Set<number>();

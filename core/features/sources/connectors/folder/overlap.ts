@@ -4,7 +4,7 @@
  * without ending and dates. The journal holds the readings that are already stored.
  */
 
-import { isAppError } from '../../../../base/app-error.ts';
+import { fallBackTo } from '../../../../base/app-error.ts';
 import { firstWhere } from '../../../../base/first-where.ts';
 import type { Recipe } from '../../../../dataset/import/recipe.ts';
 import { isSameValue, type ReadingValue, type SeriesReadings } from '../../../../dataset/readings/readings.ts';
@@ -58,13 +58,8 @@ export async function compare(
   const fromMs = Math.max(stretch.fromMs - 2 * stepMs, Math.min(...rivals.map((rival) => rival.fromMs)));
   const toMs = Math.min(stretch.toMs + 2 * stepMs, Math.max(...rivals.map((rival) => rival.toMs)));
   const targets = shared.map((name) => context.journal.series.targetOf(name));
-  let read: readonly SeriesReadings[];
-  try {
-    read = await reader.read(targets, fromMs, toMs + 1);
-  } catch (error) {
-    if (isAppError(error, 'JOURNAL_STRETCH_TOO_LARGE')) return 'differs';
-    throw error;
-  }
+  const read = await reader.read(targets, fromMs, toMs + 1).catch(fallBackTo(null, 'JOURNAL_STRETCH_TOO_LARGE'));
+  if (read === null) return 'differs';
   const stored = new Map(shared.map((name, index) => [name, read[index]]));
   const dueNs = BigInt(Math.floor(OVERLAP_INTERVAL_FRACTION * stepMs * 1e6));
   const counts = { same: 0, other: 0, between: 0, outside: 0 };
