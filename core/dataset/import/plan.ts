@@ -245,7 +245,7 @@ export interface RowSource {
   readonly beginning?: string;
   /** Set if lines have NUL bytes, which fill up texts, or which a power cut leaves behind. */
   readonly hasNuls?: boolean;
-  /** The number of columns, if later rows have more than the first ones (added-columns.ts). */
+  /** The number of columns, if later rows have more than the first ones (read-files.ts). */
   readonly width?: number;
   /** Set if the rows of overlapping files are rearranged (overlaps.ts). */
   readonly isMerged?: true;

@@ -153,7 +153,7 @@ export function layoutOf(source: RowSource, options: ImportOptions): Layout {
   const chosenData = rowIn(below, options.dataLine);
   const start = chosenData ? rows.indexOf(chosenData) : rows.length - below.length + dataStart(below, classes, chosenNames);
   if (start >= rows.length) throw noRows();
-  // Columns that are added early get the same check as those that are added late (added-columns.ts), so the first rows give the layout.
+  // Columns that are added early get the same check as those that are added late (read-files.ts), so the first rows give the layout.
   const added = options.skipDamaged || chosenNames || delimiter === ALIGNED ? [] : widerRows(rows, start, classes);
   if (added[0] !== undefined)
     return layoutOf({ ...source, first: first.slice(0, first.indexOf(added[0])), last: [...added, ...last] }, options);

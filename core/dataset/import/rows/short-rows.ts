@@ -38,7 +38,7 @@ export class ShortRows {
     const { sample, names } = plan.layout;
     this.#plan = plan;
     this.#reader = plan.time && new TimeReader(plan.time, plan.mark);
-    // Columns that were added without a header have had their own check (added-columns.ts).
+    // Columns that were added without a header have had their own check (read-files.ts).
     const known = width === undefined ? names.length : names.findLastIndex(Boolean) + 1;
     const longest = sample.reduce((most, { length }) => Math.max(most, length), 0);
     this.#width = header === undefined ? Math.min(known, longest) : 0;
