@@ -35,7 +35,7 @@ import { SavedInvitations } from './links/saved-invitations.ts';
 import { AutoLock, hasLockedHint } from './lock/auto-lock.ts';
 import { passphraseSealing, systemKeychain } from './lock/keychain.ts';
 import { Lock } from './lock/lock.ts';
-import { LockedProofs } from './lock/locked-proofs.ts';
+import { leaveProofs, stopAfterProofs, takeBackProofs } from './lock/locked-proofs.ts';
 import { askUntilValid } from './lock/phrase-checks.ts';
 import { Recovery } from './lock/recovery.ts';
 import { JoinedValidators } from './networks/joined-validators.ts';
@@ -315,14 +315,13 @@ function newLock(parts: {
   endConnections(): Promise<void>;
 }): Lock {
   const { installation, services, tasks, files, secretWindow, changed, unlocked } = parts;
-  const proofs = new LockedProofs(services, parts.log);
   const lock: Lock = new Lock(installation, {
     system: systemKeychain,
     sealing: passphraseSealing,
     ask: (purpose, accept) => secretWindow.ask(purpose, accept),
     unlocked: () => {
       services.resume('LOCKED');
-      void proofs.takeBack().then(unlocked);
+      void takeBackProofs(parts).then(unlocked);
     },
     dismiss: () => secretWindow.dismiss(),
     locking: async () => {
@@ -331,9 +330,9 @@ function newLock(parts: {
       // busy or still starting.
       if (installation.state.settings.keepRunning) void parts.endConnections();
       const stopping = installation.state.settings.keepRunning ? undefined : parts.stopDelegates();
-      const keepsProving = installation.state.settings.proveWhileLocked && (await proofs.leave());
+      const keepsProving = installation.state.settings.proveWhileLocked && (await leaveProofs(parts));
       await services.stopKinds(['vault', 'operator', ...(keepsProving ? [] : (['data', 'prover'] as const))]);
-      if (keepsProving) void proofs.endWith(() => lock.state === 'locked');
+      if (keepsProving) void stopAfterProofs(parts, () => lock.state === 'locked');
       await stopping;
       files.clear();
       tasks.forgetEnded();

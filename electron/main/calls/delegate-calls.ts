@@ -7,18 +7,27 @@
  */
 
 import { AppError } from '../../../core/base/app-error.ts';
+import { say } from '../../../core/base/sentence.ts';
 import type { ConnectionView } from '../../../core/features/sources/operations/machines.ts';
 import type { SourceView } from '../../../core/features/sources/operations/sources.ts';
+import { bucketKeys, endpointProblem, serviceSettings } from '../../../core/platform/blobs/bucket-settings.ts';
 import type { CallContext } from '../../../core/platform/hosting/link.ts';
-import { windowBucket } from '../../../core/platform/operations/destination.ts';
+import {
+  type BucketAccess,
+  invalidDestination,
+  parseBucketAddress,
+  type WindowBucket,
+  windowBucket,
+} from '../../../core/platform/operations/destination.ts';
+import type { RequestOf as OperationRequest } from '../../../core/platform/operations/table.ts';
 import { type ChannelName, contract, type RequestOf } from '../../ipc-contract.ts';
 import type { Delegates } from '../profiles/delegates.ts';
-import { completeBucket } from './bucket-calls.ts';
+import type { Acceptance, SecretWindow } from '../windows/secret-window.ts';
 import type { RoutingPorts } from './call-routing.ts';
 import { exportName } from './export-name.ts';
-import { connectMachine, type MachineCallPorts } from './machine-calls.ts';
 
-export interface DelegateCallPorts extends MachineCallPorts, Pick<RoutingPorts, 'ask' | 'askWhereToSave' | 'askForFolder'> {
+export interface DelegateCallPorts extends Pick<RoutingPorts, 'ask' | 'askWhereToSave' | 'askForFolder' | 'fileOf'> {
+  readonly askSecret: SecretWindow['ask'];
   readonly delegates: Pick<Delegates, 'has' | 'of' | 'funded'>;
   vaultOf(profile: string): Promise<string>;
 }
@@ -48,10 +57,7 @@ export async function askDelegate(
   }
   if (name === 'source.connect') {
     const ask = async (method: ChannelName, value: unknown) => ports.ask(await delegates.of(profile), method, value, context);
-    return connectMachine(ports, request as RequestOf<'source.connect'>, {
-      addressOf: async (source) => ((await ask('source.get', { name: source })) as SourceView).address,
-      connect: async (value) => (await ask(name, value)) as ConnectionView,
-    });
+    return connectMachine(ports, request as RequestOf<'source.connect'>, ask);
   }
   const completedRequest = await withPaths(ports, name, request);
   if (completedRequest === null) return null;
@@ -118,4 +124,75 @@ function noFeedsYet(): AppError {
     consequence: 'Nothing was done.',
     remedy: 'Choose another profile, or add a source or a subscription first.',
   });
+}
+
+const ADDRESSES_MAX = 16;
+/**
+ * The addresses of the latest connections, by connection id.
+ * The secret window shows the user where a password will be sent, and must not trust the main window to name that address.
+ */
+const addresses = new Map<string, string>();
+
+/**
+ * Lets the delegate connect to a machine. The main window cannot pass paths or passwords, so this adds the paths of the chosen certificate
+ * files, and asks for the password in the secret window. Returns null if the user cancels.
+ */
+async function connectMachine(
+  ports: DelegateCallPorts,
+  { askPassword, access: { identity, authority, ...access }, ...request }: RequestOf<'source.connect'>,
+  ask: (method: ChannelName, value: unknown) => Promise<unknown>,
+): Promise<ConnectionView | null> {
+  const pathOf = (token: string) => ports.fileOf(token).path;
+  const complete: OperationRequest<'source.connect'>['access'] = {
+    ...access,
+    ...(identity && { identity: { certificate: pathOf(identity.certificate), key: pathOf(identity.key) } }),
+    ...(authority && { authority: pathOf(authority) }),
+  };
+  const addressOf = async (name: string) => ((await ask('source.get', { name })) as SourceView).address;
+  const { to } = request;
+  if (askPassword && access.user !== undefined) {
+    const address = 'source' in to ? (to.url ?? (await addressOf(to.source))) : 'url' in to ? to.url : addresses.get(to.connectionId);
+    const take = (password: string) => {
+      complete.password = password;
+      return null;
+    };
+    // If the address is unknown, the connection has ended. Skip the prompt, and let the delegate report that error.
+    if (address !== undefined && !(await ports.askSecret({ kind: 'machine-password', user: access.user, address }, take))) return null;
+  }
+  const connection = (await ask('source.connect', {
+    ...request,
+    access: complete,
+  } satisfies OperationRequest<'source.connect'>)) as ConnectionView;
+  addresses.set(connection.connectionId, connection.address);
+  for (const id of [...addresses.keys()].slice(0, -ADDRESSES_MAX)) addresses.delete(id);
+  return connection;
+}
+
+/**
+ * Asks for the secret access key, or for an AWS profile if no access key id was given.
+ * Invariant: the main window cannot choose an AWS profile. Only the user can, while the secret window shows the server that gets its keys.
+ * Returns the bucket's path and access settings, or null if the user cancels.
+ * @throws AppError `DESTINATION_INVALID`
+ */
+async function completeBucket(askSecret: SecretWindow['ask'], { address: path, ...chosen }: WindowBucket) {
+  if (!serviceSettings.shape.endpoint.safeParse(chosen.endpoint).success) throw invalidDestination(endpointProblem);
+  // Show only the URL's origin, so the address cannot mislead the user: an origin has no free text, and spells look-alike letters in ASCII.
+  const address = new URL(chosen.endpoint).origin;
+  const table = parseBucketAddress(path).address;
+  const bucket: BucketAccess = chosen;
+  const takeProfile: Acceptance = (name) => {
+    bucket.awsProfile = name.trim();
+    return serviceSettings.shape.awsProfile.safeParse(bucket.awsProfile).success ? null : say`This is not the name of an AWS profile.`;
+  };
+  const takeSecret: Acceptance = (secret, token) => {
+    bucket.secretAccessKey = secret.trim();
+    bucket.sessionToken = token?.trim() || undefined;
+    if (!bucketKeys.shape.secretAccessKey.safeParse(bucket.secretAccessKey).success) return say`This is not a secret access key.`;
+    return bucketKeys.shape.sessionToken.safeParse(bucket.sessionToken).success ? null : say`This is not a session token.`;
+  };
+  const isGiven =
+    chosen.accessKeyId === undefined
+      ? await askSecret({ kind: 'aws-profile', table, address }, takeProfile)
+      : await askSecret({ kind: 'bucket-secret', user: chosen.accessKeyId, address }, takeSecret);
+  return isGiven ? { path, bucket } : null;
 }

@@ -1,18 +1,18 @@
 /** The system's file dialogs, shown over the main window. Each opens in the folder where the user last used it. */
 
 import { existsSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { readFile, stat, writeFile } from 'node:fs/promises';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { app, type BaseWindow, dialog, type FileFilter, type OpenDialogOptions, shell } from 'electron';
+import { z } from 'zod';
 import { AppError } from '../../../core/base/app-error.ts';
 import { utf8 } from '../../../core/base/bytes.ts';
 import { writeFileAtomically } from '../../../core/platform/system/atomic-file.ts';
-import { LastFolders } from './last-folders.ts';
 import type { MainWindow } from './windows.ts';
 
 export class Dialogs {
   readonly #window: MainWindow;
   readonly #savedTo = new Set<string>();
-  readonly #lastFolders = new LastFolders(app.getPath('userData'));
 
   constructor(window: MainWindow) {
     this.#window = window;
@@ -20,12 +20,12 @@ export class Dialogs {
 
   /** Returns the chosen path, or null if the user cancels. */
   async askWhereToSave(suggestion: string): Promise<string | null> {
-    const folder = await this.#lastFolders.of('save');
+    const folder = await lastFolder('save');
     const defaultPath = folder === undefined ? suggestion : resolve(folder, suggestion);
     const { canceled, filePath } = await dialog.showSaveDialog(this.#parent(), { defaultPath });
     if (canceled || filePath === '') return null;
     this.#savedTo.add(filePath);
-    await this.#lastFolders.keep('save', dirname(filePath));
+    await keepFolder('save', dirname(filePath));
     return filePath;
   }
 
@@ -69,16 +69,44 @@ export class Dialogs {
   }
 
   async #choose(kind: 'open' | 'folder', options: OpenDialogOptions): Promise<readonly string[]> {
-    const defaultPath = await this.#lastFolders.of(kind);
+    const defaultPath = await lastFolder(kind);
     const { canceled, filePaths } = await dialog.showOpenDialog(this.#parent(), { ...options, ...(defaultPath && { defaultPath }) });
     const [first] = filePaths;
     if (canceled || first === undefined) return [];
-    await this.#lastFolders.keep(kind, kind === 'folder' ? first : dirname(first));
+    await keepFolder(kind, kind === 'folder' ? first : dirname(first));
     return filePaths;
   }
 
   #parent(): BaseWindow {
     this.#window.show();
     return this.#window.window as BaseWindow;
+  }
+}
+
+const absolute = z.string().refine(isAbsolute).optional();
+/** The kinds are separate, so a save dialog does not suggest a folder that the user has just chosen as a source. */
+const foldersShape = z.object({ open: absolute, save: absolute, folder: absolute });
+type Folders = z.infer<typeof foldersShape>;
+
+const foldersFile = () => join(app.getPath('userData'), 'dialogs.json');
+
+/** Returns undefined if no folder is known, or if the folder is gone. Electron then opens the dialog in Downloads. */
+async function lastFolder(kind: keyof Folders): Promise<string | undefined> {
+  const path = (await readFolders())[kind];
+  if (path === undefined) return undefined;
+  const found = await stat(path).catch(() => undefined); // the folder was deleted, or its drive was removed
+  return found?.isDirectory() ? path : undefined;
+}
+
+async function keepFolder(kind: keyof Folders, path: string): Promise<void> {
+  const text = JSON.stringify({ ...(await readFolders()), [kind]: path });
+  await writeFile(foldersFile(), text, { mode: 0o600 }).catch(() => undefined); // a full disk must not stop a backup to another drive
+}
+
+async function readFolders(): Promise<Folders> {
+  try {
+    return foldersShape.parse(JSON.parse(await readFile(foldersFile(), 'utf8')));
+  } catch {
+    return {}; // the file is missing or damaged, so the system chooses the folder
   }
 }
