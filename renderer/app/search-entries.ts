@@ -21,9 +21,9 @@ import {
   Sun,
   UserRound,
 } from 'lucide-react';
+import { receivedName } from '../../core/features/listings/operations/listings.ts';
 import { matches } from '../../core/platform/operations/page.ts';
 import type { RoleName } from '../../core/platform/operations/shapes.ts';
-import { receivedName } from '../../core/trade/operations/purchases.ts';
 import { call, useCall } from '../api/client.ts';
 import { useOpenVerifier } from '../features/evidence/verifier.tsx';
 import { useHelpEntries } from '../features/help/help.tsx';

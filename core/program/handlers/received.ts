@@ -7,6 +7,7 @@ import { basename, extname } from 'node:path';
 import type { Hex } from '../../base/bytes.ts';
 import { clipped } from '../../base/visible-text.ts';
 import { commonDays } from '../../dataset/table/extent.ts';
+import { receivedName } from '../../features/listings/operations/listings.ts';
 import { orderDocument, requestsOf } from '../../features/listings/orders/record.ts';
 import { searchedNames } from '../../features/listings/partners/partner-names.ts';
 import { isReceivedFor } from '../../features/listings/purchases/sealed-purchase.ts';
@@ -29,7 +30,7 @@ import { checkReceived, exportReceived, saveBought } from '../../trade/buyer/pur
 import { termsView } from '../../trade/datasets/terms-of-use.ts';
 import { tableColumnView } from '../../trade/operations/datasets.ts';
 import type { OfferView } from '../../trade/operations/offers.ts';
-import { type ReceivedView, receivedName } from '../../trade/operations/purchases.ts';
+import type { ReceivedView } from '../../trade/operations/purchases.ts';
 import { refuseFirstTrade } from '../first-market/views.ts';
 import { listedTrades } from '../history/trades/offer-list.ts';
 import { listedView, requireOfferView } from '../history/trades/offer-views.ts';

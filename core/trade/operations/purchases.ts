@@ -7,7 +7,7 @@
 
 import { z } from 'zod';
 import { say } from '../../base/sentence.ts';
-import { exportFormats, nameByColumns } from '../../dataset/table/exported.ts';
+import { exportFormats } from '../../dataset/table/exported.ts';
 import { extentShape } from '../../dataset/table/extent.ts';
 import { confirmedNameView, demandedName } from '../../platform/operations/confirmed-names.ts';
 import { noWindow, vault } from '../../platform/operations/operation.ts';
@@ -200,8 +200,3 @@ export const requestExportOperations = {
     { saveAs: 'purchases', windowRequest: (request) => request.omit({ path: true }), renewsMembership: true },
   ),
 } as const;
-
-/** Returns the buyer's own name for the data, the title of its listing or request, the name of the owner's file, or its columns. */
-export function receivedName({ title, listingTitle, words, fileName, columns }: ReceivedView): string {
-  return title || listingTitle || words?.title || fileName || nameByColumns(columns.map(({ type, name }) => ({ kind: type, title: name })));
-}

@@ -5,8 +5,8 @@
 
 import type { ReactNode } from 'react';
 import { Redirect, useLocation, useRoute } from 'wouter';
+import { receivedName } from '../../../core/features/listings/operations/listings.ts';
 import { offerIdText } from '../../../core/platform/operations/shapes.ts';
-import { receivedName } from '../../../core/trade/operations/purchases.ts';
 import { useCall } from '../../api/client.ts';
 import { fleetMachineRoute } from '../../app/item-routes.ts';
 import { UsesCoins, useTexts } from '../../app/texts.ts';

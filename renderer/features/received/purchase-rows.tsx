@@ -3,9 +3,9 @@
  * This file converts each kind to a common row.
  */
 import type { ReactNode } from 'react';
-import type { OrderView } from '../../../core/features/listings/operations/listings.ts';
+import { type OrderView, receivedName } from '../../../core/features/listings/operations/listings.ts';
 import type { FoundSubscriptionView, SubscriptionView } from '../../../core/features/subscriptions/operations/subscriptions.ts';
-import { type ReceivedView, receivedName } from '../../../core/trade/operations/purchases.ts';
+import type { ReceivedView } from '../../../core/trade/operations/purchases.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Badge, formatCount, StateBadge } from '../../ui/index.ts';
 import { HealthBadge } from '../listings/health.tsx';

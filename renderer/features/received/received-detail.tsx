@@ -4,7 +4,8 @@
  */
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
-import { type ReceivedView, receivedName } from '../../../core/trade/operations/purchases.ts';
+import { receivedName } from '../../../core/features/listings/operations/listings.ts';
+import type { ReceivedView } from '../../../core/trade/operations/purchases.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localInteger } from '../../model/figures.ts';

@@ -4,7 +4,8 @@
  */
 import { FileDown, Pencil, Tags, Trash2 } from 'lucide-react';
 import { useState } from 'react';
-import { type ReceivedView, receivedName } from '../../../core/trade/operations/purchases.ts';
+import { receivedName } from '../../../core/features/listings/operations/listings.ts';
+import type { ReceivedView } from '../../../core/trade/operations/purchases.ts';
 import { useAction } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { ConfirmDialog, Dialog, DialogButtons, ErrorPanel, Form, Menu, type MenuEntry, Text, TextField, toast } from '../../ui/index.ts';

@@ -5,8 +5,8 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
+import { receivedName } from '../../../core/features/listings/operations/listings.ts';
 import { SERIES_READ_MAX, type ViewerSubject } from '../../../core/platform/operations/viewer.ts';
-import { receivedName } from '../../../core/trade/operations/purchases.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';

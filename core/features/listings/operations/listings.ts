@@ -8,6 +8,7 @@
 import { z } from 'zod';
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { takes } from '../../../dataset/table/cut-choice.ts';
+import { nameByColumns } from '../../../dataset/table/exported.ts';
 import { previewLevel } from '../../../dataset/table/preview-shape.ts';
 import { workingHoursSchema } from '../../../dataset/working-hours.ts';
 import { demandedName } from '../../../platform/operations/confirmed-names.ts';
@@ -32,6 +33,7 @@ import { depositOf } from '../../../platform/rules/market/market.ts';
 import { catalogueEntryView } from '../../../trade/operations/catalogue.ts';
 import { offerContentsView } from '../../../trade/operations/parts.ts';
 import { previewView } from '../../../trade/operations/previews.ts';
+import type { ReceivedView } from '../../../trade/operations/purchases.ts';
 import { requirementDescriptionView } from '../../../trade/operations/requests.ts';
 
 /** Who may buy: every member, the buyers whom the owner approves, or those who have the link. */
@@ -345,3 +347,8 @@ export const orderOperations = {
   ),
   'order.cancel': vault.task(z.strictObject({ requestId: id32 }), orderView, { cancellable: false }),
 } as const;
+
+/** Returns the buyer's own name for the data, the title of its listing or request, the name of the owner's file, or its columns. */
+export function receivedName({ title, listingTitle, words, fileName, columns }: ReceivedView): string {
+  return title || listingTitle || words?.title || fileName || nameByColumns(columns.map(({ type, name }) => ({ kind: type, title: name })));
+}
