@@ -10,7 +10,6 @@ import { z } from 'zod';
 import { AppError } from '../../../core/base/app-error.ts';
 import { say } from '../../../core/base/sentence.ts';
 import { totalBalance } from '../../../core/features/delegates/maintenance.ts';
-import { delegateName } from '../../../core/features/delegates/operations/delegates.ts';
 import { columnChoice } from '../../../core/features/feeds/operations/feeds.ts';
 import type { CallContext, Link } from '../../../core/platform/hosting/link.ts';
 import { attachNetwork } from '../../../core/platform/member/home/home-opening.ts';
@@ -18,7 +17,7 @@ import { notApplied } from '../../../core/platform/member/home/membership-errors
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { enrolFirst } from '../../../core/platform/member/membership/identity/renewal.ts';
 import type { Agenda } from '../../../core/platform/member/work/agenda/agenda.ts';
-import { path, shortName, wei } from '../../../core/platform/operations/shapes.ts';
+import { shortName, wei } from '../../../core/platform/operations/shapes.ts';
 import type { OperationName } from '../../../core/platform/operations/table.ts';
 import { admissionSchema } from '../../../core/platform/rules/membership/admission.ts';
 import { withTimeout } from '../../../core/platform/system/timeout.ts';
@@ -26,7 +25,6 @@ import { grantCopy, noteCopies, noteSuspended } from '../../../core/program/copi
 import { copyReport, datasetIds } from '../../../core/program/copies/messages.ts';
 import { createMemberHome, unlockMemberHome, withLatestNetwork } from '../../../core/program/home/home-opening.ts';
 import { roleNames } from '../../../core/program/identity/roles.ts';
-import { createGateway } from '../../../core/program/member/gateway.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
 import { countUnsafePurchases } from '../../../core/program/member/unfinished-jobs.ts';
 import { operations } from '../../../core/program/operations/table.ts';
@@ -161,19 +159,4 @@ function notStarted(kind: string): AppError {
     },
     { data: { service: kind } },
   );
-}
-
-const gatewayRequest = z.strictObject({ name: delegateName, workingBalance: wei, home: path, passphrase: z.string() });
-
-/**
- * Creates the home for a gateway, an unattended computer that runs sources and feeds for a profile.
- * This runs in the vault, the process with the profile's keys, so the gateway's keys reach no other process.
- */
-function addGateway({ call, member }: MemberProgram, value: unknown) {
-  const { home, passphrase, ...wanted } = gatewayRequest.parse(value);
-  const { openHome } = member;
-  return createGateway({ call, home: openHome.home, withDocuments: (work) => work(openHome.documents) }, wanted, {
-    home,
-    lock: { passphrase },
-  }).finally(() => member.changed('delegates'));
 }
