@@ -9,11 +9,11 @@ import { nearestNames } from '../../base/nearest-names.ts';
 import { english } from '../../base/sentence.ts';
 import { unambiguousSpelling } from '../../dataset/units/spelling.ts';
 import type { ColumnChoice, FeedChoice } from '../../features/feeds/operations/feeds.ts';
-import { type AskedColumns, likelyUnit } from '../../features/feeds/rules/likely-unit.ts';
-import { contentOf, type Template, type TemplateColumn } from '../../features/feeds/rules/template.ts';
-import { extremesOf, isExtreme } from '../../features/feeds/rules/template-extremes.ts';
+import { contentOf, extremesOf, isExtreme, type Template, type TemplateColumn } from '../../features/feeds/rules/template.ts';
 import {
+  type AskedColumns,
   differenceQuestion,
+  likelyUnit,
   matchSeries,
   type SeriesMatch,
   seriesFit,

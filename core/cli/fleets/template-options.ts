@@ -2,10 +2,16 @@
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
-import { columnsOfExample } from '../../features/feeds/operations/template-example.ts';
 import type { Template } from '../../features/feeds/rules/template.ts';
-import { columnKinds, type DraftColumn, draftDefaults, guessKind, type TemplateDraft } from '../../features/feeds/rules/template-draft.ts';
-import { rangeOf } from '../../features/feeds/rules/template-extremes.ts';
+import { rangeOf } from '../../features/feeds/rules/template.ts';
+import {
+  columnKinds,
+  columnsOfExample,
+  type DraftColumn,
+  draftDefaults,
+  guessKind,
+  type TemplateDraft,
+} from '../../features/feeds/rules/template-draft.ts';
 import { describeRule } from '../../features/fleets/rules/consent.ts';
 import { withFiles } from '../datasets/input-files.ts';
 import { durationArgument, parseColumnValues, parseRange } from '../feeds/feed-options.ts';

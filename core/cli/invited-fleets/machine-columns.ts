@@ -6,8 +6,7 @@
 import { AppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
-import { contentOf, type Template, type TemplateColumn } from '../../features/feeds/rules/template.ts';
-import { extremesOf, measurementOf } from '../../features/feeds/rules/template-extremes.ts';
+import { contentOf, extremesOf, measurementOf, type Template, type TemplateColumn } from '../../features/feeds/rules/template.ts';
 import type { MatchedColumn } from '../../features/fleets/operations/invited-fleets.ts';
 import { describeRule } from '../../features/fleets/rules/consent.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';

@@ -7,7 +7,7 @@
 import { english } from '../../base/sentence.ts';
 import { statusNote } from '../../features/alarms/operations/machine-status.ts';
 import { recordsAsked } from '../../features/channels/operations/messages.ts';
-import { extremesOf } from '../../features/feeds/rules/template-extremes.ts';
+import { extremesOf } from '../../features/feeds/rules/template.ts';
 import { pauseNote, recordsNote, type SentPeriodView, type SupplyView } from '../../features/fleets/operations/invited-fleets.ts';
 import { nameKey } from '../../features/fleets/rules/invitation.ts';
 import { nameArgument } from '../feeds/feed-options.ts';

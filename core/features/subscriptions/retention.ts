@@ -12,7 +12,7 @@ import { deleteSummaries } from '../../platform/tables/viewer/summaries.ts';
 import { isFinished, loadPurchase } from '../../trade/buyer/purchases.ts';
 import { firstRevisable } from '../feeds/rules/revisions.ts';
 import { wantedPeriod } from '../feeds/tables/shapes.ts';
-import { removeData } from '../listings/purchases/remove-data.ts';
+import { removeData } from '../listings/purchases/lost-payments.ts';
 import { PeriodSet } from '../periods/rules/period-set.ts';
 import { periodAt } from '../periods/rules/periods.ts';
 import { withTableLock } from './delivery-table.ts';

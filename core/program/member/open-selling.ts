@@ -1,7 +1,7 @@
 /** Opens the owner's side of listings, and connects it to channels. */
 import { receiptsOf } from '../../features/channels/rules/sender-state.ts';
 import { loadSenderState } from '../../features/channels/selling/acknowledged.ts';
-import { deliveredWithoutSale } from '../../features/channels/selling/delivered-periods.ts';
+import { deliveredWithoutSale } from '../../features/channels/selling/backlog.ts';
 import { KeyOffers } from '../../features/channels/selling/key-offers.ts';
 import { recallEnded } from '../../features/channels/selling/recall.ts';
 import { suppliedMachines } from '../../features/fleets/supplies/record.ts';

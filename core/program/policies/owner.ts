@@ -11,7 +11,7 @@ const ownListings = once(() => import('../../features/listings/selling/own-listi
 const orders = once(() => import('../../features/listings/rules/order.ts'));
 const partners = once(() => import('../../features/listings/selling/partners.ts'));
 const suspension = once(() => import('../../features/listings/selling/suspension.ts'));
-const periods = once(() => import('../../features/feeds/selling/delete-period.ts'));
+const periods = once(() => import('../../features/feeds/selling/closed-periods.ts'));
 
 export const ownerPolicy: OwnerPolicy = {
   async ofSale(sale) {

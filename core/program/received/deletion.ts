@@ -7,7 +7,7 @@ import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { emptiedByCorrection } from '../../features/listings/orders/automatic-purchase.ts';
-import { removeData } from '../../features/listings/purchases/remove-data.ts';
+import { removeData } from '../../features/listings/purchases/lost-payments.ts';
 import { findMessage } from '../../features/subscriptions/purchases/stored-messages.ts';
 import { archiveOf } from '../../platform/home/archive.ts';
 import type { ArchivedMessage } from '../../platform/home/archive-messages.ts';

@@ -5,11 +5,18 @@
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
-import { type AskedColumns, likelyUnit } from '../../../core/features/feeds/rules/likely-unit.ts';
-import { type Template, type TemplateColumn, takeOf } from '../../../core/features/feeds/rules/template.ts';
-import { extremesOf, isExtreme, measurementOf } from '../../../core/features/feeds/rules/template-extremes.ts';
 import {
+  extremesOf,
+  isExtreme,
+  measurementOf,
+  type Template,
+  type TemplateColumn,
+  takeOf,
+} from '../../../core/features/feeds/rules/template.ts';
+import {
+  type AskedColumns,
   differenceQuestion,
+  likelyUnit,
   matchSeries,
   type SeriesAnswers,
   seriesFit,

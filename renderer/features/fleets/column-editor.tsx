@@ -2,8 +2,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { FileUp, Trash2 } from 'lucide-react';
 import { readNumber } from '../../../core/dataset/typed/numbers.ts';
-import { columnsOfExample } from '../../../core/features/feeds/operations/template-example.ts';
-import { type ColumnKind, columnKinds, hasExtremes } from '../../../core/features/feeds/rules/template-draft.ts';
+import { type ColumnKind, columnKinds, columnsOfExample, hasExtremes } from '../../../core/features/feeds/rules/template-draft.ts';
 import { call, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { ButtonRow, Checkbox, ErrorPanel, IconButton, Row, Select, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';

@@ -1,6 +1,6 @@
 /** The columns of a fleet's list of machines. A row has only what a maker needs at a glance, and the machine's page has the rest. */
 
-import { isExtreme } from '../../../core/features/feeds/rules/template-extremes.ts';
+import { isExtreme } from '../../../core/features/feeds/rules/template.ts';
 import type { FleetMachineView, FleetView } from '../../../core/features/fleets/operations/fleets.ts';
 import type { InvitationView } from '../../../core/features/shares/operations/shares.ts';
 import { useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';

@@ -5,7 +5,7 @@
 import { Pencil, SlidersHorizontal } from 'lucide-react';
 import { useState } from 'react';
 import { Link } from 'wouter';
-import { isExtreme } from '../../../core/features/feeds/rules/template-extremes.ts';
+import { isExtreme } from '../../../core/features/feeds/rules/template.ts';
 import type { FleetMachineView, FleetView } from '../../../core/features/fleets/operations/fleets.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { fleetRoute } from '../../app/item-routes.ts';

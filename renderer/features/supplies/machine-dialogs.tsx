@@ -7,7 +7,7 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { Template, TemplateColumn } from '../../../core/features/feeds/rules/template.ts';
-import { extremesOf } from '../../../core/features/feeds/rules/template-extremes.ts';
+import { extremesOf } from '../../../core/features/feeds/rules/template.ts';
 import type {
   MachineChoice,
   MatchedColumn,

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { type MadeTable, readableTable, tableOfReadings } from '../../../core/dataset/readings/table-of-readings.ts';
-import { likelyUnit } from '../../../core/features/feeds/rules/likely-unit.ts';
 import { readTemplate, type TemplateColumn, templateText } from '../../../core/features/feeds/rules/template.ts';
 import { checkTemplate } from '../../../core/features/feeds/rules/template-check.ts';
 import { type DraftColumn, draftDefaults, templateOfDraft } from '../../../core/features/feeds/rules/template-draft.ts';
+import { likelyUnit } from '../../../core/features/feeds/rules/template-series.ts';
 import { listCheckedExtremes, withColumn } from '../../../core/features/fleets/maker/columns.ts';
 import { addedRules, type Consent, changesOfMachine } from '../../../core/features/fleets/rules/consent.ts';
 import { suggestMatching, withFollowingExtremes } from '../../../core/features/fleets/rules/matching.ts';

@@ -12,7 +12,7 @@ import { PeriodMap, partOf } from '../../../platform/rules/archive/period-map.ts
 import type { SentRevision } from '../../../platform/rules/archive/sent-revision.ts';
 import { hasReceived } from '../../../platform/tables/received-files.ts';
 import type { HeldRevision, RevisionRun } from '../../feeds/rules/revisions.ts';
-import { removeData } from '../../listings/purchases/remove-data.ts';
+import { removeData } from '../../listings/purchases/lost-payments.ts';
 import { PeriodSet } from '../../periods/rules/period-set.ts';
 import type { Collector } from '../../subscriptions/collector.ts';
 import { describeKept } from '../../subscriptions/purchases/kept-deliveries.ts';

@@ -2,19 +2,23 @@
  * Finds the periods of a machine that its maker has not acknowledged, and says when the customer must know of them.
  * It uses only stored facts, so it also works offline, and while the maker is absent and the channel has no key.
  */
+
+import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { viewOfError } from '../../../platform/hosting/link.ts';
+import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { errorFinding, type Finding } from '../../../platform/member/work/health/findings.ts';
 import type { Feed, FeedPorts } from '../../feeds/selling/feed.ts';
-import { hasChannel, newestListing } from '../../listings/listing-records.ts';
+import { hasChannel, newestListing, type StoredListing } from '../../listings/listing-records.ts';
 import { hasShareEnded, sharedPeriods } from '../../listings/rules/share-rules.ts';
-import { recordedDeliveries } from '../../listings/selling/delivered.ts';
+import { type BookState, recordedDeliveries } from '../../listings/selling/book.ts';
 import { requireListing } from '../../listings/selling/own-listings.ts';
 import { type OwnShare, sharesOf, validClaim } from '../../listings/selling/partners.ts';
 import { periodRange } from '../../periods/rules/periods.ts';
 import type { MessageRefusal } from '../rules/acknowledgement.ts';
 import { receiptsOf } from '../rules/sender-state.ts';
-import { loadSenderState } from './acknowledged.ts';
+import { acknowledgedPeriods, loadSenderState } from './acknowledged.ts';
+import { channelShareIds } from './recall.ts';
 
 type Ports = Pick<FeedPorts, 'member' | 'selling'>;
 
@@ -123,4 +127,20 @@ export async function examineBacklog({ stored, closed }: ExaminedFeed, backlog: 
   const start = new Date(periodRange(cadence, latest.period).fromMs);
   const why = say`The maker has refused the period from ${start}. ${refusalReasons[latest.cause]}`;
   return { state: 'late', cause: 'error', why, remedy: say`If further periods are refused, call the maker.` };
+}
+
+/** Returns the acknowledged periods that were not sold, by the id of their share. A feed's views count them like paid sales. */
+export async function deliveredWithoutSale(
+  openHome: LocalHome,
+  stored: StoredListing,
+  book: BookState | undefined,
+): Promise<Map<Hex, ReadonlySet<number>>> {
+  const { listingId } = newestListing(stored);
+  const delivered = new Map<Hex, ReadonlySet<number>>();
+  for (const shareId of channelShareIds(stored)) {
+    const sold = book?.listings.get(listingId)?.shared.get(shareId);
+    const periods = await acknowledgedPeriods(openHome, { listingId, shareId });
+    delivered.set(shareId, new Set(periods.filter((period) => !sold?.has(period))));
+  }
+  return delivered;
 }

@@ -11,8 +11,7 @@ import type { MemberContext } from '../../../platform/member/work/member-context
 import { listingIdOf } from '../../../platform/rules/seals/derived.ts';
 import { newDataset } from '../../../trade/datasets/tables.ts';
 import { datasetDocument } from '../../../trade/rules/datasets/dataset-record.ts';
-import { addFeedDataset } from '../../feeds/selling/closed-periods.ts';
-import { deletePeriodDataset } from '../../feeds/selling/delete-period.ts';
+import { addFeedDataset, deletePeriodDataset } from '../../feeds/selling/closed-periods.ts';
 import type { SuppliedMachines } from '../../feeds/selling/ports.ts';
 import { hasChannel, newestListing, type StoredListing } from '../../listings/listing-records.ts';
 import { buildKeyTable, isKeySalt, type KeyRequest, keySalt } from '../../listings/rules/seals/key-trade.ts';

@@ -18,11 +18,10 @@ import { COMPARE_MS, type Presence, planUploads, type SendingPlan } from '../rul
 import { type PeriodRevision, REPEAT_REFILL_MS, type SenderState, withAcknowledgement } from '../rules/sender-state.ts';
 import { SLOT_LIFETIME_MS } from '../rules/slots.ts';
 import { type ListedSlot, listSlots, watchSlots } from '../slots.ts';
-import { loadSenderState, saveSenderState } from './acknowledged.ts';
+import { loadSenderState, saveSenderState, wasSent } from './acknowledged.ts';
 import { AcknowledgementReader } from './acknowledgement-reader.ts';
 import { ownChannel, sendingChannel } from './keys.ts';
 import { recallMessages } from './recall.ts';
-import { wasSent } from './sent-log.ts';
 import { type SenderContext, Uploader } from './uploader.ts';
 
 /** After this many uploads, the other machines get their turn. */

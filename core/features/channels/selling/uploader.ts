@@ -8,17 +8,16 @@ import type { Hex } from '../../../base/bytes.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import { SLOW_RETRY_MS } from '../../../platform/scheduler/retry-policy.ts';
 import type { Feed } from '../../feeds/selling/feed.ts';
-import type { SentRevision } from '../../feeds/selling/period-versions.ts';
+import type { SentRevision } from '../../feeds/selling/records.ts';
 import type { Selling } from '../../listings/selling/listings.ts';
 import type { ShareRef } from '../../listings/selling/ports.ts';
 import { dataSlotName } from '../rules/channel.ts';
 import { COMPARE_MS, type Upload } from '../rules/sender-rules.ts';
 import { withUpload } from '../rules/sender-state.ts';
 import { listSlots, putSlot } from '../slots.ts';
-import { loadSenderState, saveSenderState } from './acknowledged.ts';
+import { loadSenderState, logSent, saveSenderState } from './acknowledged.ts';
 import { type BuiltMessage, buildMessage } from './build-message.ts';
 import { type SendingChannel, sendingChannel } from './keys.ts';
-import { logSent } from './sent-log.ts';
 
 export interface SenderContext {
   readonly member: MemberContext;

@@ -2,15 +2,25 @@
  * A maker describes a fleet's template as a *draft*: what each column holds, in everyday units, and within which limits.
  * This file turns a draft into the template that customers get, and gives each column the rule that fits its kind
  * (docs/spec/fleets.md#making-a-template). The app's column editor and `fleet create` both use it.
+ * A draft's columns can come from an example file of one machine's readings, which the import has inspected.
  */
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { roleByName } from '../../../dataset/column-role.ts';
 import { formatDecimal, parseDecimal } from '../../../dataset/decimal.ts';
 import { unitForPeople } from '../../../dataset/units/for-people.ts';
 import { readUnit } from '../../../dataset/units/spelling.ts';
+import { titleWithoutUnit } from '../../../dataset/units/titles.ts';
+import type { ContentView } from '../../../trade/operations/inspection.ts';
 import { type Cadence, cadenceSchema } from '../../periods/rules/periods.ts';
-import { invalidTemplate, isOrdered, RANGES_MAX, type Template, type TemplateColumn, validatedTemplate } from './template.ts';
-import { extremeColumns } from './template-extremes.ts';
+import {
+  extremeColumns,
+  invalidTemplate,
+  isOrdered,
+  RANGES_MAX,
+  type Template,
+  type TemplateColumn,
+  validatedTemplate,
+} from './template.ts';
 
 /** `state` is a state or code that is a number, and `text` is one that is a text. */
 export const columnKinds = ['measurement', 'counter', 'state', 'text'] as const;
@@ -122,4 +132,24 @@ export function plainNumber(text: string): string | undefined {
 export function guessKind(title: string, unit: string): ColumnKind {
   const role = roleByName({ title, unit }) ?? 'measurement';
   return role === 'code' ? 'state' : role;
+}
+
+/** An example does not show which values are harmful, so no column gets limits. @throws AppError `TEMPLATE_INVALID` */
+export function columnsOfExample({ columns }: Pick<ContentView, 'columns'>): DraftColumn[] {
+  const drafted = columns.filter(({ type }) => type !== 'time').map(draftColumn);
+  if (drafted.length === 0) throw invalidTemplate(say`The example has no column of readings.`, say`Choose another file.`);
+  // A template states the unit separately. It stays in the title only where it tells two columns apart.
+  const bare = drafted.map(({ title, unit }) => (unit !== '' && titleWithoutUnit(title)) || title);
+  return drafted.map((column, index) => {
+    const title = bare[index] as string;
+    return bare.indexOf(title) === bare.lastIndexOf(title) ? { ...column, title } : column;
+  });
+}
+
+function draftColumn({ name, unit, type }: ContentView['columns'][number]): DraftColumn {
+  if (type === 'text') return { title: name, unit: '', kind: 'text' };
+  // A spelling such as `g` has several meanings, and the column's name only suggests one.
+  const { meanings, recorded } = readUnit(unit, name);
+  const isStated = meanings.length <= 1 && recorded === readUnit(unit).recorded;
+  return { title: name, unit, kind: guessKind(name, unit), guessed: isStated ? ['kind'] : ['kind', 'unit'] };
 }

@@ -2,18 +2,22 @@
  * A buyer's template lists the columns that it wants from a machine, and the owner fills each column with a series (one sensor's readings).
  * This file checks whether a series fits a column, needs a unit conversion, or needs an answer from the owner.
  * It also suggests series by their names, but only the owner makes the choice (docs/spec/feeds.md#units).
+ * If a series has no stated unit, its latest value may speak for another unit than the template's, such as 170 for 0 to 110 °C.
  */
 import { type Sentence, say } from '../../../base/sentence.ts';
-import type { Series } from '../../../dataset/readings/readings.ts';
+import { type Decimal, formatDecimal, parseDecimal } from '../../../dataset/decimal.ts';
+import type { Series, SeriesSummary } from '../../../dataset/readings/readings.ts';
 import { FAHRENHEIT_DIFFERENCE, isGauge, plainUnit, type SeriesConversion } from '../../../dataset/readings/series-conversion.ts';
 import { canMean } from '../../../dataset/readings/series-units.ts';
 import { unitInSi } from '../../../dataset/table/units.ts';
 import { differenceIn } from '../../../dataset/units/differences.ts';
+import { unitForPeople } from '../../../dataset/units/for-people.ts';
 import { isSameUnit, readUnit } from '../../../dataset/units/spelling.ts';
 import { plain } from '../../../proofs/conditions/columns-asked.ts';
 import { areSimilarNames } from '../../../proofs/conditions/similar-names.ts';
 import { unitDoubt } from '../../../proofs/conditions/unit-doubt.ts';
-import { contentOf, type TemplateColumn } from './template.ts';
+import { convertReading } from '../../listings/rules/column-notes.ts';
+import { contentOf, isOrdered, rangeOf, type Template, type TemplateColumn } from './template.ts';
 
 type Stated = Pick<Series, 'name' | 'kind' | 'unit'>;
 
@@ -190,4 +194,32 @@ function onlyOfFirst<Item>(...lists: readonly (readonly Item[])[]): Item | undef
 
 function withoutRepeats<Item>(suggested: readonly (Item | undefined)[]): (Item | undefined)[] {
   return suggested.map((series) => (suggested.indexOf(series) === suggested.lastIndexOf(series) ? series : undefined));
+}
+
+/** The units that are most often confused. The first one that fits is suggested. */
+const CANDIDATES = ['°C', '°F', 'K', 'bar', 'psi', 'kPa'];
+
+/** Some of a template's columns, with its ranges if the caller has them. */
+export type AskedColumns = Pick<Template, 'columns'> & Partial<Pick<Template, 'promise'>>;
+
+/** Returns another unit in which the latest value fits the column's range. Returns null if it fits already, or in no usual unit. */
+export function likelyUnit(
+  { columns, promise }: AskedColumns,
+  column: TemplateColumn,
+  series: Pick<SeriesSummary, 'name' | 'kind' | 'unit' | 'last'>,
+): { readonly unit: string; readonly why: Sentence } | null {
+  const range = promise && rangeOf({ columns, promise }, column);
+  const reading = parseDecimal(series.last, '.');
+  if (range === undefined || reading === null) return null;
+  const { low, high } = range;
+  const fits = (value: Decimal | null) => value !== null && isOrdered(low, formatDecimal(value)) && isOrdered(formatDecimal(value), high);
+  if (fits(reading)) return null;
+
+  const unit = CANDIDATES.find((candidate) => {
+    const match = matchSeries(column, series, { unit: candidate, isDifference: false });
+    return match.fit === 'converts' && fits(convertReading(reading, match.conversion, column.unit));
+  });
+  if (unit === undefined) return null;
+  const why = say`The last value of "${series.name}" is ${{ decimal: formatDecimal(reading) }}, but ${{ decimal: low }} to ${{ decimal: high }} ${unitForPeople(column.unit)} is expected. The value would fit if the sensor measures in ${unit}.`;
+  return { unit, why };
 }

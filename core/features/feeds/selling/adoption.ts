@@ -16,11 +16,10 @@ import { eraseDataset, requireDataset } from '../../../trade/datasets/datasets.t
 import { loadDeletion } from '../../../trade/datasets/deletion-records.ts';
 import { datasetDocument } from '../../../trade/rules/datasets/dataset-record.ts';
 import { periodOfSalt } from '../rules/period-salt.ts';
-import { type ClosedPeriods, periodName } from './closed-periods.ts';
-import { deletePeriodDataset } from './delete-period.ts';
-import { revisionDatasets } from './period-versions.ts';
+import { type ClosedPeriods, deletePeriodDataset, periodName } from './closed-periods.ts';
 import type { FetchDataset } from './ports.ts';
 import type { ClosedPeriod, StoredFeed } from './records.ts';
+import { revisionDatasets } from './records.ts';
 
 interface AdoptionContext {
   readonly member: MemberContext;

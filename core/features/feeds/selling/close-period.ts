@@ -13,9 +13,8 @@ import type { Selling } from '../../listings/selling/listings.ts';
 import { periodRange } from '../../periods/rules/periods.ts';
 import type { PeriodPromise } from '../rules/coverage.ts';
 import { checkTemplate, resultOf } from '../rules/template-check.ts';
-import { type ClosedPeriods, verdictKey, verdictOf } from './closed-periods.ts';
+import { type ClosedPeriods, deletePeriodDataset, verdictKey, verdictOf } from './closed-periods.ts';
 import { columnsAt, latestCorrection, needsCorrection } from './corrected-columns.ts';
-import { deletePeriodDataset } from './delete-period.ts';
 import { type PeriodTable, periodTable } from './period-table.ts';
 import { type ClosedPeriod, gapWaitEndMs, type StoredFeed } from './records.ts';
 

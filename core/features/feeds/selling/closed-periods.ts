@@ -4,7 +4,6 @@
  * caches the result (the verdict), and picks the periods to offer to a subscriber. Subscribers may be on different versions of the listing,
  * with different conditions. Invariant: a period's document is saved after its dataset, and removed after it.
  */
-
 import { createHash } from 'node:crypto';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
@@ -16,7 +15,7 @@ import type { MemberContext } from '../../../platform/member/work/member-context
 import { whileOnline } from '../../../platform/rules/chain/while-online.ts';
 import { WITHHELD_RUNS_MAX, type Withheld } from '../../../platform/rules/market/withheld.ts';
 import { deleteSummaries } from '../../../platform/tables/viewer/summaries.ts';
-import { loadDeletion } from '../../../trade/datasets/deletion-records.ts';
+import { loadDeletion, newDeletion, saveDeletion } from '../../../trade/datasets/deletion-records.ts';
 import { newDataset } from '../../../trade/datasets/tables.ts';
 import { unendedSales } from '../../../trade/owner/withdrawal.ts';
 import { type DatasetWork, datasetDocument } from '../../../trade/rules/datasets/dataset-record.ts';
@@ -26,10 +25,16 @@ import { type DeadlinePromise, deadlineMs, isInTime, periodRange } from '../../p
 import { type PeriodPromise, summaryOf } from '../rules/coverage.ts';
 import type { PeriodCheck } from '../rules/period-check.ts';
 import { periodSalt } from '../rules/period-salt.ts';
-import { deletePeriodDataset } from './delete-period.ts';
 import { PeriodDocuments } from './period-documents.ts';
-import { describeRevision, isSendable, revisionDatasets, type SentRevision } from './period-versions.ts';
-import type { ClosedPeriod, StoredFeed, Verdict } from './records.ts';
+import {
+  type ClosedPeriod,
+  describeRevision,
+  isSendable,
+  revisionDatasets,
+  type SentRevision,
+  type StoredFeed,
+  type Verdict,
+} from './records.ts';
 
 export function periodName({ name, cadence }: StoredFeed, period: number): string {
   return `${name} ${new Date(periodRange(cadence, period).fromMs).toISOString().slice(0, 16)}Z`;
@@ -288,4 +293,23 @@ export class ClosedPeriods extends PeriodDocuments {
     this.#sendable.delete(period);
     for (const unfit of this.#unfit.values()) unfit.delete(period);
   }
+}
+
+/** Begins to delete the dataset of a feed's period, if it exists. It has no entry in the catalogue, and no exclusive sale. */
+export async function deletePeriodDataset({ openHome, agenda }: MemberContext, datasetId: Hex): Promise<void> {
+  const { documents, clock } = openHome;
+  const work = await documents.load(datasetDocument(datasetId));
+  if (work === undefined || (await loadDeletion(documents, datasetId)) !== undefined) return;
+  const { name, pseudonymIndex } = work;
+  const deletion = newDeletion({ datasetId, name, pseudonymIndex, askedAtMs: clock.nowMs(), sent: null });
+  await saveDeletion(documents, { ...deletion, isUnlisted: true, ofFeed: true });
+  agenda.resume([{ kind: 'deletion', id: datasetId }]);
+}
+
+/**
+ * Deletes the cached summaries of all feeds, because a period's dataset does not name its feed.
+ * That is acceptable, because users rarely delete such a dataset by hand.
+ */
+export function deletePeriodSummaries({ folders }: LocalHome): void {
+  for (const folder of folders.ownPeriodSummaries()) deleteSummaries(folder, 0, Infinity);
 }

@@ -26,7 +26,6 @@ import { periodRange } from '../../periods/rules/periods.ts';
 import type { Sources } from '../../sources/sources.ts';
 import type { PeriodPromise } from '../rules/coverage.ts';
 import { adoptPeriods } from './adoption.ts';
-import { type ChannelUse, readChannelUse } from './channel-use.ts';
 import { closePeriod } from './close-period.ts';
 import { ClosedPeriods } from './closed-periods.ts';
 import { hasLostCorrection, latestCorrection } from './corrected-columns.ts';
@@ -34,10 +33,11 @@ import { Recorder } from './deadline-recorder.ts';
 import { addChart, isChartable } from './later-chart.ts';
 import { lostColumnError } from './listing.ts';
 import { OpenPeriods } from './open-periods.ts';
-import type { PeriodRevision, SentRevision } from './period-versions.ts';
 import type { FetchDataset, SuppliedMachines, TakesRevisions } from './ports.ts';
+import type { PeriodRevision, SentRevision } from './records.ts';
 import { feedDocument, type StoredFeed, soldColumns } from './records.ts';
 import type { RevisingContext } from './revise-period.ts';
+import { type ChannelUse, readChannelUse } from './revise-period.ts';
 import { RevisionQueue } from './revision-queue.ts';
 
 export interface FeedPorts {

@@ -33,11 +33,10 @@ import { conditionsOf } from './conditions.ts';
 import { isChartable } from './later-chart.ts';
 import { listedAdaptions, listedColumns } from './listing.ts';
 import { periodTable } from './period-table.ts';
-import { rangeWarnings } from './present-values.ts';
 import { cellInterval, measureRates } from './rates.ts';
 import { type FeedColumn, type StoredFeed, seriesOf } from './records.ts';
 import { shiftAdvice } from './shift-advice.ts';
-import { requireFit, templatedColumns, templatedLayout, templatedView } from './template-plan.ts';
+import { rangeWarnings, requireFit, templatedColumns, templatedLayout, templatedView } from './template-plan.ts';
 import { type PastPeriod, tryOnPast } from './test-trial.ts';
 
 export const PERIODS_SHOWN = 48;

@@ -3,17 +3,21 @@
  * progress. Each closed period, whose table is finished, has a document of its own until the feed's retention time ends. A `cursor` is a
  * position in the journal, where the source stores its incoming readings. The listing is the feed's published description and price. A
  * template is a buyer's specification of the columns that it needs.
+ * A version of a period that was sent never changes. Late or corrected readings make a further version, a revision, with its own dataset.
  */
 import { z } from 'zod';
+import { type Hex, toBigEndian, toHex } from '../../../base/bytes.ts';
 import { DAY_SECONDS } from '../../../base/durations.ts';
 import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { conversionSchema } from '../../../dataset/readings/series-conversion.ts';
 import { takes } from '../../../dataset/table/cut-choice.ts';
 import { localizedText } from '../../../platform/operations/shapes.ts';
-import { documentFamily } from '../../../platform/rules/documents/documents.ts';
+import { type Documents, documentFamily } from '../../../platform/rules/documents/documents.ts';
 import { requirementSchemaFor } from '../../../proofs/conditions/requirement.ts';
+import { datasetDocument } from '../../../trade/rules/datasets/dataset-record.ts';
 import { cadenceSchema, periodRange } from '../../periods/rules/periods.ts';
 import { type FeedSettings, feedSettings } from '../operations/feeds.ts';
+import { ANCESTORS_MAX, EMPTY_ROOT } from '../rules/revisions.ts';
 import { hasOptionalColumns, templateSchema } from '../rules/template.ts';
 
 const columnSchema = z.strictObject({
@@ -168,4 +172,39 @@ export function periodsInRetention({ keepDays, cadence }: Pick<StoredFeed, 'keep
 /** Returns the time until which a period that only lacks readings waits for them. Only a feed without conditions waits. */
 export function gapWaitEndMs({ cadence, unpromised }: Pick<StoredFeed, 'cadence' | 'unpromised'>, period: number): number {
   return unpromised === undefined ? 0 : periodRange(cadence, period).toMs + 1000 * unpromised.gapWaitSeconds;
+}
+
+export interface PeriodRevision {
+  readonly period: number;
+  readonly revision: number;
+}
+
+/** What the header of a channel's data message says about a revision. */
+export interface SentRevision extends PeriodRevision {
+  readonly datasetId: Hex | null;
+  readonly ancestors: Hex[];
+  readonly correction: number;
+}
+
+/** Returns the dataset of each revision, by its number. Null stands for a revision without rows. */
+export function revisionDatasets({ superseded = [], datasetId }: ClosedPeriod): (Hex | null)[] {
+  return [...superseded, datasetId];
+}
+
+/** Whether the newest version can be sent. A revision without rows can, because it removes the rows that the maker holds. */
+export function isSendable({ datasetId, reason, correction }: ClosedPeriod): boolean {
+  return datasetId === null ? correction !== undefined : reason === null;
+}
+
+/** Describes the newest version for the header of its message. */
+export async function describeRevision(documents: Documents, closed: ClosedPeriod): Promise<SentRevision> {
+  const { period, datasetId, revision = 0, correction = 0, superseded = [] } = closed;
+  const ancestors: Hex[] = [];
+  for (const earlierId of superseded.slice(correction).slice(-ANCESTORS_MAX)) {
+    const work = earlierId && (await documents.load(datasetDocument(earlierId)));
+    if (work === null) ancestors.push(EMPTY_ROOT);
+    // A dataset without a root has never left the home.
+    else if (work !== undefined && work.state !== 'imported') ancestors.push(toHex(toBigEndian(BigInt(work.datasetRoot), 32)));
+  }
+  return { period, revision, datasetId, ancestors, correction };
 }

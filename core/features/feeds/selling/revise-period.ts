@@ -3,18 +3,23 @@
  * A version that has not left the home is simply replaced. Otherwise it is kept, and the period gets a revision.
  * Invariant: a column that keeps its series never loses readings. A single write of the period's document switches to the new table.
  */
+
 import { isDeepStrictEqual } from 'node:util';
+import { say } from '../../../base/sentence.ts';
+import { hasChannel, newestListing, type StoredListing } from '../../listings/listing-records.ts';
 import type { Listing } from '../../listings/rules/listing.ts';
+import { hasShareEnded } from '../../listings/rules/share-rules.ts';
+import { sharesOf } from '../../listings/selling/partners.ts';
 import { periodAt, periodRange } from '../../periods/rules/periods.ts';
 import type { SettledJournal } from '../../sources/questions.ts';
 import { REVISION_MAX } from '../rules/revisions.ts';
 import { type ClosingContext, withDataset } from './close-period.ts';
 import type { ClosedPeriods } from './closed-periods.ts';
+import { deletePeriodDataset } from './closed-periods.ts';
 import { columnsAt, latestCorrection, needsCorrection } from './corrected-columns.ts';
-import { deletePeriodDataset } from './delete-period.ts';
 import { type PeriodTable, periodTable } from './period-table.ts';
-import { revisionDatasets } from './period-versions.ts';
-import type { ClosedPeriod, FeedColumn, StoredFeed } from './records.ts';
+import type { TakesRevisions } from './ports.ts';
+import { type ClosedPeriod, type FeedColumn, revisionDatasets, type StoredFeed } from './records.ts';
 
 export interface RevisingContext extends ClosingContext {
   readonly journal: SettledJournal;
@@ -106,3 +111,27 @@ async function switchTo({ member, closed, feed, isTaken }: RevisingContext, earl
   else if (isTaken) await closed.save({ ...numbered, replacedAtMs: member.openHome.clock.nowMs() });
   return isUnsent || isTaken;
 }
+
+/** Decides whether a feed records periods on the chain, waits for missing readings, and revises periods. */
+export interface ChannelUse {
+  readonly hasChannel: boolean;
+  /** Which of the feed's partners take revisions. A partner that buys each period never does. */
+  readonly revisionsFor: 'none' | 'some' | 'all';
+}
+
+export async function readChannelUse(stored: StoredListing, takesRevisions: TakesRevisions): Promise<ChannelUse> {
+  const listing = newestListing(stored);
+  const running = sharesOf(stored).filter(({ shareId }) => !hasShareEnded(listing, shareId));
+  const channels = running.filter(({ shareId }) => hasChannel(stored, shareId));
+  let taking = 0;
+  for (const { shareId } of channels) if (await takesRevisions({ listingId: listing.listingId, shareId })) taking++;
+  return { hasChannel: channels.length > 0, revisionsFor: taking === 0 ? 'none' : taking < running.length ? 'some' : 'all' };
+}
+
+export const uncorrectedTexts = {
+  due: (count: number) => say`Periods that wait for their correction: ${count}.`,
+  'not-taken': (count: number) =>
+    say`Periods that keep their old values until the maker's table accepts replaced periods: ${count}. Ask the maker to switch that on.`,
+  'out-of-reach': (count: number) =>
+    say`Periods that keep their old values, because the source does not have all their readings any more: ${count}.`,
+};

@@ -2,11 +2,11 @@
  * Decides when the closed periods of a feed are built again, because readings have arrived late or the owner has corrected the machine
  * (docs/spec/fleets.md). The queue lives in memory. After a start, it finds its work again in the periods' documents.
  */
-import { type Sentence, say } from '../../../base/sentence.ts';
+import type { Sentence } from '../../../base/sentence.ts';
 import type { ClosedPeriods } from './closed-periods.ts';
 import { latestCorrection, needsCorrection } from './corrected-columns.ts';
 import type { ClosedPeriod, StoredFeed } from './records.ts';
-import { type RevisingContext, type RevisionOutcome, revisePeriod } from './revise-period.ts';
+import { type RevisingContext, type RevisionOutcome, revisePeriod, uncorrectedTexts } from './revise-period.ts';
 
 const FIRST_PAUSE_MS = 5 * 60_000;
 
@@ -91,11 +91,3 @@ export class RevisionQueue {
     return [...Map.groupBy(states, (state) => state)].map(([state, { length }]) => uncorrectedTexts[state](length));
   }
 }
-
-export const uncorrectedTexts = {
-  due: (count: number) => say`Periods that wait for their correction: ${count}.`,
-  'not-taken': (count: number) =>
-    say`Periods that keep their old values until the maker's table accepts replaced periods: ${count}. Ask the maker to switch that on.`,
-  'out-of-reach': (count: number) =>
-    say`Periods that keep their old values, because the source does not have all their readings any more: ${count}.`,
-};

@@ -3,10 +3,14 @@
  * A buyer who collects readings from many similar machines uses a template to prescribe their columns, units and sampling rates.
  * This file matches the machine's series (one per sensor) to those columns, and checks that the feed meets the template.
  * An optional column for which the machine has no series is called absent.
+ * A latest reading far outside the template's range gets a warning, because it usually means a wrong unit or series.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { type Sentence, say } from '../../../base/sentence.ts';
+import { formatDecimal, parseDecimal } from '../../../dataset/decimal.ts';
 import type { Series, SeriesSummary } from '../../../dataset/readings/readings.ts';
+import { unitForPeople } from '../../../dataset/units/for-people.ts';
+import { convertReading } from '../../listings/rules/column-notes.ts';
 import { periodRange, shortestPeriodMs } from '../../periods/rules/periods.ts';
 import type { FeedChoice, FeedPlanView } from '../operations/feeds.ts';
 import { expectedValues, neededValues, type PeriodPromise } from '../rules/coverage.ts';
@@ -181,4 +185,28 @@ export function templatedView(view: FeedPlanView, { cadence, firstPeriod }: Layo
 export function misfitWarnings(feed: Templated, listing: Shaped): Sentence[] {
   const misfit = misfitUnder(feed, listing);
   return misfit ? [say`The feed does not fit the template "${feed.template?.name ?? ''}". ${misfit}`] : [];
+}
+
+/** A value is far outside a range if it misses the range by more than this part of the range's width. */
+const FAR = 0.1;
+
+/** Returns the latest reading of a column's series in the column's unit, or null if there is no such number. */
+export function presentValue({ series, kind, unit, converted }: FeedColumn, known: readonly SeriesSummary[]): string | null {
+  const reading = kind === 'number' ? parseDecimal(known.find(({ name }) => name === series)?.last ?? '', '.') : null;
+  const value = reading && converted ? convertReading(reading, converted, unit) : reading;
+  return value ? formatDecimal(value) : null;
+}
+
+export const unitSuffix = (unit: string): string => (unit === '' ? '' : ` ${unitForPeople(unit)}`);
+
+export function rangeWarnings(template: Template | undefined, columns: readonly FeedColumn[], known: readonly SeriesSummary[]): Sentence[] {
+  return columns.flatMap((column) => {
+    const range = template?.promise.between.find(({ title }) => title === column.title);
+    const value = presentValue(column, known);
+    if (range === undefined || value === null) return [];
+    const { title, low, high } = range;
+    const margin = FAR * (Number(high) - Number(low));
+    if (Number(value) >= Number(low) - margin && Number(value) <= Number(high) + margin) return [];
+    return say`Check the series and the unit of "${title}". Its latest value would be sent as ${{ decimal: value }}${unitSuffix(column.unit)}, which is far outside the expected range of ${{ decimal: low }} to ${{ decimal: high }}.`;
+  });
 }

@@ -13,7 +13,7 @@ import { checkPeriod, type PeriodCheck } from '../rules/period-check.ts';
 import type { Template } from '../rules/template.ts';
 import { checkTemplate, type Miss } from '../rules/template-check.ts';
 import { misfitColumn } from './columns.ts';
-import { exportDeliveries, type FeedStretch } from './deliveries.ts';
+import { exportDeliveries, exportSentTables, type FeedStretch, type SentTable } from './deliveries.ts';
 import {
   addBatch,
   addDeliveries,
@@ -25,7 +25,6 @@ import {
   deliveryRuns,
   maintainTable,
 } from './growing-table.ts';
-import { exportSentTables, type SentTable } from './sent-tables.ts';
 import type { Batch, GrowingTarget, ListedSeries, PaidDelivery } from './shapes.ts';
 
 export function feedTableMethods(tables: HomeTables) {

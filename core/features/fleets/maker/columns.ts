@@ -5,9 +5,17 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isAppError } from '../../../base/app-error.ts';
 import { say, sentenceOf } from '../../../base/sentence.ts';
-import { readTemplate, type Template, type TemplateColumn, takeOf, templateText } from '../../feeds/rules/template.ts';
+import {
+  extremeColumns,
+  isExtreme,
+  rangeOf,
+  readTemplate,
+  type Template,
+  type TemplateColumn,
+  takeOf,
+  templateText,
+} from '../../feeds/rules/template.ts';
 import { columnOfDraft } from '../../feeds/rules/template-draft.ts';
-import { extremeColumns, isExtreme, rangeOf } from '../../feeds/rules/template-extremes.ts';
 import { requiredColumns } from '../../feeds/tables/shapes.ts';
 import { cannotBuy } from '../../listings/orders/accepted-listing.ts';
 import type { FleetRecord } from '../../subscriptions/fleet-records.ts';

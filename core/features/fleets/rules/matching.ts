@@ -4,7 +4,7 @@
  * A suggestion alone never causes data to be sent (docs/spec/invited-fleets.md).
  */
 import type { Template, TemplateColumn } from '../../feeds/rules/template.ts';
-import { extremesOf, isExtreme, measurementOf } from '../../feeds/rules/template-extremes.ts';
+import { extremesOf, isExtreme, measurementOf } from '../../feeds/rules/template.ts';
 import { type SeriesAnswers, seriesFit, seriesLike, suggestedSeries } from '../../feeds/rules/template-series.ts';
 import { nameKey } from './invitation.ts';
 

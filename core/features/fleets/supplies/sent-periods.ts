@@ -14,14 +14,13 @@ import type { RequestOf, ResponseOf } from '../../../platform/operations/table.t
 import { loadDeletion } from '../../../trade/datasets/deletion-records.ts';
 import { datasetDocument } from '../../../trade/rules/datasets/dataset-record.ts';
 import { type Receipts, receiptsOf } from '../../channels/rules/sender-state.ts';
-import { acknowledgedPeriods, loadSenderState } from '../../channels/selling/acknowledged.ts';
+import { acknowledgedPeriods, loadSenderState, readSentLog, type SentEntry } from '../../channels/selling/acknowledged.ts';
 import { refusalReasons } from '../../channels/selling/backlog.ts';
-import { readSentLog, type SentEntry } from '../../channels/selling/sent-log.ts';
 import type { Feed } from '../../feeds/selling/feed.ts';
-import { revisionDatasets } from '../../feeds/selling/period-versions.ts';
-import type { SentTable } from '../../feeds/tables/sent-tables.ts';
+import { revisionDatasets } from '../../feeds/selling/records.ts';
+import type { SentTable } from '../../feeds/tables/deliveries.ts';
 import { orderIn } from '../../listings/rules/order.ts';
-import { recordedDeliveries } from '../../listings/selling/delivered.ts';
+import { recordedDeliveries } from '../../listings/selling/book.ts';
 import { periodRange } from '../../periods/rules/periods.ts';
 import { shareError } from '../../shares/rules/lookup.ts';
 import type { SentPeriodView } from '../operations/invited-fleets.ts';

@@ -1,12 +1,16 @@
 /**
  * Stores a buyer's lost payments. When a network is restored from a backup, its chain loses the latest sales, although the buyers already
  * have the data. The home keeps one record for each such purchase, and calls the purchase *kept* until it is paid again.
+ * Removing bought data keeps the records of the purchases, and notes the deletion in those of lost payments.
  */
 import { z } from 'zod';
 import { hexOfLength } from '../../../base/hex-shapes.ts';
+import { archiveOf } from '../../../platform/home/archive.ts';
 import type { LocalHome, ReadingHome } from '../../../platform/member/home/ports.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
 import { deliveredPeriod } from '../../../platform/rules/market/delivery-claim.ts';
+import { loadPurchase } from '../../../trade/buyer/purchases.ts';
+import { boughtDocument } from '../../../trade/rules/purchase-workflow.ts';
 import { FREE_WEI } from '../rules/order.ts';
 
 const lostPaymentSchema = z.strictObject({
@@ -44,7 +48,22 @@ export function saveLostPayment({ documents }: LocalHome, payment: LostPayment):
   return documents.save(lostPaymentDocument(payment.offerId), payment);
 }
 
-export async function noteDataDeleted(openHome: LocalHome, offerId: string): Promise<void> {
+async function noteDataDeleted(openHome: LocalHome, offerId: string): Promise<void> {
   const payment = await openHome.documents.load(lostPaymentDocument(offerId));
   if (payment !== undefined) await saveLostPayment(openHome, { ...payment, isDeleted: true });
+}
+
+/** Deletes the data of ended purchases, from their folders and from the archive. */
+export async function removeData(openHome: LocalHome, offerIds: readonly string[]): Promise<void> {
+  const archive = archiveOf(openHome.home);
+  for (const offerId of offerIds) {
+    await noteDataDeleted(openHome, offerId);
+    await (await openHome.tables).removeReceived(offerId);
+  }
+  archive.removeData(offerIds);
+  for (const offerId of offerIds.filter((each) => !archive.has(each))) {
+    // Lists cache the view of an ended purchase. Saving its unchanged document clears that cache.
+    const work = await loadPurchase(openHome, offerId);
+    if (work !== undefined) await openHome.documents.save(boughtDocument(offerId), work);
+  }
 }

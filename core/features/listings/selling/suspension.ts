@@ -19,7 +19,7 @@ import { overlapOf } from '../../../trade/rules/overlap.ts';
 import { newestListing, type StoredListing, storedListings } from '../listing-records.ts';
 import type { Suspension } from '../operations/listings.ts';
 import type { Listing } from '../rules/listing.ts';
-import { recordedDeliveries } from './delivered.ts';
+import { recordedDeliveries } from './book.ts';
 import { storeCorrected } from './own-listings.ts';
 import { firstShareOf } from './partners.ts';
 

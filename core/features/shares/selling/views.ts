@@ -18,7 +18,7 @@ import type { ShareReadersView } from '../../listings/operations/listings.ts';
 import { isSealedShare, sealedReaders, unsealedReaders } from '../../listings/rules/seals/audience.ts';
 import { hasShareEnded } from '../../listings/rules/share-rules.ts';
 import type { BookState } from '../../listings/selling/book.ts';
-import { recordedDeliveries } from '../../listings/selling/delivered.ts';
+import { recordedDeliveries } from '../../listings/selling/book.ts';
 import type { Selling } from '../../listings/selling/listings.ts';
 import { audienceOfShare, isSent } from '../../listings/selling/own-listings.ts';
 import { loadEpoch, type OwnShare, orderOfSale, undecidedBackupMs, validClaim } from '../../listings/selling/partners.ts';

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { WINDOW_MS } from '../../../../core/features/alarms/rules/status-rules.ts';
 import type { Slot } from '../../../../core/features/channels/rules/slots.ts';
+import { measurementOf } from '../../../../core/features/feeds/rules/template.ts';
 import { templateOfDraft } from '../../../../core/features/feeds/rules/template-draft.ts';
-import { measurementOf } from '../../../../core/features/feeds/rules/template-extremes.ts';
 import { typedHours } from '../../../kit/feeds/working-hours.ts';
 import { type InfluxSource, sendLines } from '../../../kit/sources/line-protocol.ts';
 import type { Seeded } from '../../seeded.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { extremeColumns } from '../../../../core/features/feeds/rules/template-extremes.ts';
+import { extremeColumns } from '../../../../core/features/feeds/rules/template.ts';
 import { findCrossedLimit, findLimits } from '../../../../renderer/features/fleets/limits.ts';
 import { readBounds, readChanges, typeBounds } from '../../../../renderer/features/fleets/limits-draft.ts';
 import { presses } from '../../../kit/feeds/templates.ts';

@@ -22,7 +22,7 @@ import { SPANS_MAX } from '../../../../../../core/features/alarms/rules/spans.ts
 import type { AlarmStore } from '../../../../../../core/features/alarms/store.ts';
 import { describeAlarm } from '../../../../../../core/features/alarms/views.ts';
 import type { Template } from '../../../../../../core/features/feeds/rules/template.ts';
-import { extremeColumns } from '../../../../../../core/features/feeds/rules/template-extremes.ts';
+import { extremeColumns } from '../../../../../../core/features/feeds/rules/template.ts';
 import { FIRST, numbers, times } from '../../../../../kit/tables/delivered-tables.ts';
 import { tableOf } from '../../../../../kit/tables/small-table.ts';
 
