@@ -85,7 +85,7 @@ interface ListingState {
   readonly accounts: Map<Hex, BuyerAccount>;
   /** What was bought under each share, with the items of {@link ItemSet}. */
   readonly shared: Map<Hex, Set<number | Hex>>;
-  /** The periods sold under each share that may not be saved to disk yet (see delivered.ts). */
+  /** The periods sold under each share that may not be saved to disk yet. */
   readonly unrecorded: Map<Hex, PeriodSet>;
   /** The shares under which a channel's key was bought. */
   readonly keyed: Set<Hex>;
