@@ -8,7 +8,7 @@ import { hexOfLength } from '../../base/hex-shapes.ts';
 import { listingSchema } from '../../features/listings/rules/listing.ts';
 import { path } from '../../platform/operations/shapes.ts';
 import { noteSchema } from '../../trade/owner/recipients.ts';
-import { lineageSchema } from '../../trade/rules/datasets/lineage.ts';
+import { lineageSchema } from '../../trade/rules/datasets/dataset-record.ts';
 
 export const datasetIds = z.array(hexOfLength(32));
 

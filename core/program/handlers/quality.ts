@@ -4,7 +4,7 @@ import type { Hex } from '../../base/bytes.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import { MalformedTable } from '../../dataset/table/table.ts';
 import { type Handlers, type MemberContext, progressOf } from '../../platform/member/work/member-context.ts';
-import type { FindingsView, ListedFindings } from '../../trade/operations/quality.ts';
+import type { FindingsView, ListedFindings } from '../operations/quality.ts';
 import { listedFindings, storedFindings } from '../table-worker/quality-methods.ts';
 import { folderOf } from '../viewer/handlers.ts';
 

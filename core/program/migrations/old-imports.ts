@@ -13,8 +13,7 @@ import { hexIdsIn } from '../../platform/rules/documents/documents.ts';
 import { HomeFolders } from '../../platform/tables/home-folders.ts';
 import { readNote } from '../../platform/tables/keyed-folder.ts';
 import { lineageOfTable } from '../../trade/datasets/lineage.ts';
-import { datasetDocument, isPeriodDataset } from '../../trade/rules/datasets/dataset-record.ts';
-import { lineageDocument } from '../../trade/rules/datasets/lineage.ts';
+import { datasetDocument, isPeriodDataset, lineageDocument } from '../../trade/rules/datasets/dataset-record.ts';
 import { loadUnlessDamaged, type MigrationContext, readTableUnlessDamaged } from './step.ts';
 
 export async function migrate(context: MigrationContext): Promise<void> {

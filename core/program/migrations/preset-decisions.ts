@@ -12,8 +12,7 @@ import { hexIdsIn } from '../../platform/rules/documents/documents.ts';
 import { HomeFolders } from '../../platform/tables/home-folders.ts';
 import { type KeyedFolder, readNote } from '../../platform/tables/keyed-folder.ts';
 import { importSettingsDocument, oldPresetShape, presetsDocument, upgradePreset } from '../../trade/datasets/import-presets.ts';
-import { datasetDocument } from '../../trade/rules/datasets/dataset-record.ts';
-import { lineageDocument } from '../../trade/rules/datasets/lineage.ts';
+import { datasetDocument, lineageDocument } from '../../trade/rules/datasets/dataset-record.ts';
 import { loadUnlessDamaged, type MigrationContext, readTableUnlessDamaged } from './step.ts';
 
 const withHeader = oldPresetShape.extend({ header: z.array(z.string()) });

@@ -13,8 +13,7 @@ import { writing } from '../../platform/system/atomic-file.ts';
 import { HomeFolders } from '../../platform/tables/home-folders.ts';
 import { holdsTable, readTableDocument, setOriginalSent } from '../../platform/tables/table-folder.ts';
 import { importSettingsDocument, withHiddenChanges } from '../../trade/datasets/import-presets.ts';
-import { asDraft, type DatasetWork, datasetDocument } from '../../trade/rules/datasets/dataset-record.ts';
-import { lineageDocument } from '../../trade/rules/datasets/lineage.ts';
+import { asDraft, type DatasetWork, datasetDocument, lineageDocument } from '../../trade/rules/datasets/dataset-record.ts';
 import { loadUnlessDamaged, type MigrationContext } from './step.ts';
 
 export async function migrate(context: MigrationContext): Promise<void> {

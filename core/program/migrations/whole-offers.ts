@@ -5,7 +5,7 @@
 
 import { jobDocument } from '../../platform/member/work/agenda/stored-jobs.ts';
 import { idsIn } from '../../platform/rules/documents/documents.ts';
-import { lineageDocument } from '../../trade/rules/datasets/lineage.ts';
+import { lineageDocument } from '../../trade/rules/datasets/dataset-record.ts';
 import { saleDocument } from '../../trade/rules/sale-record.ts';
 import { loadUnlessDamaged, type MigrationContext } from './step.ts';
 

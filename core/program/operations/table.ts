@@ -24,6 +24,7 @@ import { evidenceOperations } from './evidence.ts';
 import { historyOperations, peopleOperations } from './history.ts';
 import { holderOperations } from './holders.ts';
 import { protectionOperations } from './protection.ts';
+import { qualityOperations } from './quality.ts';
 import { reconciliationOperations } from './reconciliation.ts';
 
 export const subjects = {
@@ -43,6 +44,7 @@ export const subjects = {
   people: peopleOperations,
   periodViewer: periodViewerOperations,
   protection: protectionOperations,
+  quality: qualityOperations,
   queue: queueOperations,
   reconciliation: reconciliationOperations,
   shares: shareOperations,

@@ -6,9 +6,9 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import { createKeyedQueue } from '../../base/task-queue.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
+import { sortedSet, tagsAfter } from '../../platform/operations/tags.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import { hasReceived } from '../../platform/tables/received-files.ts';
-import { sortedSet, tagsAfter } from '../../trade/datasets/tags.ts';
 import { readName } from '../../trade/rules/datasets/dataset-record.ts';
 
 export const labelDocument = documentFamily(

@@ -11,7 +11,7 @@ import { findCleanParts } from '../../proofs/quality-report/clean-parts.ts';
 import { checkColumns, reportColumns } from '../../proofs/quality-report/columns.ts';
 import { type ColumnReport, type QualityReport, qualityReportShape } from '../../proofs/quality-report/report.ts';
 import { summarize } from '../../proofs/quality-report/summary.ts';
-import { type ListedFindings, listedFindingsShape } from '../../trade/operations/quality.ts';
+import { type ListedFindings, listedFindingsShape } from '../operations/quality.ts';
 
 /** If the report's rules or the edition of `healthy` change, these notes need new names. */
 const reportName = 'quality-report-2.json';

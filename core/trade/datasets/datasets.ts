@@ -11,8 +11,7 @@ import { otherDatasetDocuments } from '../../platform/member/home/period-names.t
 import type { LocalHome, TradingHome } from '../../platform/member/home/ports.ts';
 import { hasDocument, removeRecord } from '../../platform/rules/documents/documents.ts';
 import { hasUnknownZone, zoneUnknown } from '../../platform/tables/table-folder.ts';
-import { type DatasetWork, datasetDocument, isPeriodDataset } from '../rules/datasets/dataset-record.ts';
-import { lineageDocument } from '../rules/datasets/lineage.ts';
+import { type DatasetWork, datasetDocument, isPeriodDataset, lineageDocument } from '../rules/datasets/dataset-record.ts';
 import { saleDocument } from '../rules/sale-record.ts';
 import { copiedDocument } from './copy-records.ts';
 import { requireUndeleted } from './deletion-records.ts';

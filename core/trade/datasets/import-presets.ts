@@ -18,7 +18,7 @@ import { textFile } from '../../platform/system/text-file.ts';
 import { notWritten } from '../../platform/tables/copy-to-new-file.ts';
 import type { ImportChoices, ImportReport } from '../../platform/tables/home-tables.ts';
 import { presetName, requirePreset } from '../operations/datasets.ts';
-import type { Lineage } from '../rules/datasets/lineage.ts';
+import type { Lineage } from '../rules/datasets/dataset-record.ts';
 
 const presetSchema = z.strictObject({
   name: presetName,

@@ -16,9 +16,9 @@ import { type PreviewRow, previewOf } from '../../dataset/import/preview.ts';
 import type { ColumnReading, ColumnRecipe, Reading } from '../../dataset/import/recipe.ts';
 import { countTableRows } from '../../dataset/import/rows/filled-table.ts';
 import { COLUMNS_MAX } from '../../dataset/table/constants.ts';
+import { describeDoubts } from '../../platform/operations/import-doubts.ts';
 import { withScratchFile } from '../../platform/tables/import/scratch-file.ts';
 import { titleLengthMax, unitLengthMax } from '../operations/datasets.ts';
-import { describeDoubts } from '../operations/doubts.ts';
 import type { ContentView } from '../operations/inspection.ts';
 
 /** The number of significant digits that are shown for a mean. More digits would suggest a precision that the mean does not have. */

@@ -1,7 +1,7 @@
 /**
  * Reads and writes the *lineage* of an owner's datasets: the files, columns and time range from which each dataset comes
- * (core/trade/rules/datasets/lineage.ts). Lineages show which datasets hold the same readings, which matters when a buyer is promised to be the
- * only buyer of those readings. They also link each part (a dataset cut from another one) to its source.
+ * (core/trade/rules/datasets/dataset-record.ts). Lineages show which datasets hold the same readings, which matters when a buyer is
+ * promised to be the only buyer of those readings. They also link each part (a dataset cut from another one) to its source.
  * An *offer part* is a part that the program has cut in order to offer or sell it. The owner never chose to make it, so it belongs to
  * the dataset from which it was cut: it counts towards that dataset's state and trades, and has that dataset's name in every view.
  */
@@ -16,8 +16,15 @@ import type { LocalHome } from '../../platform/member/home/ports.ts';
 import { hasDocument } from '../../platform/rules/documents/documents.ts';
 import { fileIn } from '../../platform/tables/keyed-folder.ts';
 import { sentOriginal, type TableDocument } from '../../platform/tables/table-folder.ts';
-import { datasetDocument, isPeriodDataset } from '../rules/datasets/dataset-record.ts';
-import { type Lineage, lineageDocument, offerPartFinder, type Parts, underSources } from '../rules/datasets/lineage.ts';
+import {
+  datasetDocument,
+  isPeriodDataset,
+  type Lineage,
+  lineageDocument,
+  offerPartFinder,
+  type Parts,
+  underSources,
+} from '../rules/datasets/dataset-record.ts';
 import { copyRecordOf, sourceOfCopy } from './copy-records.ts';
 import { datasets, READS_AT_ONCE, requireDataset } from './datasets.ts';
 import { loadDeletion } from './deletion-records.ts';

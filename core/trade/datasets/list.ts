@@ -8,7 +8,7 @@ import { matches, type Page, pageOf, type SortValue, sortedBy } from '../../plat
 import type { RequestOf } from '../../platform/operations/table.ts';
 import type { DatasetSortKey, DatasetView, Reach } from '../operations/datasets.ts';
 import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
-import { underSources } from '../rules/datasets/lineage.ts';
+import { underSources } from '../rules/datasets/dataset-record.ts';
 import { tagsDocument } from '../rules/datasets/tags.ts';
 import { datasetOverview, READS_AT_ONCE } from './datasets.ts';
 import { knownParts, lineages, partsOf } from './lineage.ts';

@@ -7,8 +7,14 @@ import { type Documents, loadAll } from '../../platform/rules/documents/document
 import type { HomeFolders } from '../../platform/tables/home-folders.ts';
 import { hasUnknownZone } from '../../platform/tables/table-folder.ts';
 import { furthestState, type StoredDataset } from '../operations/datasets.ts';
-import { type DatasetWork, isPeriodDataset } from '../rules/datasets/dataset-record.ts';
-import { type Lineage, lineageDocument, offerPartFinder, underSources } from '../rules/datasets/lineage.ts';
+import {
+  type DatasetWork,
+  isPeriodDataset,
+  type Lineage,
+  lineageDocument,
+  offerPartFinder,
+  underSources,
+} from '../rules/datasets/dataset-record.ts';
 import { tagsDocument } from '../rules/datasets/tags.ts';
 import { historyFinder, versionDocument } from '../rules/datasets/versions.ts';
 import { importPresets, loadPresetFile, removePreset, savePresetFile } from './import-presets.ts';

@@ -21,6 +21,7 @@ import type { InputFile, Inputs } from '../../platform/tables/import/input-file.
 import { readingsProofs } from '../../proofs/conditions/statements.ts';
 import type { KnownColumn } from '../../proofs/conditions/trial.ts';
 import { datasetIdOf } from '../../proofs/identifiers.ts';
+import type { Lineage } from '../rules/datasets/dataset-record.ts';
 import {
   DATASET_NAME_LENGTH_MAX,
   type DatasetWork,
@@ -29,7 +30,6 @@ import {
   requirePlainDataset,
 } from '../rules/datasets/dataset-record.ts';
 import { datasetMachine } from '../rules/datasets/dataset-workflow.ts';
-import type { Lineage } from '../rules/datasets/lineage.ts';
 import { requireDataset } from './datasets.ts';
 import { importSettingsDocument, settingsOf, withHiddenChanges } from './import-presets.ts';
 import { lineageOfTable, saveLineage } from './lineage.ts';

@@ -16,7 +16,7 @@ import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import { licenceOf, termsHash, termsSchema } from '../../platform/rules/market/terms-of-use.ts';
 import { resultsOf } from '../../platform/rules/messages/service-ports.ts';
 import type { TermsOfUseView } from '../operations/catalogue.ts';
-import { lineageDocument } from '../rules/datasets/lineage.ts';
+import { lineageDocument } from '../rules/datasets/dataset-record.ts';
 import { statedIn } from '../rules/offer-description.ts';
 import { requireDataset } from './datasets.ts';
 

@@ -6,8 +6,7 @@ import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
 import { hexOfLength } from '../../base/hex-shapes.ts';
 import { type Documents, singleDocument } from '../../platform/rules/documents/documents.ts';
-import { type DatasetWork, isReadableByOperator, renewedDocument } from '../rules/datasets/dataset-record.ts';
-import { lineageDocument } from '../rules/datasets/lineage.ts';
+import { type DatasetWork, isReadableByOperator, lineageDocument, renewedDocument } from '../rules/datasets/dataset-record.ts';
 import { type Footprint, footprintShape } from '../rules/overlap.ts';
 import { comparableFootprint, haveSameReadings } from '../rules/same-readings.ts';
 

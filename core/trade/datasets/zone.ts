@@ -16,7 +16,7 @@ import type { LocalHome } from '../../platform/member/home/ports.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { hasUnknownZone } from '../../platform/tables/table-folder.ts';
 import type { ZoneChoice, ZonedTable } from '../../platform/tables/table-zone.ts';
-import type { Lineage } from '../rules/datasets/lineage.ts';
+import type { Lineage } from '../rules/datasets/dataset-record.ts';
 import { requireDataset } from './datasets.ts';
 import { importSettingsDocument } from './import-presets.ts';
 import { lineages, saveLineage } from './lineage.ts';

@@ -14,6 +14,7 @@ import { importOptionsSchema } from '../../dataset/import/options.ts';
 import type { Preset } from '../../dataset/import/preset.ts';
 import { changesShape } from '../../dataset/table/changes.ts';
 import type { Column as TableColumn } from '../../dataset/table/table.ts';
+import { doubtsView } from '../../platform/operations/import-doubts.ts';
 import { noWindow, standalone, vault } from '../../platform/operations/operation.ts';
 import { pageView, searchRequest } from '../../platform/operations/page.ts';
 import {
@@ -32,12 +33,11 @@ import {
   path,
   proofEngine,
 } from '../../platform/operations/shapes.ts';
+import { TAG_LENGTH_MAX } from '../../platform/operations/tags.ts';
 import { transientErrors } from '../../platform/rules/messages/service-ports.ts';
 import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
-import { TAG_LENGTH_MAX } from '../rules/datasets/tags.ts';
 import { updateMode } from '../rules/datasets/versions.ts';
 import { footprintShape } from '../rules/overlap.ts';
-import { doubtsView } from './doubts.ts';
 
 /** The most decimal places that a column is shown with. */
 export const scaleMax = 18;

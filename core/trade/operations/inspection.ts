@@ -4,9 +4,9 @@
  */
 
 import { z } from 'zod';
+import { doubtsView } from '../../platform/operations/import-doubts.ts';
 import { line, localizedText } from '../../platform/operations/shapes.ts';
 import { columnView, titleLengthMax, unitLengthMax } from './datasets.ts';
-import { doubtsView } from './doubts.ts';
 
 const figure = line(100).nullable();
 /** A row of the import preview. A cell is `odd` if it holds text in a column of numbers, or if it holds an invalid time. */

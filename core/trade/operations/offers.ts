@@ -36,7 +36,15 @@ import { termsOfUseView } from './catalogue.ts';
 import { titleLengthMax, unitLengthMax } from './datasets.ts';
 import { offeredData, passingPartView } from './parts.ts';
 import { dryRunView, requirementDescriptionView } from './requests.ts';
-import { tradeSteps } from './trade-steps.ts';
+
+/** The exceptional steps of the call `offer.step`, grouped by the side that takes them. `consumer` is the buyer. */
+const tradeSteps = { owner: ['revoke', 'claim', 'expire'], consumer: ['refund'] } as const;
+export type TradeStep = (typeof tradeSteps)['owner' | 'consumer'][number];
+
+/** Returns the party that performs a step. */
+export function sideOfStep(step: TradeStep): 'owner' | 'consumer' {
+  return tradeSteps.owner.some((own) => own === step) ? 'owner' : 'consumer';
+}
 
 export const offerStateName = z.enum(saleStates);
 export const partyName = z.enum(['me', 'owner', 'consumer', 'proxies', 'pkg', 'nobody']);

@@ -7,7 +7,6 @@ import { offerOperations, tradeOperations } from './offers.ts';
 import { offeredPartOperations, partOperations } from './parts.ts';
 import { previewOperations } from './previews.ts';
 import { purchaseOperations, receivedOperations, requestExportOperations } from './purchases.ts';
-import { qualityOperations } from './quality.ts';
 import { matchOperations, requestOperations } from './requests.ts';
 
 export const tradeSubjects = {
@@ -17,7 +16,6 @@ export const tradeSubjects = {
   offers: { ...matchOperations, ...offerOperations, ...offeredPartOperations },
   previews: previewOperations,
   purchases: purchaseOperations,
-  quality: qualityOperations,
   received: receivedOperations,
   requests: { ...requestOperations, ...requestExportOperations },
   trades: tradeOperations,

@@ -18,7 +18,7 @@ import { lineages } from '../datasets/lineage.ts';
 import { overlapFinder } from '../datasets/overlaps.ts';
 import type { KnownRequest } from '../market/requests/published-requests.ts';
 import { type MatchView, matchingVerdicts } from '../operations/requests.ts';
-import type { Lineage } from '../rules/datasets/lineage.ts';
+import type { Lineage } from '../rules/datasets/dataset-record.ts';
 import { exclusiveConflict } from '../rules/exclusivity.ts';
 import type { Footprint } from '../rules/overlap.ts';
 import type { SaleWork } from '../rules/sale-record.ts';

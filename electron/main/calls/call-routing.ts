@@ -16,7 +16,7 @@ import { type CallContext, responseOf } from '../../../core/platform/hosting/lin
 import { RateLimiter } from '../../../core/platform/http/server/rate-limiter.ts';
 import { type AboutView, type CallResponse, subjectLengthMax } from '../../../core/platform/operations/shapes.ts';
 import { systemClock } from '../../../core/platform/system/system-clock.ts';
-import { sideOfStep, type TradeStep } from '../../../core/trade/operations/trade-steps.ts';
+import { sideOfStep, type TradeStep } from '../../../core/trade/operations/offers.ts';
 import { type ChannelName, contract, type RequestOf, type ResponseOf } from '../../ipc-contract.ts';
 import type { FileView } from '../../views.ts';
 import type { Tasks } from '../services/tasks.ts';

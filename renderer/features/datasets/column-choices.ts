@@ -7,7 +7,7 @@ import { cleanName, isAmong, nameProblem } from '../../../core/dataset/import/co
 import { type ImportOptions, withOptions } from '../../../core/dataset/import/options.ts';
 import type { Preset } from '../../../core/dataset/import/preset.ts';
 import { COLUMNS_MAX } from '../../../core/dataset/table/constants.ts';
-import type { DoubtsView } from '../../../core/trade/operations/doubts.ts';
+import type { DoubtsView } from '../../../core/platform/operations/import-doubts.ts';
 import type { InspectionView } from '../../../electron/views.ts';
 
 export type FoundColumn = InspectionView['columns'][number];

@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import type { Preset } from '../../../core/dataset/import/preset.ts';
 import { keyOf } from '../../../core/dataset/import/topics.ts';
-import type { DoubtsView } from '../../../core/trade/operations/doubts.ts';
+import type { DoubtsView } from '../../../core/platform/operations/import-doubts.ts';
 import { needsUser, type OpenQuestion } from './reading-choices.ts';
 
 type Losses = Readonly<DoubtsView['losses']>;

@@ -9,7 +9,7 @@ import {
 } from '../../../core/dataset/import/options.ts';
 import { optionsOfPreset, type Preset } from '../../../core/dataset/import/preset.ts';
 import { isAccepted } from '../../../core/dataset/import/topics.ts';
-import type { DoubtsView } from '../../../core/trade/operations/doubts.ts';
+import type { DoubtsView } from '../../../core/platform/operations/import-doubts.ts';
 import type { Changed } from './import-options.tsx';
 
 /** A question about how to read the file. `picked` is the index of the user's own choice. */

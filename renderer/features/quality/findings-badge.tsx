@@ -1,5 +1,5 @@
 /** The badge with which a list marks a dataset that has findings, or that the list does not check. */
-import type { FindingsView } from '../../../core/trade/operations/quality.ts';
+import type { FindingsView } from '../../../core/program/operations/quality.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Badge } from '../../ui/index.ts';
 

@@ -28,7 +28,7 @@ import { requireNewest } from '../../../../../core/trade/datasets/updates.ts';
 import { changesIn, histories } from '../../../../../core/trade/datasets/versions.ts';
 import { describeDataset } from '../../../../../core/trade/market/catalogue/entries.ts';
 import { datasetOperations, type ImportRequest } from '../../../../../core/trade/operations/datasets.ts';
-import { lineageDocument } from '../../../../../core/trade/rules/datasets/lineage.ts';
+import { lineageDocument } from '../../../../../core/trade/rules/datasets/dataset-record.ts';
 import { haveSameReadings } from '../../../../../core/trade/rules/same-readings.ts';
 import { remoteWorkers } from '../../../../../electron/processes/vault/workers.ts';
 import { testKeys } from '../../../../kit/crypto/folder-keys.ts';

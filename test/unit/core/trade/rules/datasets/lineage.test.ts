@@ -1,7 +1,7 @@
 /** Tests how the parts of a dataset are found and ordered. */
 import { expect, test } from 'vitest';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
-import { offerPartFinder, type Parts, underSources } from '../../../../../../core/trade/rules/datasets/lineage.ts';
+import { offerPartFinder, type Parts, underSources } from '../../../../../../core/trade/rules/datasets/dataset-record.ts';
 
 const parts: Parts = new Map([
   ['0x11', { sourceId: '0x01', cut: '0x', forOffer: true }],

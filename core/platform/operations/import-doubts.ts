@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { english } from '../../base/sentence.ts';
 import { importOptionsSchema } from '../../dataset/import/options.ts';
 import type { Reading } from '../../dataset/import/recipe.ts';
-import { localizedText } from '../../platform/operations/shapes.ts';
+import { localizedText } from './shapes.ts';
 
 const doubt = z.strictObject({
   topic: z.tuple([z.string()], z.string()).readonly(),

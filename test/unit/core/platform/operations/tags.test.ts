@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readTag, TAG_LENGTH_MAX } from '../../../../../../core/trade/rules/datasets/tags.ts';
+import { readTag, TAG_LENGTH_MAX } from '../../../../../core/platform/operations/tags.ts';
 
 test('removes the spare spaces of a tag, and accepts the longest tag', () => {
   expect(readTag('  hall   2 ')).toBe('hall 2');
