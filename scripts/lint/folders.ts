@@ -4,6 +4,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
+import { findPrivateImports, readPublicFiles } from './public-files.ts';
 
 /** A folder of core/ imports only from the rows above its own. */
 export const layers: readonly (readonly string[])[] = [
@@ -78,7 +79,7 @@ function importsInCircles(imports: readonly Import[]): Set<Import> {
   return circular;
 }
 
-function projectImports(root: string): Import[] {
+export function projectImports(root: string): Import[] {
   return ['core', 'electron', 'renderer', 'circuits', 'contracts', 'scripts'].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
       .filter((file) => /\.(?:tsx?|mjs)$/.test(file))
@@ -88,7 +89,9 @@ function projectImports(root: string): Import[] {
 }
 
 if (import.meta.main) {
-  const problems = findProblems(projectImports(join(import.meta.dirname, '../..')));
+  const root = join(import.meta.dirname, '../..');
+  const imports = projectImports(root);
+  const problems = [...findProblems(imports), ...findPrivateImports(imports, readPublicFiles(root))];
   for (const problem of problems) console.error(problem);
   process.exitCode = problems.length === 0 ? 0 : 1;
 }

@@ -31,18 +31,20 @@ test("the command line calls every action of a member's program", () => {
   const putTogether = [...purchaseSteps, 'feed.pause', 'feed.end', 'subscription.resume', 'subscription.stop'];
   // 'ceremony.check' includes the check of the keys. `createGateway` calls 'delegate.add', and `inviteCustomers` those of customers.
   // Only the app queues and later makes shares and listings, because a command fails offline.
-  expect(actions.filter((name) => !source.includes(`'${name}'`))).toEqual([
-    'delegate.add',
-    'network.checkKeys',
-    ...putTogether,
-    'customer.invite',
-    'customer.save',
-    'share.make',
-    'queue.share',
-    'queue.listing',
-    'queue.take',
-    'queue.settle',
-  ]);
+  expect(new Set(actions.filter((name) => !source.includes(`'${name}'`)))).toEqual(
+    new Set([
+      'delegate.add',
+      'network.checkKeys',
+      ...putTogether,
+      'customer.invite',
+      'customer.save',
+      'share.make',
+      'queue.share',
+      'queue.listing',
+      'queue.take',
+      'queue.settle',
+    ]),
+  );
 });
 
 test("the command line calls every action of an operator's program", () => {

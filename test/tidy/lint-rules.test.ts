@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { findProblems, importsOf, layers } from '../../scripts/lint/folders.ts';
+import { findPrivateImports } from '../../scripts/lint/public-files.ts';
 import { projectRoot } from './project.ts';
 
 interface Planted {
@@ -192,4 +193,26 @@ import { z } from 'zod';`;
   test('cover every folder of core', () => {
     expect(readdirSync(path.join(projectRoot, 'core')).sort()).toEqual(layers.flat().sort());
   });
+});
+
+test.each([
+  ['core/program/a.ts', 'core/features/feeds/open.ts', 1, []],
+  ['core/features/feeds/deeper/a.ts', 'core/features/feeds/closed.ts', 1, []],
+  ['core/features/shares/a.ts', 'core/features/feeds/closed.ts', 1, ['use a file that core/features/feeds/public.txt lists']],
+  ['renderer/a.ts', 'core/features/feeds/closed.ts', 1, ['use a file that core/features/feeds/public.txt lists']],
+  ['core/program/a.ts', 'core/features/feeds/open.ts', 0, ['may list only 0 files']],
+  ['core/program/a.ts', 'core/features/feeds/open.ts', 2, ['lower its number to 1']],
+])('an import from %s of %s, with %i public files allowed, has the problems %j', (from, to, count, problems) => {
+  const module = 'core/features/feeds';
+  const lists = new Map([[module, [`${module}/open.ts`]]]);
+  const imports = [
+    { from, to },
+    { from: 'core/cli/b.ts', to: `${module}/open.ts` },
+  ];
+  expect(findPrivateImports(imports, lists, { [module]: count })).toEqual(problems.map((text) => expect.stringContaining(text)));
+});
+
+test('a public file that no other module imports must leave the list', () => {
+  const lists = new Map([['core/base', ['core/base/a.ts']]]);
+  expect(findPrivateImports([], lists, { 'core/base': 1 })).toEqual([expect.stringContaining('remove it from public.txt')]);
 });

@@ -19,8 +19,14 @@ import { textFile } from '../../platform/system/text-file.ts';
 import { parseInterval } from '../datasets/cut-action.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
 import { argumentInvalid, numberArgument, parseCoins, timeArgument, wholeNumber, zoneArgument } from '../input/arguments.ts';
-import type { TestOptions } from './feed-tests.ts';
+import type { FurtherOptions } from '../requests/condition-options.ts';
 import { type HoursOptions, hoursOf } from './hours-options.ts';
+
+export interface TestOptions extends FurtherOptions {
+  readonly test?: readonly string[];
+  readonly whileAbove?: readonly string[];
+  readonly dropTests?: readonly string[];
+}
 
 interface PromiseOptions extends HomeOptions, HoursOptions, TestOptions {
   readonly description?: string;

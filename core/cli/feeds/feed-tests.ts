@@ -4,14 +4,8 @@ import { plain } from '../../proofs/conditions/columns-asked.ts';
 import { testsOf } from '../../proofs/conditions/further-conditions.ts';
 import { argumentInvalid, numberArgument } from '../input/arguments.ts';
 import { shellWord } from '../output/command-hints.ts';
-import { type FurtherOptions, parseFurtherConditions } from '../requests/condition-options.ts';
-import { titleNamed, titlesOf } from './feed-options.ts';
-
-export interface TestOptions extends FurtherOptions {
-  readonly test?: readonly string[];
-  readonly whileAbove?: readonly string[];
-  readonly dropTests?: readonly string[];
-}
+import { parseFurtherConditions } from '../requests/condition-options.ts';
+import { type TestOptions, titleNamed, titlesOf } from './feed-options.ts';
 
 /** Whether the options add or remove tests. Refuses a test without a column, and a column without a test. */
 export function changesTests(options: TestOptions): boolean {

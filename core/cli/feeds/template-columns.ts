@@ -4,7 +4,7 @@
  * unit. If it cannot ask, it throws an error that shows the options to add.
  */
 
-import { AppError } from '../../base/app-error.ts';
+import type { AppError } from '../../base/app-error.ts';
 import { nearestNames } from '../../base/nearest-names.ts';
 import { english } from '../../base/sentence.ts';
 import { unambiguousSpelling } from '../../dataset/units/spelling.ts';

@@ -63,7 +63,10 @@ export function createEventDispatcher(listeners: Listeners) {
     const profile = installation.state.profiles.find(({ id }) => vaultId(id) === service)?.id;
     const delegateProfile = installation.state.profiles.find(({ id }) => delegateId(id) === service)?.id;
     if (event === 'ended') tasks.forgetWork(service);
-    if (delegateProfile !== undefined) return handleDelegateEvent(listeners, notices, delegateProfile, { event, value });
+    if (delegateProfile !== undefined) {
+      handleDelegateEvent(listeners, notices, delegateProfile, { event, value });
+      return;
+    }
     if (event === 'work') tasks.noteWork(service, value, (id) => void services.call(service, 'cancelWork', { id }).catch(() => undefined)); // the vault may have stopped
     if (event === 'renewed' && profile !== undefined) void services.reopen(service).catch(() => undefined); // the service's state shows the error
     if (event === 'watching' && profile !== undefined && installation.profile(profile).watchesFolder !== value)

@@ -60,7 +60,10 @@ export function addAdmissionRoutes(app: FastifyInstance, context: AuthorityConte
     const applicantKey = await applicantOf(context, request);
     const { applicant, ...proof } = readJsonBody(bodyBytes(request), admissionUseRequestSchema);
     if (!isProved(proof, applicantKey)) return { version: 3, outcome: 'unknown' };
-    return { version: 3, outcome: await applications.exclusively(() => useAdmission(admissionIdOf(proof.key), applicantKey, applicant)) };
+    return {
+      version: 3,
+      outcome: await applications.exclusively(() => redeemAdmission(admissionIdOf(proof.key), applicantKey, applicant)),
+    };
   });
 
   /**
@@ -118,7 +121,7 @@ export function addAdmissionRoutes(app: FastifyInstance, context: AuthorityConte
     return isAdmissionProved(proof, { network: followed.network, authority: keys.account.address, applicantKey });
   }
 
-  async function useAdmission(admissionId: Hex, applicantKey: Hex, applicant: Applicant): Promise<AdmissionOutcome> {
+  async function redeemAdmission(admissionId: Hex, applicantKey: Hex, applicant: Applicant): Promise<AdmissionOutcome> {
     const record = store.byId(admissionId) as AdmissionRecord;
     const application = applications.byApplicant(applicantKey) ?? newApplication(applicantKey, applicant, clock.nowMs());
     const { applicationId, name } = application;
