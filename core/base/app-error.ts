@@ -79,3 +79,8 @@ export function cancelled(): DOMException {
 export function isCancelled(error: unknown): boolean {
   return error instanceof Error && error.name === 'AbortError';
 }
+
+/** If the clean-up of `using` fails after an error, JavaScript throws both together. Returns the first, which is what the user must hear. */
+export function firstError(error: unknown): unknown {
+  return error instanceof SuppressedError ? firstError(error.suppressed) : error;
+}

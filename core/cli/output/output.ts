@@ -5,7 +5,7 @@
  * forge a line.
  */
 
-import { AppError } from '../../base/app-error.ts';
+import { AppError, firstError } from '../../base/app-error.ts';
 import type { ErrorCode } from '../../base/error-codes/index.ts';
 import { isDiskFull } from '../../base/file-failure.ts';
 import { visibleJson, visibleLine } from '../../base/visible-text.ts';
@@ -155,8 +155,8 @@ export function setExitCode(code: number): void {
 
 /** Reports the error that ends the command. */
 export function fail(error: unknown): void {
-  printError(error);
-  addError(error);
+  printError(firstError(error));
+  addError(firstError(error));
   setExitCode(1);
 }
 

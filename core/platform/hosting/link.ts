@@ -6,7 +6,7 @@
  */
 
 import { z } from 'zod';
-import { AppError, cancelled, isAppError, isCancelled } from '../../base/app-error.ts';
+import { AppError, cancelled, firstError, isAppError, isCancelled } from '../../base/app-error.ts';
 import { english, type LocalizedText, plainly, type Sentence } from '../../base/sentence.ts';
 import type { CallResponse } from '../operations/shapes.ts';
 import { type ErrorView, errorView, sentenceLengthMax } from '../operations/shapes.ts';
@@ -226,7 +226,8 @@ export function faultText(error: unknown): string {
 }
 
 /** Converts an error for the window. The message of an unexpected error may contain secrets, so a general text replaces that message. */
-export function viewOfError(error: unknown): ErrorView {
+export function viewOfError(thrown: unknown): ErrorView {
+  const error = firstError(thrown);
   if (isCancelled(error))
     return {
       code: 'CANCELLED',
