@@ -2,7 +2,6 @@
 import type { Target } from './targets.ts';
 
 const alwaysTrue = 'The mutant replaces only a value that counts as false, and an object never does.';
-const narrowsType = 'The check only narrows a type. A workflow runs a step only in the state of that step.';
 const partOfIdentity =
   "The context's identity contains this field, and is compared too. A context that contradicts its identity is not decoded.";
 
@@ -37,22 +36,10 @@ export const equivalentMutants: Record<Target['name'], Record<string, string>> =
     'header-check.ts: context.datasetId !== record.datasetId → false': partOfIdentity,
     'header-check.ts: context.owner !== record.owner → false': partOfIdentity,
     'offer-notes.ts: stated !== null → true': 'Without a statement there are no notes on other columns, so the next condition is false.',
-    "purchase-workflow.ts: { ...pickCommonFields(work), state: 'ended', outcome, received } → true": alwaysTrue,
+    'purchase-workflow.ts: endedAs(work, outcome, received) → true': alwaysTrue,
     'purchase-workflow.ts: { keyDelivery } → true': alwaysTrue,
     'sale-record.ts: { listed } → true': alwaysTrue,
     'sale-record.ts: { preview } → true': alwaysTrue,
     'offer-description.ts: { exclusiveUntil: String(exclusiveUntil) } → true': alwaysTrue,
-    "dataset-workflow.ts: work.state === 'committed' → true": narrowsType,
-    "dataset-workflow.ts: work.state === 'encrypted' → true": narrowsType,
-    "dataset-workflow.ts: work.state === 'uploaded' → true": narrowsType,
-    "dataset-workflow.ts: work.state === 'recorded' → true": narrowsType,
-    "offer-workflow.ts: work.state === 'drafted' → true": narrowsType,
-    "offer-workflow.ts: work.state === 'proved' → true": narrowsType,
-    "offer-workflow.ts: work.state !== 'granted' → false": narrowsType,
-    "purchase-workflow.ts: work.state !== 'fetched' → false": narrowsType,
-    "purchase-workflow.ts: work.state !== 'bought' → false": narrowsType,
-    "purchase-workflow.ts: work.state !== 'opened' → false": narrowsType,
-    "request-workflow.ts: work.state === 'drafted' → true": narrowsType,
-    "request-workflow.ts: work.state !== 'proved' → false": narrowsType,
   },
 };
