@@ -2,8 +2,8 @@
  * Implements `vouchsafe fleet customers|withdraw|readmit`.
  * A machine maker invites its *customers* to send their machines' readings to its *fleet*, one table for all machines.
  * With these commands, the maker lists the invited customers, withdraws an invitation, or lets a removed machine join again.
- * A customer stays a member of the network, so `withdraw` says so, or revokes it. It asks no question, because
- * a script may run in a terminal.
+ * A customer stays a member of the network when its invitation is withdrawn, so `withdraw` says so, or revokes the membership.
+ * It asks no question, because a script may run in a terminal.
  */
 
 import { AppError, isAppError } from '../../base/app-error.ts';

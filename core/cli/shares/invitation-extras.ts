@@ -2,6 +2,7 @@
  * `vouchsafe share add` and `share save` write an invitation file for the partner who is to receive an owner's data.
  * This module adds two optional extras to that file: the sender's name, and an *admission*.
  * An admission is the network operator's advance approval, with which a partner who is not yet a member can join at once.
+ * `fleet invite` and `fleet withdraw` use `withNode` too, for the admissions of a maker's customers.
  */
 
 import { AppError, isAppError } from '../../base/app-error.ts';

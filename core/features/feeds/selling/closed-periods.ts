@@ -2,7 +2,8 @@
  * Manages the closed periods of a feed. A feed sells a machine's readings in periods, such as hours, and a period is closed once its table
  * is stored as a dataset. This file checks each period against the conditions in the feed's listing (its published description and price),
  * caches the result (the verdict), and picks the periods to offer to a subscriber. Subscribers may be on different versions of the listing,
- * with different conditions. Invariant: a period's document is saved after its dataset, and removed after it.
+ * with different conditions. The file also deletes a period's dataset and the viewer's cached summaries.
+ * Invariant: a period's document is saved after its dataset, and removed after it.
  */
 import { createHash } from 'node:crypto';
 import { isAppError } from '../../../base/app-error.ts';

@@ -3,6 +3,7 @@
  * The partner's requests carry a claim, which proves that the sender has the invitation's key.
  * The partner can also sign a mandate, which lets its delegate (an unattended gateway) ask on its behalf.
  * This file creates and checks both, so that only the confirmed partner gets offers (rules S1 to S6 and S8 in docs/spec/shares.md).
+ * It also derives the key with which the partner opens sealed data.
  */
 
 import { hashMessage } from 'ethers/hash';

@@ -3,6 +3,7 @@
  * dataset or feed with a price, and may also serve shares, which give it to invited partners. The book reads the local index of the chain
  * once, and then only the entries that new blocks change. So the work for one delivery does not grow with the number of earlier ones. The
  * field `words` is the published JSON description of a request or an offer.
+ * Only the periods that were delivered under each share are also stored in the home.
  */
 
 import { z } from 'zod';

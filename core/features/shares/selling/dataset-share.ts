@@ -182,8 +182,8 @@ function becomesPublic({ plan, outliers }: PlannedPart, onlyColumn: string | und
 }
 
 /**
- * Cuts the part that a sealed (end-to-end encrypted) share of a dataset delivers. Each such share has its own part.
- * Makes a new part for a sealed share whose listing does not exist yet. Works offline.
+ * Cuts the part that a sealed (end-to-end encrypted) share delivers, before its listing exists. Works offline.
+ * Each such share has its own part.
  */
 function makeSealedPart(openHome: OpenHome, planned: PlannedPart, watch: Watch): Promise<DatasetWork> {
   return betweenCuts(openHome, async () => {
