@@ -1,6 +1,6 @@
 /** The root component. It shows the lock screen, the first-start screen or the shell (the frame around all other screens). */
 import { useQueryClient } from '@tanstack/react-query';
-import { lazy, Suspense, useEffect, useRef, useState } from 'react';
+import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react';
 import { I18nProvider, RouterProvider } from 'react-aria-components';
 import { useLocation } from 'wouter';
 import { chosenLanguage } from '../../electron/language.ts';
@@ -13,13 +13,11 @@ import { Drafts } from './drafts.tsx';
 import { DropAnywhere } from './drop-anywhere.tsx';
 import { Links } from './links.tsx';
 import { LockedScreen } from './locked-screen.tsx';
+import { Mark } from './mark.tsx';
 import styles from './shell.module.css';
 import { Shell } from './shell.tsx';
-import { Starting } from './starting.tsx';
-import { AppStateProvider } from './state.tsx';
-import { changeLanguage, useLanguage } from './texts.ts';
-import { useTheme } from './theme.ts';
-import { TrialMark } from './trial-mark.tsx';
+import { AppStateProvider, useApp } from './state.tsx';
+import { changeLanguage, useLanguage, useTexts } from './texts.ts';
 
 const FirstStart = lazy(() => import('../features/first-start/index.tsx'));
 
@@ -108,4 +106,44 @@ function useClearProfileCache(app: AppView | undefined): void {
     if (cacheOwner === 'locked') queries.removeQueries(others);
     else if (wasKnown) void queries.resetQueries(others);
   }, [cacheOwner, queries]);
+}
+
+/** The splash screen, shown until the app state has loaded. index.html has a copy of this screen, which shows before any script runs. */
+function Starting() {
+  return (
+    <div className="starting" aria-busy="true">
+      <Mark />
+      <p>Vouchsafe</p>
+    </div>
+  );
+}
+
+/** Marks every screen as a trial if the app runs on a third party's build of Electron (electron/main/trial.ts). */
+function TrialMark({ children }: { readonly children: ReactNode }) {
+  const t = useTexts('app');
+  const { trial } = useApp();
+  if (trial === null) return children;
+  return (
+    <div className={styles.trial}>
+      <aside className={styles.trialMark} aria-label={t('trial')}>
+        <p>
+          <strong>{t('trial')}:</strong> {t('trial.text')} {trial.hasRealProfile && t('trial.real', { variable: trial.trustVariable })}
+        </p>
+      </aside>
+      <div>{children}</div>
+    </div>
+  );
+}
+
+/** Applies the light or dark theme. With the setting `system`, the app uses the same theme as the operating system. */
+function useTheme(setting: 'system' | 'light' | 'dark'): void {
+  useEffect(() => {
+    const system = matchMedia('(prefers-color-scheme: dark)');
+    const apply = () => {
+      document.documentElement.dataset.theme = setting === 'system' ? (system.matches ? 'dark' : 'light') : setting;
+    };
+    apply();
+    system.addEventListener('change', apply);
+    return () => system.removeEventListener('change', apply);
+  }, [setting]);
 }

@@ -5,15 +5,16 @@
 
 import { useEffect, useRef, useState } from 'react';
 import type { ErrorCode } from '../../core/base/error-codes/index.ts';
+import type { CollectingCounts } from '../../electron/views.ts';
 import { errorViewOf, useAction } from '../api/client.ts';
-import { Button, ErrorPanel } from '../ui/index.ts';
-import { LockedCollecting } from './locked-collecting.tsx';
-import { LockedRestart } from './locked-restart.tsx';
+import { RestartCheckbox } from '../features/restart/restart-choice.tsx';
+import { canContinue, restartSettings } from '../model/after-restart.ts';
+import { Button, ErrorPanel, Notice } from '../ui/index.ts';
 import { Mark } from './mark.tsx';
 import { RecoveryDialog } from './recovery-dialog.tsx';
 import styles from './shell.module.css';
 import { useApp } from './state.tsx';
-import { useTexts } from './texts.ts';
+import { useLanguage, useTexts } from './texts.ts';
 import { WaitingUpdate } from './waiting-update.tsx';
 
 /** After these errors, unlocking keeps failing until the system keychain is restored. */
@@ -100,4 +101,57 @@ function usePromptOnReturn(isWanted: boolean, isAsking: boolean, ask: () => void
     seen();
     return () => listening.abort();
   }, []);
+}
+
+const kinds = ['sources', 'feeds', 'subscriptions', 'listings', 'shares', 'orders', 'approvals'] as const;
+
+/**
+ * The notices on the lock screen that say how much background work, such as sources, feeds and shares, is running, has stopped, or waits
+ * for the user. Anybody can see the lock screen, so the notices give numbers but no names.
+ */
+function LockedCollecting() {
+  const t = useTexts('locked');
+  const language = useLanguage();
+  const { collecting, settings } = useApp();
+  const { running, stopped, waiting, isUnknown } = collecting;
+  const listOf = (counts: Partial<CollectingCounts>) =>
+    new Intl.ListFormat(language).format(kinds.filter((kind) => counts[kind]).map((kind) => t(kind, { count: counts[kind] ?? 0 })));
+  return (
+    <div className={styles.lockedCollecting}>
+      {isUnknown && <Notice kind="warning">{t('not-started')}</Notice>}
+      {stopped !== null && (
+        <Notice kind="warning" title={t('stopped', { list: listOf({ ...stopped, approvals: 0 }) })}>
+          {stopped.sources > 0 && t('stopped.readings')} {t(settings.keepRunning ? 'why' : 'stopped.setting')}
+        </Notice>
+      )}
+      {running !== null && running.troubled > 0 && (
+        <Notice kind="warning" title={t('troubled', { count: running.troubled })}>
+          {t('why')}
+        </Notice>
+      )}
+      {listOf(waiting) !== '' && <Notice kind="warning">{t('waiting', { list: listOf(waiting) })}</Notice>}
+      {running !== null && <Notice>{t('running', { list: listOf({ ...running, approvals: 0 }) })}</Notice>}
+    </div>
+  );
+}
+
+/**
+ * A checkbox on the lock screen that makes the app start at login, offered to users who host a network or run background work.
+ * If the app has no passphrase and the system's keychain alone unlocks it, the checkbox also lets that work resume without the user.
+ */
+function LockedRestart() {
+  const app = useApp();
+  const { settings, networks, profiles } = app;
+  const change = useAction('app.settings');
+  const isOn = settings.startAtLogin && (settings.continueUnattended || !canContinue(app));
+  const [before] = useState({ ...settings, isOn });
+  if (before.isOn || (networks.length === 0 && profiles.every(({ delegate }) => delegate === null))) return null;
+  const names = restartSettings(app);
+  const choose = (isWanted: boolean) => change.start(Object.fromEntries(names.map((name) => [name, isWanted || before[name]])));
+  return (
+    <div className={styles.lockedCollecting}>
+      <RestartCheckbox isSelected={isOn} onChange={choose} />
+      <ErrorPanel error={change.error} compact />
+    </div>
+  );
 }

@@ -9,6 +9,7 @@ import { english, type LocalizedText } from '../../electron/language.ts';
 import { call, errorViewOf, isOutage, type Task, useRunning } from '../api/client.ts';
 import { hasText, useLocalizedText, useTexts } from '../app/texts.ts';
 import { progressLabel } from '../model/progress-label.ts';
+import buttonStyles from './button.module.css';
 import { Button, IconButton } from './button.tsx';
 import { classNames } from './class-names.ts';
 import { ErrorLink } from './error-link.tsx';
@@ -256,7 +257,7 @@ export function ProgressList({ label, steps }: { readonly label: string; readonl
         <li key={step.id} className={classNames(styles.step, styles[`step-${step.state}`])}>
           <span role="img" aria-label={t(`step.${step.state}`)} className={styles.mark}>
             {step.state === 'done' && <Check />}
-            {step.state === 'running' && <LoaderCircle className={styles.turning} />}
+            {step.state === 'running' && <LoaderCircle className={buttonStyles.turning} />}
             {step.state === 'failed' && <X />}
           </span>
           <span className={styles.stepLabel}>{step.label}</span>

@@ -1,5 +1,5 @@
 /** The catalogue screen. Buyers browse datasets and feeds. They buy or subscribe to those with a price, and ask for the others. */
-import { BookOpen } from 'lucide-react';
+import { BookOpen, Radio, Table2 } from 'lucide-react';
 import { useState } from 'react';
 import { Redirect, useLocation, useRoute } from 'wouter';
 import { namedQuantities } from '../../../core/dataset/units/quantity-names.ts';
@@ -22,6 +22,7 @@ import {
   type PagerProps,
   PersonName,
   Query,
+  Sparkline,
   SplitView,
   Text,
   TitleCell,
@@ -34,7 +35,6 @@ import styles from './catalogue.module.css';
 import { EntryWithoutPrice, EntryWithPrice } from './entry.tsx';
 import { Filters, filtersOf, noFilters, OpenLink } from './filters.tsx';
 import { Period } from './listing-facts.tsx';
-import { Thumbnail } from './thumbnail.tsx';
 import { useSamplingText } from './track-record.tsx';
 
 /** The catalogue is polled, because storage nodes do not announce changes. */
@@ -197,5 +197,19 @@ function Entries({ items, pager, isSearched, selected }: EntriesProps) {
         />
       }
     />
+  );
+}
+
+/** Shows the chart, or an icon if the entry has no chart or the chart cannot be fetched. The entry's detail pane shows that error. */
+function Thumbnail({ priced }: Pick<EntryView, 'priced'>) {
+  const t = useTexts('catalogue');
+  const { listingId = '', version = 1, preview = null } = priced ?? {};
+  const { data: chart, isLoading } = useCall('listing.thumbnail', { listingId, version }, { enabled: preview !== null });
+  if (!chart) return <div className={styles.thumbnail}>{!isLoading && (priced?.feed ? <Radio /> : <Table2 />)}</div>;
+  const label = t('thumbnail', { column: columnName(chart) });
+  return (
+    <div role="img" aria-label={label} title={label} className={styles.thumbnail}>
+      <Sparkline ranges={chart.ranges} fills />
+    </div>
   );
 }

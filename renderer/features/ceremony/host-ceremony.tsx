@@ -4,19 +4,22 @@
  */
 
 import { useState } from 'react';
+import { type PlanProgress, planStep } from '../../../core/network/rules/nodes/plan-progress.ts';
 import type { CeremonyView } from '../../../core/platform/operations/network.ts';
 import { publicFiles } from '../../../core/platform/rules/network/public-files.ts';
 import type { FileView, OwnNetworkView } from '../../../electron/views.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
-import { useTexts } from '../../app/texts.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
   Button,
   ButtonRow,
   Card,
+  ConfirmButton,
   ConfirmDialog,
   Copyable,
   DropZone,
   Hint,
+  Notice,
   Query,
   RadioCards,
   Row,
@@ -27,7 +30,6 @@ import {
 } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { Contributors, Keys, titleOf } from './contributors.tsx';
-import { NodeCeremony } from './node-ceremony.tsx';
 
 type Kind = 'nodes' | 'members';
 
@@ -175,6 +177,32 @@ function OpenCeremony({ networkId, ceremony }: { readonly networkId: string; rea
       >
         {t('discard.text')}
       </ConfirmDialog>
+    </Card>
+  );
+}
+
+/**
+ * Shows the progress of a ceremony in which the nodes of the operating companies together make new proving keys.
+ * The operator can abandon the ceremony here.
+ */
+function NodeCeremony({ networkId, progress }: { readonly networkId: string; readonly progress: PlanProgress }) {
+  const t = useTexts('ceremony');
+  const localize = useLocalizedText();
+  const givingUp = useAction('ownNetwork.giveUpCeremony');
+  return (
+    <Card title={t('nodes')} gap={3}>
+      <Text>{localize(planStep(progress))}</Text>
+      {progress.error !== null && (
+        <Notice kind="warning" title={t('nodes.delayed')}>
+          {localize(progress.error)}
+        </Notice>
+      )}
+      <Text tone="quiet">{t('nodes.text')}</Text>
+      <Row>
+        <ConfirmButton label={t('giveUp')} title={t('giveUp')} danger onConfirm={() => givingUp.run({ networkId })}>
+          {t('giveUp.text')}
+        </ConfirmButton>
+      </Row>
     </Card>
   );
 }

@@ -6,15 +6,19 @@
 
 import { useMutation } from '@tanstack/react-query';
 import { FolderOpen } from 'lucide-react';
+import { useState } from 'react';
 import { invitationDefaults } from '../../../core/base/defaults.ts';
-import { customerName } from '../../../core/features/fleets/operations/invited-fleets.ts';
+import { customerName, downloadUrl } from '../../../core/features/fleets/operations/invited-fleets.ts';
 import { CUSTOMER_MACHINES_MAX, CUSTOMER_NAME_MAX } from '../../../core/features/fleets/rules/limits.ts';
+import { addressWarning } from '../../../core/platform/rules/network/address-warning.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
-import { call, useTask } from '../../api/client.ts';
+import { call, useCall, useTask } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
-import { useTexts } from '../../app/texts.ts';
+import { useProfile } from '../../app/state.tsx';
+import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
   Button,
+  Checkbox,
   Dialog,
   DialogButtons,
   ErrorPanel,
@@ -34,8 +38,6 @@ import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import styles from '../members/members.module.css';
 import { useSenderField } from '../shares/sender-field.tsx';
 import { AddressWarning, useAdmission } from '../shares/share-dialog.tsx';
-import { JoiningNeeds } from './joining-needs.tsx';
-import { useLetterField } from './letter-field.tsx';
 
 /** A customer who is already invited, and whose file is saved again. With `again`, the current invitation is withdrawn and replaced. */
 export interface Repeated {
@@ -204,4 +206,45 @@ export function MakerCode({ code }: { readonly code: string }) {
       </Text>
     </Stack>
   );
+}
+
+/**
+ * Tells a maker what a customer on another computer needs in order to join: a network that it can reach, and an approval.
+ * `admits` says whether the invitations carry the operator's approval.
+ */
+function JoiningNeeds({ admits }: { readonly admits: boolean }) {
+  const t = useTexts('customers');
+  const isHost = Boolean(useProfile()?.networkId);
+  const { data: network, error } = useCall('network.file', {});
+  if (network === undefined) return <ErrorPanel error={error} compact />;
+  const isPublic = addressWarning([network.pkgUrl, ...network.rpcUrls]) === null;
+  return (
+    <>
+      <AddressWarning advice={t('needs.newFiles')} />
+      {isPublic && isHost && <Notice>{t('needs.port')}</Notice>}
+      {!admits && <Notice>{t('needs.approval')}</Notice>}
+    </>
+  );
+}
+
+/** The field that asks for a letter beside each invitation. `isComplete` is false while a letter is wanted, but has no valid address. */
+function useLetterField() {
+  const t = useTexts('customers');
+  const language = useLanguage();
+  const [isWanted, setWanted] = useState(false);
+  const [typed, setTyped] = useState('');
+  const url = downloadUrl.safeParse(typed.trim()).data;
+  const problem = url !== undefined || 'https://'.startsWith(typed) ? null : t('letter.url.invalid');
+  const field = (
+    <>
+      <Checkbox isSelected={isWanted} onChange={setWanted} help={t('letter.help')}>
+        {t('letter')}
+      </Checkbox>
+      {isWanted && (
+        <TextField label={t('letter.url')} help={t('letter.url.help')} value={typed} onChange={setTyped} problem={problem} autoFocus />
+      )}
+    </>
+  );
+  const value = isWanted && url !== undefined ? { downloadUrl: url, language } : undefined;
+  return { field, value, isComplete: !isWanted || value !== undefined };
 }

@@ -97,17 +97,12 @@ export function RowIntervalField({ value, rowsMs, onChange }: { value: number; r
   const ofListings = useTexts('listings');
   const language = useLanguage();
   return (
-    <Select
+    <NumberSelect
       label={ofListings('rows')}
-      value={String(value)}
-      onChange={(id) => onChange(Number(id))}
-      options={[
-        { id: '0', label: ofListings('rows.all') },
-        ...including(rowsMs, value || null).map((ms) => ({
-          id: String(ms),
-          label: t('rows.every', { every: localDuration(ms, language) }),
-        })),
-      ]}
+      value={value}
+      onChange={onChange}
+      values={[0, ...including(rowsMs, value || null)]}
+      labelOf={(ms) => (ms === 0 ? ofListings('rows.all') : t('rows.every', { every: localDuration(ms, language) }))}
     />
   );
 }

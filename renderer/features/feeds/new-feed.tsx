@@ -24,6 +24,7 @@ import {
   LinesNotice,
   LinkButton,
   Notice,
+  NumberSelect,
   Page,
   PageHeader,
   Row,
@@ -222,14 +223,12 @@ function Rhythm({ draft, change }: Editing) {
         {template === null && <RowFields rows={draft} rowsMs={feedRowsMs} onChange={change} />}
         <SettingFields settings={settingsOf(draft)} onChange={(changed) => change({ settings: { ...draft.settings, ...changed } })} />
         {template === null && (
-          <Select
+          <NumberSelect
             label={ofListings('deadline')}
-            value={String(recordWithinSeconds ?? 'none')}
-            onChange={(id) => change({ recordWithinSeconds: id === 'none' ? null : Number(id) })}
-            options={[
-              { id: 'none', label: t('completeness.none') },
-              ...deadlinesSeconds.map((seconds) => ({ id: String(seconds), label: localDuration(1000 * seconds, language) })),
-            ]}
+            value={recordWithinSeconds ?? null}
+            onChange={(seconds) => change({ recordWithinSeconds: seconds })}
+            values={[null, ...deadlinesSeconds]}
+            labelOf={(seconds) => (seconds === null ? t('completeness.none') : localDuration(1000 * seconds, language))}
             help={t('deadline.help')}
           />
         )}

@@ -27,24 +27,26 @@ import {
   Notice,
   Section,
   Stack,
+  Text,
+  TextField,
   Time,
   toast,
   toastError,
 } from '../../ui/index.ts';
+import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { HealthBadge } from '../listings/health.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
 import { ShareButton, ShareSource } from '../shares/share-dialog.tsx';
 import { SupplyLinks } from '../supplies/supply-links.tsx';
 import { Viewer, type ViewForSale } from '../viewer/viewer.tsx';
-import type { AddedSource } from './add-source.tsx';
+import { type AddedSource, type KeyFiles, TlsFiles } from './add-source.tsx';
 import styles from './feeds.module.css';
 import { MakeDataset } from './make-dataset.tsx';
-import { MoveListener } from './move-listener.tsx';
 import { type Repair, RepairDialog } from './repair-dialog.tsx';
 import { SourceLimits } from './source-limits.tsx';
 import { GapList, RuleList, SeriesList } from './source-lists.tsx';
 import { failureOf, isStarting, SourceProblems } from './source-problems.tsx';
-import { telegrafConfiguration } from './telegraf.ts';
+import { isLoopback, telegrafConfiguration } from './telegraf.ts';
 
 /** Sources are polled, because new readings cause no event. */
 export const SOURCE_REFRESH_MS = 3000;
@@ -215,5 +217,36 @@ function Facts({ source, onRepair }: { readonly source: SourceView; readonly onR
         ]}
       />
     </>
+  );
+}
+
+const withoutScheme = (url: string) => url.trim().replace(/^\w+:\/\//, '');
+
+/**
+ * The dialog that changes the address or the TLS certificate of a listener.
+ * A listener is a source that receives readings through InfluxDB's write API, for example from Telegraf.
+ */
+function MoveListener({ source, onClose }: { readonly source: SourceView; readonly onClose: () => void }) {
+  const t = useTexts('feeds');
+  const [typed, setTyped] = useState(withoutScheme(source.address));
+  const [files, setFiles] = useState<KeyFiles>({});
+  const { certificate, key } = files;
+  const address = withoutScheme(typed);
+  const tls = certificate && key && { certificate: certificate.token, key: key.token };
+  const needsFiles = (certificate ?? key) !== undefined || !(source.hasTls || isLoopback(address));
+  const isComplete = address !== '' && (tls !== undefined || !needsFiles);
+  const move = () => call('source.change', { name: source.name, url: `influx://${address}`, tls });
+  return (
+    <DecisionDialog title={t('source.move')} confirmLabel={t('source.move.save')} onConfirm={isComplete ? move : null} onClose={onClose}>
+      <TextField
+        label={t('address')}
+        value={typed}
+        onChange={setTyped}
+        maxLength={300}
+        help={t(isLoopback(address) ? 'address.local' : 'address.tls')}
+      />
+      <TlsFiles files={files} onChange={setFiles} />
+      <Text tone="quiet">{t('source.move.text')}</Text>
+    </DecisionDialog>
   );
 }

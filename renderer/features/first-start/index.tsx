@@ -9,16 +9,15 @@
 import { ArrowLeft } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
-import { useIsActing } from '../../api/client.ts';
+import { useAction, useCall, useIsActing } from '../../api/client.ts';
 import { useInvitation, usePendingLinks } from '../../app/links.tsx';
 import { Mark } from '../../app/mark.tsx';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useApp } from '../../app/state.tsx';
-import { useTexts } from '../../app/texts.ts';
-import { Button, Notice } from '../../ui/index.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Button, ErrorPanel, formatTime, Notice } from '../../ui/index.ts';
 import { NewValidator } from '../validators/new-validator.tsx';
 import { CollectData } from './collect-data.tsx';
-import { EarlierData } from './earlier-data.tsx';
 import styles from './first-start.module.css';
 import { JoinNetwork, useOpenedInvitation } from './join-network.tsx';
 import { KeepKeys, useIsKeyChoiceDue } from './keep-keys.tsx';
@@ -135,5 +134,34 @@ export default function FirstStart({ first, onWay }: FirstStartProps) {
         )}
       </div>
     </section>
+  );
+}
+
+/**
+ * Lets the user undo "Start over" on the welcome screen. A user who cannot unlock the app can start over with an empty installation, but
+ * the old data stays on disk. Each notice here offers to return to one such locked installation.
+ */
+function EarlierData() {
+  const t = useTexts('first-start');
+  const language = useLanguage();
+  const earlier = useCall('lock.earlier', {});
+  const goingBack = useAction('lock.goBack');
+  return (
+    <>
+      {earlier.data?.map((atMs) => (
+        <Notice
+          key={atMs}
+          title={t('earlier', { time: formatTime(atMs, language) })}
+          action={
+            <Button size="small" busy={goingBack.running} onPress={() => goingBack.start({ atMs })}>
+              {t('earlier.back')}
+            </Button>
+          }
+        >
+          {t('earlier.text')}
+        </Notice>
+      ))}
+      <ErrorPanel error={goingBack.error ?? earlier.error} />
+    </>
   );
 }

@@ -3,20 +3,21 @@
  * The app verifies the signature, and shows the file's contents and its signer. No server is contacted until the user accepts the file.
  */
 
+import { Check, Copy } from 'lucide-react';
 import { useState } from 'react';
+import type { ConnectionProblemView } from '../../../core/platform/operations/connection.ts';
 import type { TrustView } from '../../../core/platform/operations/network.ts';
 import { signerCode } from '../../../core/platform/rules/network/signer-code.ts';
 import type { FleetInvitationView, NetworkInvitationView, PendingInvitationView } from '../../../electron/ipc-contract.ts';
 import type { FileView, InvitationView } from '../../../electron/views.ts';
 import { errorViewOf, useAction, useCall } from '../../api/client.ts';
 import { useInvitation } from '../../app/links.tsx';
-import { useTexts } from '../../app/texts.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, ButtonRow, Card, Copyable, DropZone, ErrorPanel, KeyValueList, Notice, Query, Row, Stack, Text } from '../../ui/index.ts';
 import { Judges } from '../authorities/trust.tsx';
 import { Keys } from '../ceremony/contributors.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { InvitedSeal } from '../shares/readers.tsx';
-import { ConnectionProblem } from './connection-problem.tsx';
 import { useSenderFacts } from './sender-facts.ts';
 
 export interface NetworkFileProps {
@@ -184,4 +185,35 @@ function Trust({ trust, concernsShare = false }: { readonly trust: TrustView; re
 /** An invitation link names the network file's signer. Returns true if the user opened such a link and the file has a different signer. */
 function hasOtherSigner(invitation: InvitationView | null, { signer }: { readonly signer: string }): boolean {
   return invitation !== null && invitation.signer !== signer;
+}
+
+/**
+ * Shows why this computer could not connect to the network that the user wants to join, and what to do.
+ * Where it helps, it adds a text that the user can copy and send to the IT department.
+ */
+function ConnectionProblem({ problem: { cause, why, remedy, forIt } }: { readonly problem: ConnectionProblemView }) {
+  const t = useTexts('first-start');
+  const localize = useLocalizedText();
+  const copy = useAction('app.copy');
+  const isCopied = copy.value !== undefined;
+  return (
+    <div role="alert">
+      <Notice kind="warning" title={t(`test.${cause}`)} gap={2}>
+        <Text>
+          {localize(why)} {t('test.unsent')}
+        </Text>
+        <Text>{localize(remedy)}</Text>
+        {forIt !== null && (
+          <>
+            <Text strong>{t('test.it')}</Text>
+            <Text>{localize(forIt)}</Text>
+            <ButtonRow size="small" icon={isCopied ? <Check /> : <Copy />} onPress={() => copy.start({ text: localize(forIt) })}>
+              {t(isCopied ? 'test.copied' : 'test.copy')}
+            </ButtonRow>
+            <ErrorPanel error={copy.error} compact />
+          </>
+        )}
+      </Notice>
+    </div>
+  );
 }

@@ -5,7 +5,7 @@
 
 import { Plus, UserPlus } from 'lucide-react';
 import { useState } from 'react';
-import { type FleetView, fleetOnChain } from '../../../core/features/fleets/operations/fleets.ts';
+import { type FleetView, fleetOnChain, recordedPeriodsNote, replacedPeriodsNote } from '../../../core/features/fleets/operations/fleets.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
 import { useIsSample } from '../../app/trader.ts';
@@ -14,6 +14,7 @@ import { localDecimal } from '../../model/figures.ts';
 import {
   Amount,
   Button,
+  ButtonRow,
   ConfirmDialog,
   DetailPane,
   Dialog,
@@ -27,10 +28,12 @@ import {
   Section,
   Stack,
   Tabs,
+  TaskProgress,
   Text,
   toast,
   toastError,
 } from '../../ui/index.ts';
+import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { CustomerList, needsAttention } from '../customers/customer-list.tsx';
 import { InviteDialog } from '../customers/invite-dialog.tsx';
 import { useTemplateFacts } from '../feeds/template-fields.tsx';
@@ -47,8 +50,6 @@ import { useMachineDialogs } from './add-machine.tsx';
 import { FleetBadge } from './fleet-badge.tsx';
 import { LimitsDialog } from './limits-dialog.tsx';
 import { MachineList } from './machine-list.tsx';
-import { RecordedPeriods } from './recorded-periods.tsx';
-import { ReplacedPeriods } from './replaced-periods.tsx';
 
 interface FleetProps {
   readonly fleet: FleetView;
@@ -219,6 +220,56 @@ function TemplateSection({ fleet }: { readonly fleet: FleetView }) {
       </Row>
       {open === 'column' && <AddColumnDialog fleet={fleet} onClose={close} />}
       {open === 'checks' && <CheckColumnsDialog fleet={fleet} onClose={close} />}
+    </Section>
+  );
+}
+
+/** Lets a maker choose whether each period of its invited machines is recorded on the chain. */
+function RecordedPeriods({ fleet }: { readonly fleet: FleetView }) {
+  const t = useTexts('fleets');
+  const localize = useLocalizedText();
+  const saving = useSaving(fleet);
+  const [isOpen, setOpen] = useState(false);
+  const { name, recordsPeriods } = fleet;
+  const label = t(recordsPeriods ? 'records.stop' : 'records.start');
+  const change = () => saving.run({ name, recordsPeriods: !recordsPeriods });
+  return (
+    <>
+      {recordsPeriods && <Text>{localize(recordedPeriodsNote)}</Text>}
+      <ButtonRow size="small" onPress={() => setOpen(true)}>
+        {label}
+      </ButtonRow>
+      {isOpen && (
+        <DecisionDialog title={label} confirmLabel={t('records.confirm')} onConfirm={change} onClose={() => setOpen(false)}>
+          {saving.running && <TaskProgress task={saving} />}
+          <Text>{recordsPeriods ? t('records.stop.text') : localize(recordedPeriodsNote)}</Text>
+        </DecisionDialog>
+      )}
+    </>
+  );
+}
+
+/** Lets a maker choose whether late or corrected readings of its invited machines replace their period in the table. */
+function ReplacedPeriods({ fleet }: { readonly fleet: FleetView }) {
+  const t = useTexts('fleets');
+  const localize = useLocalizedText();
+  const saving = useSaving(fleet);
+  const [isOpen, setOpen] = useState(false);
+  const { name, replacesPeriods } = fleet;
+  const label = t(replacesPeriods ? 'replaces.stop' : 'replaces.start');
+  const change = () => saving.run({ name, replacesPeriods: !replacesPeriods });
+  return (
+    <Section title={t('replaces')} gap={3}>
+      <Text>{t(replacesPeriods ? 'replaces.on' : 'replaces.off')}</Text>
+      <ButtonRow size="small" onPress={() => setOpen(true)}>
+        {label}
+      </ButtonRow>
+      {isOpen && (
+        <DecisionDialog title={label} confirmLabel={t('records.confirm')} onConfirm={change} onClose={() => setOpen(false)}>
+          {saving.running && <TaskProgress task={saving} />}
+          <Text>{replacesPeriods ? t('replaces.off') : localize(replacedPeriodsNote)}</Text>
+        </DecisionDialog>
+      )}
     </Section>
   );
 }

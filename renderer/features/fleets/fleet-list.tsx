@@ -1,10 +1,13 @@
 /** The table of the "Fleets" screen: the profile's own fleets, then the fleets of makers who have invited it. */
 import { useMutation } from '@tanstack/react-query';
-import { Factory, MailOpen, Plus } from 'lucide-react';
+import { Factory, FlaskConical, MailOpen, Plus } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { useLocation } from 'wouter';
-import { useCall } from '../../api/client.ts';
+import { sampleFleet, sampleNetworkName } from '../../../electron/views.ts';
+import { call, useCall } from '../../api/client.ts';
 import { fleetRoute, newFleetRoute, supplyRoute } from '../../app/item-routes.ts';
+import { useNextScreen } from '../../app/next-screen.ts';
+import { useApp, useProfile } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { useTrader } from '../../app/trader.ts';
 import {
@@ -20,11 +23,12 @@ import {
   Row,
   Skeleton,
   TitleCell,
+  toast,
+  toastError,
 } from '../../ui/index.ts';
 import { openInvitation, REFRESH_MS, useSupplies } from '../shares/use-shares.ts';
 import { SupplyBadge } from '../supplies/supply-detail.tsx';
 import { FleetBadge } from './fleet-badge.tsx';
-import { SampleFleetButton } from './sample-fleet.tsx';
 
 interface FleetRow {
   readonly route: string;
@@ -96,4 +100,26 @@ function useFleetRows() {
     badge: <SupplyBadge supply={supply} />,
   }));
   return { rows: [...own, ...supplied], error: fleets.error ?? supplies.error, isLoading: fleets.isLoading || supplies.isLoading };
+}
+
+/** The button that adds a simulated fleet to "Try with sample data", and opens it as its maker. Other networks get no button. */
+function SampleFleetButton() {
+  const t = useTexts('fleet-machines');
+  const profile = useProfile();
+  const maker = useApp().profiles.find(({ networkId, roles }) => networkId === profile?.networkId && roles.includes('consumer'));
+  const openNext = useNextScreen();
+  // Switching the profile can unmount this button, so its state comes from the list of tasks.
+  const isRunning = useCall('app.tasks', {}).data?.some(({ kind, state }) => kind === 'profile.addSampleFleet' && state === 'running');
+  if (!maker?.networkId || maker.networkName !== sampleNetworkName) return null;
+  const start = async () => {
+    if (maker.id !== profile?.id) await call('profile.switch', { profileId: maker.id });
+    await call('profile.addSampleFleet', {});
+    openNext(fleetRoute(sampleFleet.name));
+    toast({ text: t('sample.started', { maker: maker.name }), kind: 'success' });
+  };
+  return (
+    <Button icon={<FlaskConical />} busy={isRunning === true} onPress={() => void start().catch(toastError)}>
+      {t(isRunning ? 'sample.running' : 'sample')}
+    </Button>
+  );
 }

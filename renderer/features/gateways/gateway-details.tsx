@@ -4,11 +4,11 @@
  */
 import { useState } from 'react';
 import type { DelegateView } from '../../../core/features/delegates/operations/delegates.ts';
-import { useCall } from '../../api/client.ts';
+import { call, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { ButtonRow, Hint, PersonName, Price, Query, Row, Stack, Text, Time } from '../../ui/index.ts';
+import { ButtonRow, Checkbox, Hint, Notice, PersonName, Price, Query, Row, Stack, Text, TextField, Time } from '../../ui/index.ts';
+import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { ProtectionButton } from '../protection/protection-button.tsx';
-import { GatewayNameDialog } from './gateway-name-dialog.tsx';
 
 export function GatewayDetails({ delegate: { number, state } }: { readonly delegate: DelegateView }) {
   const t = useTexts('gateways');
@@ -48,5 +48,35 @@ export function GatewayDetails({ delegate: { number, state } }: { readonly deleg
       )}
       {isNaming && <GatewayNameDialog number={number} suggestion={names?.at(-1)?.name ?? ''} onClose={() => setNaming(false)} />}
     </Stack>
+  );
+}
+
+interface DialogProps {
+  readonly number: number;
+  readonly suggestion: string;
+  readonly onClose: () => void;
+}
+
+/**
+ * The dialog that asks the network's operator to confirm a public name for a gateway, an unattended computer that trades for this profile.
+ * The user must first acknowledge what the name reveals to other members.
+ */
+function GatewayNameDialog({ number, suggestion, onClose }: DialogProps) {
+  const t = useTexts('names');
+  const ofGateways = useTexts('gateways');
+  const [name, setName] = useState(suggestion);
+  const [isUnderstood, setUnderstood] = useState(false);
+  const request = async () => void (await call('naming.request', { name, pseudonyms: [], delegates: [number] }));
+  const isReady = name.trim() !== '' && isUnderstood;
+  return (
+    <DecisionDialog title={t('ask.title')} confirmLabel={t('ask.send')} onConfirm={isReady ? request : null} onClose={onClose}>
+      <TextField label={t('ask.name')} value={name} onChange={setName} placeholder={t('ask.example')} help={t('ask.help')} autoFocus />
+      <Notice kind="warning" title={t('reveals')}>
+        {ofGateways('naming.reveals')}
+      </Notice>
+      <Checkbox isSelected={isUnderstood} onChange={setUnderstood}>
+        {t('ask.understood')}
+      </Checkbox>
+    </DecisionDialog>
   );
 }

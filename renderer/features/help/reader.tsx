@@ -1,13 +1,13 @@
 /** The content of the help: the open page beside the list of pages. The pages exist only in English; their titles are translated. */
 import { ArrowLeft } from 'lucide-react';
-import { useEffect, useRef, useState } from 'react';
+import { useEffect, useMemo, useRef, useState } from 'react';
 import { Link } from 'react-aria-components';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, SearchField } from '../../ui/index.ts';
 import styles from './help.module.css';
 import { Markdown } from './markdown.tsx';
-import { type HelpLocation, pagesIn } from './pages.ts';
-import { SearchResults } from './search-results.tsx';
+import { type HelpLocation, pagesIn, sections } from './pages.ts';
+import { searchHelp } from './search.ts';
 
 export default function Reader({ start }: { readonly start: HelpLocation }) {
   const t = useTexts('help');
@@ -59,5 +59,25 @@ export default function Reader({ start }: { readonly start: HelpLocation }) {
         ))}
       </nav>
     </div>
+  );
+}
+
+const SHOWN_MAX = 50;
+
+/** The results of the help's search field. They replace the open page until the user chooses one. */
+function SearchResults({ search, onFollow }: { readonly search: string; readonly onFollow: (helpLocation: HelpLocation) => void }) {
+  const t = useTexts('help');
+  const all = useMemo(sections, []);
+  const found = searchHelp(all, search, t, true).slice(0, SHOWN_MAX);
+  return (
+    <section aria-label={t('results')} className={styles.page}>
+      {found.length === 0 && <p role="status">{t('results.none')}</p>}
+      {found.map((section) => (
+        <p key={all.indexOf(section)}>
+          <Link onPress={() => onFollow(section)}>{section.heading ?? t(section.page)}</Link>
+          {section.heading !== null && ` · ${t(section.page)}`}
+        </p>
+      ))}
+    </section>
   );
 }

@@ -13,7 +13,7 @@ import { call } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
-import { Badge, Button, ErrorPanel, ProgressBar, Row, Select, Stack, Text, TextField } from '../../ui/index.ts';
+import { Badge, Button, ErrorPanel, NumberSelect, ProgressBar, Row, Stack, Text, TextField } from '../../ui/index.ts';
 import { Fields } from '../listings/fields.tsx';
 import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import styles from './machines.module.css';
@@ -115,14 +115,12 @@ function HistoryField({ value, onChange }: { readonly value: number; readonly on
   const t = useTexts('machines');
   const language = useLanguage();
   return (
-    <Select
+    <NumberSelect
       label={t('past')}
-      value={String(value)}
-      onChange={(id) => onChange(Number(id))}
-      options={[
-        { id: '0', label: t('past.none') },
-        ...historyChoicesMs.map((ms) => ({ id: String(ms), label: localDuration(ms, language) })),
-      ]}
+      value={value}
+      onChange={onChange}
+      values={[0, ...historyChoicesMs]}
+      labelOf={(ms) => (ms === 0 ? t('past.none') : localDuration(ms, language))}
       help={t('past.help')}
     />
   );

@@ -3,9 +3,11 @@
 import { useLocation, useRoute } from 'wouter';
 import { useCall } from '../../api/client.ts';
 import { DraftForm } from '../../app/drafts.tsx';
-import { useTexts } from '../../app/texts.ts';
-import { LoadingPane, SplitView } from '../../ui/index.ts';
-import { NewRequest } from './new-request.tsx';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { LoadingPane, Query, SplitView } from '../../ui/index.ts';
+import { decimalMarkOf } from './decimal-input.ts';
+import { listedFilter, startFromListing, startFromRequest, startFromSample } from './draft-sources.ts';
+import { RequestBuilder } from './request-builder.tsx';
 import { RequestDetail } from './request-detail.tsx';
 import { RequestList } from './request-list.tsx';
 
@@ -43,4 +45,22 @@ export default function MyRequests() {
       onClose={close}
     />
   );
+}
+
+/**
+ * The page for a new request.
+ * If the route refers to an existing request, a catalogue entry or the sample, the form starts with its values.
+ */
+function NewRequest({ source, id }: { readonly source: string; readonly id: string }) {
+  const t = useTexts('my-requests');
+  const mark = decimalMarkOf(useLanguage());
+  const request = useCall('requirement.get', { requestId: id }, { enabled: source === 'request' });
+  const listed = source === 'catalogue' ? listedFilter(id) : null;
+  const catalogue = useCall('catalogue.list', listed ?? {}, { enabled: listed !== null });
+  if (source === 'sample') return <RequestBuilder first={startFromSample(t('sampleTitle'))} />;
+  if (source === 'request')
+    return <Query result={request}>{({ words, terms }) => <RequestBuilder first={words && startFromRequest(words, terms, mark)} />}</Query>;
+  if (listed === null) return <RequestBuilder first={null} />;
+  const entry = catalogue.data?.items[0];
+  return <Query result={catalogue}>{() => <RequestBuilder first={entry === undefined ? null : startFromListing(entry)} />}</Query>;
 }

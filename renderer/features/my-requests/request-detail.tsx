@@ -1,6 +1,6 @@
 /** The detail pane of a buyer's own request. It shows the conditions, the terms and the offers that owners have made. */
 
-import { Copy, Trash2 } from 'lucide-react';
+import { CircleOff, Copy, Trash2 } from 'lucide-react';
 import { useState } from 'react';
 import { isPast } from '../../../core/base/durations.ts';
 import { checksOf } from '../../../core/proofs/conditions/coverage.ts';
@@ -34,7 +34,6 @@ import { MisreadRequest } from '../open-requests/request-text.tsx';
 import { Obstacle, QueuedNotice } from '../queue/notices.tsx';
 import { useSavingAll } from '../received/saving.tsx';
 import { checkName } from './check-choice.tsx';
-import { CloseRequest } from './close-request.tsx';
 import { Disclosure } from './disclosure.tsx';
 import { useNowSeconds } from './now.ts';
 import { OfferComparison } from './offer-comparison.tsx';
@@ -230,5 +229,36 @@ function OnChain({ requirement: { requestId, publisher, requirementHash, publish
         ]}
       />
     </Disclosure>
+  );
+}
+
+/** The menu with which a buyer closes one of its open requests for data. A dialog asks for confirmation first. */
+function CloseRequest({ requirement: { requestId, closable } }: { readonly requirement: RequirementView }) {
+  const t = useTexts('my-requests');
+  const [isAsking, setAsking] = useState(false);
+  const closing = useAction('requirement.close');
+  return (
+    <>
+      {closable && (
+        <Menu
+          label={t('moreForRequest')}
+          items={[{ label: t('close'), icon: <CircleOff />, danger: true, onAction: () => setAsking(true) }]}
+        />
+      )}
+      <ConfirmDialog
+        isOpen={isAsking}
+        onClose={() => setAsking(false)}
+        title={t('closeTitle')}
+        confirmLabel={t('close')}
+        danger
+        onConfirm={async () => {
+          await closing.run({ requestId });
+          toast({ kind: 'success', text: t('closed') });
+        }}
+      >
+        <p>{t('closeText')}</p>
+        <p>{t('closeConsequence')}</p>
+      </ConfirmDialog>
+    </>
   );
 }

@@ -2,12 +2,12 @@
 
 import type { ReactNode } from 'react';
 import type { NetworkHealth } from '../../../core/network/operations/network-health.ts';
+import type { ProxyStorageView, ValidatorsView } from '../../../core/network/operations/operator-views.ts';
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { ErrorPanel, Notice, Skeleton } from '../../ui/index.ts';
 import { useIsAlone } from '../node/node-status.ts';
-import { DownParts } from './down-parts.tsx';
 import { runOnOneComputer } from './one-computer.ts';
 import { HEALTH_REFRESH_MS, useNetworkHealth } from './use-health.ts';
 
@@ -76,4 +76,41 @@ function classifyHealth(trading: NetworkHealth['trading'], findings: NetworkHeal
   if (trading !== 'possible') return trading === 'stopped' ? 'down' : 'unknown';
   if (findings.some(({ code }) => code.endsWith('-offline'))) return 'weakened';
   return findings.some(({ severity }) => severity === 'warning') ? 'troubled' : 'working';
+}
+
+interface DownPartsProps {
+  readonly groups: ValidatorsView['groups'];
+  readonly storage: readonly ProxyStorageView[];
+  readonly isPkgDown: boolean;
+}
+
+/**
+ * Lists the failed services in the operator's notice about a network's health: validators, storage nodes, and the key service (PKG).
+ * Validators that are reachable but do not vote are listed separately.
+ */
+function DownParts({ groups, storage, isPkgDown }: DownPartsProps) {
+  const t = useTexts('network');
+  const validators = (isAffected: (state: string) => boolean) =>
+    groups.flatMap((members, index) => {
+      const affected = members.flatMap(({ state }, memberIndex) => (isAffected(state) ? [memberIndex + 1] : []));
+      if (affected.length === members.length) return [t('part.validator', { number: index + 1 })];
+      return affected.map((member) => t('memberName', { group: index + 1, member }));
+    });
+  const nodes = storage.filter(({ reachable }) => !reachable);
+  const lists = {
+    down: [
+      ...validators((state) => state === 'unreachable'),
+      ...(isPkgDown ? [t('part.pkg')] : []),
+      ...nodes.map(({ index, url }) => (index === null ? t('part.external', { url }) : t('part.proxy', { number: index }))),
+    ],
+    notVoting: validators((state) => state !== 'unreachable' && state !== 'running'),
+  };
+  return Object.entries(lists).map(
+    ([list, names]) =>
+      names.length > 0 && (
+        <p key={list}>
+          <strong>{t(`parts.${list}`, { names: names.join(', ') })}</strong>
+        </p>
+      ),
+  );
 }

@@ -10,7 +10,7 @@ import type { ApplicationView } from '../../../core/network/operations/operator-
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, LinkButton, Notice, Page, PageHeader, Stack, TaskProgress } from '../../ui/index.ts';
+import { Amount, Button, ErrorPanel, Figures, LinkButton, Notice, Page, PageHeader, Stack, TaskProgress } from '../../ui/index.ts';
 import { Invite } from '../members/invite.tsx';
 import { isWaiting } from '../members/waiting.ts';
 import { Health } from '../network/health.tsx';
@@ -23,11 +23,10 @@ import { DiskForecast } from '../node/disk-forecast.tsx';
 import { LoneAddress } from '../node/lone-address.tsx';
 import { NodeChanges } from '../node/node-changes.tsx';
 import { useIsAlone, useNodeStatus } from '../node/node-status.ts';
-import { monthName } from '../settlement/statement.ts';
+import { type Month, monthName, totalOf } from '../settlement/statement.ts';
 import { QuotaWarning } from '../storage/quotas.tsx';
 import { CheckpointSteps } from '../validators/checkpoint.tsx';
 import { Backup } from './backup.tsx';
-import { NetworkFigures } from './figures.tsx';
 import { LastDay } from './last-day.tsx';
 import { PowerMenu } from './power-menu.tsx';
 import { ScheduleWarning } from './schedule.tsx';
@@ -179,4 +178,25 @@ function Decisions({ pending, unsettled, kind }: DecisionsProps) {
       )}
     </>
   );
+}
+
+interface FiguresProps {
+  readonly networkId: string;
+  readonly members: readonly ApplicationView[] | undefined;
+  readonly months: readonly Month[] | undefined;
+}
+
+/** The key figures. Each links to the screen with its details. An unknown figure appears as a dash. */
+function NetworkFigures({ networkId, members, months }: FiguresProps) {
+  const t = useTexts('overview');
+  const validators = useCall('ownNetwork.validators', { networkId }).data?.groups.flat();
+  const storage = useCall('ownNetwork.proxies', { networkId }).data?.filter(({ retired }) => !retired);
+  const figures = {
+    members: members?.filter(({ state }) => state === 'approved').length,
+    validators: validators && t('of', { some: validators.filter(({ state }) => state === 'running').length, all: validators.length }),
+    storage: storage && t('of', { some: storage.filter(({ reachable }) => reachable).length, all: storage.length }),
+    settlement: months && <Amount wei={totalOf(months.find(({ isOver }) => !isOver)?.lines ?? [], 'sold')} />,
+  };
+  const items = Object.entries(figures).map(([screen, value]) => ({ label: t(`figure.${screen}`), value, to: `/${screen}` }));
+  return <Figures label={t('figures')} items={items} />;
 }

@@ -2,15 +2,19 @@
 import { Archive, Fingerprint, Info, LockKeyhole, type LucideIcon, Network, ServerCog, SlidersHorizontal, UserRound } from 'lucide-react';
 import type { ComponentType } from 'react';
 import { Link, useRoute } from 'wouter';
+import { operatorPath } from '../../app/routes.tsx';
+import { useApp, useProfile } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { useTrader } from '../../app/trader.ts';
-import { classNames } from '../../ui/index.ts';
+import { classNames, LinkButton, Row } from '../../ui/index.ts';
+import { JoinedNetwork } from '../network/joined-network.tsx';
+import { WebhookSection } from '../network/webhook.tsx';
 import { AboutSettings } from './about-settings.tsx';
 import { BackupSettings } from './backup-settings.tsx';
 import { GeneralSettings } from './general-settings.tsx';
 import { IdentitySettings } from './identity-settings.tsx';
 import { LockSettings } from './lock-settings.tsx';
-import { NetworkSettings } from './network-settings.tsx';
+import { MovedNetwork } from './moved-network.tsx';
 import { ProfileSettings } from './profile-settings.tsx';
 import { ServiceSettings } from './service-settings.tsx';
 import styles from './settings.module.css';
@@ -65,5 +69,22 @@ export default function Settings() {
         </div>
       </div>
     </div>
+  );
+}
+
+/** The network settings: the status of the profile's network, and a link to the operator's screens. */
+function NetworkSettings() {
+  const t = useTexts('settings');
+  const { networks } = useApp();
+  const profile = useProfile();
+  return (
+    <>
+      <JoinedNetwork isOwn={networks.some(({ id, groups }) => id === profile?.networkId && groups.length > 0)} />
+      <MovedNetwork />
+      {profile?.delegate && <WebhookSection />}
+      <Row>
+        <LinkButton to={operatorPath}>{t('network.operate')}</LinkButton>
+      </Row>
+    </>
   );
 }

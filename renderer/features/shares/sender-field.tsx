@@ -1,9 +1,9 @@
 /** The form field in which the user enters the sender's name for an invitation file. It is prefilled with the user's own name. */
 import { type ReactNode, useState } from 'react';
 import { INVITEE_LENGTH_MAX } from '../../../core/platform/rules/membership/admission.ts';
+import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { TextField } from '../../ui/index.ts';
-import { useSenderName } from './sender-name.ts';
 
 /** Returns the field and its value. `from` is undefined if the field is empty, and the invitation then names no sender. */
 export function useSenderField(): { readonly field: ReactNode; readonly from: string | undefined } {
@@ -13,4 +13,9 @@ export function useSenderField(): { readonly field: ReactNode; readonly from: st
   const name = typed ?? suggested;
   const field = <TextField label={t('sender')} help={t('sender.help')} value={name} onChange={setTyped} maxLength={INVITEE_LENGTH_MAX} />;
   return { field, from: name.trim() || undefined };
+}
+
+/** Returns the name under which the member applied to the network. Returns an empty string while loading, or if that name is not stored. */
+function useSenderName(): string {
+  return useCall('person.me', {}).data?.appliedName ?? '';
 }

@@ -19,9 +19,9 @@ import { useNextScreen } from '../../app/next-screen.ts';
 import { useApp, useProfile } from '../../app/state.tsx';
 import { UsesCoins, useLanguage, useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
 import {
-  Button,
   Checkbox,
   Dialog,
+  DialogButton,
   DialogButtons,
   ErrorPanel,
   KeyValueList,
@@ -65,14 +65,10 @@ interface Opened {
 
 export function ShareButton({ dialog }: { readonly dialog: (onClose: () => void) => ReactNode }) {
   const t = useTexts('shares');
-  const [isOpen, setOpen] = useState(false);
   return (
-    <>
-      <Button icon={<Share2 />} onPress={() => setOpen(true)}>
-        {t('share')}
-      </Button>
-      {isOpen && dialog(() => setOpen(false))}
-    </>
+    <DialogButton label={t('share')} icon={<Share2 />}>
+      {dialog}
+    </DialogButton>
   );
 }
 
