@@ -81,7 +81,7 @@ export function NetworkForm({ draft, onChange, restartField, error, onSubmit }: 
     if (typeof plan !== 'string') onSubmit(plan);
   };
   return (
-    <Form onSubmit={submit} className={styles.form}>
+    <Form onSubmit={submit} gap={5}>
       <ErrorPanel error={error} />
       <Card gap={5}>
         <TextField

@@ -3,7 +3,6 @@ import { useAction } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { ButtonRow, Card, ErrorPanel, Form, Notice, Text, TextField } from '../../ui/index.ts';
-import styles from './first-start.module.css';
 
 export function OwnFiles({ onDone }: { readonly onDone: (to: string) => void }) {
   const t = useTexts('first-start');
@@ -16,7 +15,7 @@ export function OwnFiles({ onDone }: { readonly onDone: (to: string) => void }) 
     create.start({ name }, () => onDone('/datasets/import'));
   };
   return (
-    <Form onSubmit={submit} className={styles.form}>
+    <Form onSubmit={submit} gap={5}>
       <Card gap={4}>
         <TextField
           label={t('profile.name')}

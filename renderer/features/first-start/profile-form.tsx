@@ -102,7 +102,7 @@ export function ProfileForm({ network, restore, opened, onDone }: ProfileFormPro
   };
   if (task.running) return <TaskProgress task={task} title={t(restore ? 'profile.restoring' : 'profile.making')} />;
   return (
-    <Form onSubmit={submit} className={styles.form}>
+    <Form onSubmit={submit} gap={5}>
       <Card gap={5}>
         {standalone !== null && (
           <Checkbox isSelected={keepsProfile} onChange={setKeepsProfile} help={t('profile.keep.help')}>

@@ -13,7 +13,6 @@ import { Disclosure } from '../my-requests/disclosure.tsx';
 import { chooseNetwork } from '../network/network-choice.tsx';
 import { freePorts, PortFields, parsePorts } from '../node/port-fields.tsx';
 import { useRestartChoice } from '../restart/restart-choice.tsx';
-import styles from './first-start.module.css';
 
 export function RunAuthority({ onDone }: { readonly onDone: (to: string) => void }) {
   const t = useTexts('first-start');
@@ -39,7 +38,7 @@ export function RunAuthority({ onDone }: { readonly onDone: (to: string) => void
     );
   };
   return (
-    <Form onSubmit={submit} className={styles.form}>
+    <Form onSubmit={submit} gap={5}>
       <Card gap={5}>
         <TextField
           label={t('network.company')}

@@ -10,7 +10,7 @@ import { PROVING_BUDGET_SECONDS, type ProofPlan } from '../../../core/proofs/con
 import { KEYWORDS_MAX, REQUEST_SLOTS_MAX } from '../../../core/proofs/conditions/requirement.ts';
 import { useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, Card, IconButton, Section, Select, Switch, TextField } from '../../ui/index.ts';
+import { ButtonRow, Card, IconButton, Section, Select, Switch, TextField } from '../../ui/index.ts';
 import { useOwnLabel } from '../names/own-label.ts';
 import { AddedConditions, type NamedColumn, type TestFieldsProps } from './added-conditions.tsx';
 import { CheckChoice } from './check-choice.tsx';
@@ -74,11 +74,9 @@ export function Columns({ draft, checkAt, invalidPaths, problemAt, onChange }: C
           }
         />
       ))}
-      <div className={styles.start}>
-        <Button icon={<Plus />} isDisabled={draft.columns.length >= REQUEST_SLOTS_MAX} repeats onPress={add}>
-          {t('addColumn')}
-        </Button>
-      </div>
+      <ButtonRow icon={<Plus />} isDisabled={draft.columns.length >= REQUEST_SLOTS_MAX} repeats onPress={add}>
+        {t('addColumn')}
+      </ButtonRow>
     </Section>
   );
 }

@@ -25,6 +25,7 @@ import {
   Notice,
   Query,
   Row,
+  Stack,
   TaskProgress,
   toast,
   usePerson,
@@ -78,7 +79,7 @@ export function MakeOffer({ requirement: { requestId, terms, words }, dataset, c
     <Card title={t('make.title')} actions={!make.running && change}>
       <Query result={result}>
         {(contents) => (
-          <div className={styles.offer}>
+          <Stack gap={3}>
             <OfferSummary contents={contents} source={dataset} terms={terms} hasOriginal={original} preview={preview} />
             <Disclosure title={t(contents.original === null ? 'make.add' : 'make.add-file')} gap={4}>
               <OriginalFileCheckbox file={contents.original} isTicked={original} onTick={make.running ? null : setOriginal} />
@@ -115,7 +116,7 @@ export function MakeOffer({ requirement: { requestId, terms, words }, dataset, c
                 <Hint>{make.running ? t('make.cancel-note') : workAhead(contents)}</Hint>
               </Row>
             </div>
-          </div>
+          </Stack>
         )}
       </Query>
     </Card>
