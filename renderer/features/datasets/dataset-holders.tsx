@@ -87,15 +87,12 @@ function HolderTable({ label, rows, dataset }: TableProps) {
   const t = useTexts('holders');
   const [chosenOffset, setOffset] = useState(0);
   const offset = chosenOffset < rows.length ? chosenOffset : 0;
+  const headings = ['who', 'version', 'columns', 'period', 'date', ...(rows.some((row) => 'step' in row) ? [] : ['terms'])];
   return (
     <Stack gap={2}>
       <WideTable label={label}>
         <table className={classNames(facts.columns, styles.holders)}>
-          <TableHead
-            titles={['who', 'version', 'columns', 'period', 'date', rows.some((row) => 'step' in row) ? 'sees' : 'terms'].map((column) =>
-              t(`column.${column}`),
-            )}
-          />
+          <TableHead titles={headings.map((column) => t(`column.${column}`))} />
           <tbody>
             {rows.slice(offset, offset + PAGE_SIZE).map((holder, index) => (
               <HolderRow
@@ -118,36 +115,45 @@ function HolderRow({ holder, dataset }: { readonly holder: Reader; readonly data
   const zone = zoneOfDataset(dataset);
   const times = new Intl.DateTimeFormat(localeOf[useLanguage()], { dateStyle: 'medium', timeStyle: 'short', timeZone: zoneName(zone) });
   const titles = columns?.join(', ') ?? '—';
-  const seen = 'step' in holder ? factsDisclosedBy(holder.step, preview) : preview ? [`preview-${preview}`] : [];
+  const seen = 'step' in holder ? factsDisclosedBy(holder.step, preview).map((fact) => t(`fact.${fact}`)) : null;
   const note = (text: string) => <Hint>{text}</Hint>;
   const soldAt = state === 'paid' && atMs !== null ? atMs / 1000 : undefined;
   return (
-    <tr>
-      <th scope="row" className={styles.wraps}>
-        {'step' in holder ? <Audience disclosure={holder} dataset={dataset} /> : <Who holder={holder} />}
-      </th>
-      <td>{version}</td>
-      <td className={styles.wraps}>
-        {columns && columns.length > COLUMNS_SHOWN ? (
-          <Disclosure title={t('columns', { count: columns.length })}>{titles}</Disclosure>
-        ) : (
-          titles
+    <>
+      <tr>
+        <th scope="row" className={styles.wraps}>
+          {'step' in holder ? <Audience disclosure={holder} dataset={dataset} /> : <Who holder={holder} />}
+        </th>
+        <td>{version}</td>
+        <td className={styles.wraps}>
+          {columns && columns.length > COLUMNS_SHOWN ? (
+            <Disclosure title={t('columns', { count: columns.length })}>{titles}</Disclosure>
+          ) : (
+            titles
+          )}
+          {hasOriginal && note(t('original'))}
+          {partName !== null && note(t('part', { name: partName }))}
+        </td>
+        <td>
+          <p>{period === null ? '—' : `${times.format(period.firstMs)} –`}</p>
+          {period !== null && times.format(period.lastMs)}
+          {period !== null && note(zone.place)}
+        </td>
+        <td>{atMs === null ? '—' : <Time ms={atMs} />}</td>
+        {seen === null && (
+          <td className={styles.wraps}>
+            {price !== null && <Price wei={price} at={state === null || state === 'open' ? 'now' : soldAt} />}
+            {terms === null ? note(t('no-terms')) : <TermsName terms={terms} />}
+            {preview && <p>{t(`fact.preview-${preview}`)}</p>}
+          </td>
         )}
-        {hasOriginal && note(t('original'))}
-        {partName !== null && note(t('part', { name: partName }))}
-      </td>
-      <td>
-        <p>{period === null ? '—' : `${times.format(period.firstMs)} –`}</p>
-        {period !== null && times.format(period.lastMs)}
-        {period !== null && note(zone.place)}
-      </td>
-      <td>{atMs === null ? '—' : <Time ms={atMs} />}</td>
-      <td className={styles.wraps}>
-        {price !== null && <Price wei={price} at={state === null || state === 'open' ? 'now' : soldAt} />}
-        {'step' in holder ? null : terms === null ? note(t('no-terms')) : <TermsName terms={terms} />}
-        <p>{seen.map((fact) => t(`fact.${fact}`)).join(' · ')}</p>
-      </td>
-    </tr>
+      </tr>
+      {seen !== null && (
+        <tr className={styles.seen}>
+          <td colSpan={5}>{t('sees', { facts: seen.join(' · ') })}</td>
+        </tr>
+      )}
+    </>
   );
 }
 

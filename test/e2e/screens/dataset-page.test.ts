@@ -107,8 +107,10 @@ test('one tab lists who has the data and what is on offer, and keeps the setting
   for (const button of ['Change the sale', 'Stop selling']) await screen.button(button).waitFor();
   await screen.window.getByText('12 columns').click();
   expect(await rowsOf(screen, 'Table of other readers')).toEqual([
-    expect.stringMatching(/^Every member Through “Boiler, May”, which you have ended .* Title .* a rough chart$/),
-    expect.stringMatching(/^The operator .* Delete… 1 .*Sensor 12 .* The readings$/),
+    expect.stringMatching(/^Every member Through “Boiler, May”, which you have ended /),
+    expect.stringMatching(/^What they see: Title .* a rough chart$/),
+    expect.stringMatching(/^The operator .* Delete… 1 .*Sensor 12 /),
+    'What they see: The readings',
   ]);
   await screen.check('dataset-holders');
   await screen.respond({ 'listing.end': failure('DISK_FULL') });
