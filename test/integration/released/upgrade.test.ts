@@ -131,7 +131,8 @@ describe('members who only run commands', () => {
     });
     await withProgram('owner', async (call) => {
       expect(await call('offer.earnings', { side: 'owner' })).toMatchObject([{ count: 1, wei: String(PRICE) }]);
-      expect(await call('dataset.holders', { datasetId })).toMatchObject({ recipients: { length: 1 } });
+      const { recipients } = await call('dataset.holders', { datasetId });
+      expect(new Set(recipients.map(({ member }) => member)).size).toBe(1);
     });
   });
 

@@ -402,7 +402,7 @@ describe('a sale', () => {
     const { member, facts, text, sale } = await protectionOf(owner, offerId);
     expect(sale).toEqual(['unknown', 'done', 'done']);
     expect(facts.promisedBy?.length).toBeGreaterThanOrEqual(3);
-    expect(text).toMatch(/until the buyer confirmed.*Some of the conditions.*not jointly in a ceremony.*external blockchain/);
+    expect(text).toMatch(/until the buyer confirmed.*Some of the conditions.*not with others in a ceremony.*external blockchain/);
 
     const caller = { signal: new AbortController().signal, onProgress: () => undefined };
     const outcomesWith = async (proof: typeof facts.proof) => {
@@ -429,7 +429,7 @@ describe('a sale', () => {
     expect((await protectionOf(buyer, bad)).sale).toEqual(['done', 'failed', 'skipped']);
     const unseen = await protectionOf(owner, good);
     expect(unseen.sale).toEqual(['unknown', 'unknown', 'done']);
-    expect(unseen.text).toMatch(/check the data only if the buyer complains.*single readings are only checked on delivery/);
+    expect(unseen.text).toMatch(/checks the data only if the buyer complains.*single readings are only checked on delivery/);
   });
 
   test('is delivered by two proxies, or by the PKG if only one proxy is left', async () => {
