@@ -83,7 +83,7 @@ export async function datasetHolders(member: MemberContext, datasetIds: readonly
   const sentIds = allIds.filter((id) => works.get(id)?.state !== 'imported');
   const offersById = await offersOf(member, new Set(allIds), sentIds);
   const listingsById = Map.groupBy(await storedListings(openHome), (stored) => stored.sourceId ?? newestListing(stored).datasetId);
-  if (openHome.connection.view().chain.state !== 'down') await noteEarlierEntries(openHome, [...works.values()]);
+  if (!openHome.isStandalone && openHome.connection.view().chain.state !== 'down') await noteEarlierEntries(openHome, [...works.values()]);
   const entries = new Map((await openHome.records(ownEntryDocument)).map((entry) => [entry.datasetId, entry]));
   const isReadable = await readableFinder(openHome.documents, [...works.values()]);
   const known = await lineages(openHome);

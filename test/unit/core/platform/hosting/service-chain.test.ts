@@ -142,7 +142,9 @@ describe('an authority', () => {
     const { asked, become } = saleIn(panel.trade);
     const ask = () => panel.member().client.datasetKey(asked.buyer, dataset.context.ownerIdentity, become('sold'));
     world.chain.onBlock = halted;
-    await expect(ask()).rejects.toThrow(/needs 3 of the 5.*says: The network is not recording new blocks at the moment/);
+    await expect(ask()).rejects.toThrow(
+      /needs 3 of the operator's 5 companies.*says: The network is not recording new blocks at the moment/,
+    );
     world.chain.onBlock = () => become('no-verdict');
     expect(await codeOf(ask())).toBe('PKG_OFFER_NOT_YOURS');
   });
