@@ -88,9 +88,13 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
   const fees = handlersOnly(async () => (await import('../../platform/member/membership/fees/handlers.ts')).feeHandlers(member));
   const datasetHolders = () => import('../history/trades/dataset-holders.ts');
   const holders = handlersOnly(async () => (await datasetHolders()).holderHandlers(member));
-  const datasets = handlersOnly(async () =>
-    (await import('../../trade/owner/dataset-handlers.ts')).datasetHandlers(member, await watched(), (await datasetHolders()).reachOf),
-  );
+  const datasets = handlersOnly(async () => {
+    const { datasetHandlers } = await import('../../trade/owner/dataset-handlers.ts');
+    const { saveOfAnyVersion } = await import('../migrations/first-format/table-methods.ts');
+    return datasetHandlers(member, await watched(), (await datasetHolders()).reachOf, async (...args) =>
+      saveOfAnyVersion(await member.openHome.tables, ...args),
+    );
+  });
   const quality = handlersOnly(async () => (await import('../handlers/quality.ts')).qualityHandlers(member));
   const catalogue = handlersOnly(async () => {
     const { searchedNames } = await import('../../features/listings/partners/partner-names.ts');

@@ -11,7 +11,7 @@ import { type Caller, watchFor } from '../../platform/member/work/progress.ts';
 import { requireUpgraded } from '../../platform/network-file/upgraded.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import { replacing } from '../../platform/system/atomic-file.ts';
-import { isUnconverted } from '../../platform/tables/table-folder.ts';
+import type { HomeTables } from '../../platform/tables/home-tables.ts';
 import { askedPeriod, crossesPeriod } from '../../proofs/conditions/asked-period.ts';
 import { datasetOverview, datasets, READS_AT_ONCE, removeDataset, requireDataset, requireKnownZone } from '../datasets/datasets.ts';
 import { importDataset, previewImport, proposeUpdate, similarFinder } from '../datasets/import.ts';
@@ -46,6 +46,7 @@ export function datasetHandlers(
   member: MemberContext,
   watched: Pick<WatchedFolder, 'note'>,
   reachOf: ReachOf,
+  saveOwn: HomeTables['saveOwn'],
 ): Handlers<keyof typeof tradeSubjects.datasets> {
   const { openHome } = member;
   const stored = storedHandlers(openHome.folders, openHome.documents, () => datasets(openHome));
@@ -120,7 +121,11 @@ export function datasetHandlers(
       member.changed('datasets');
       return {};
     },
-    'dataset.save': (request, { signal }) => saveOwnFile(member, request, signal),
+    'dataset.save': async ({ datasetId, path, keepsExisting }, { signal }) => {
+      const dataset = await requireDataset(openHome, datasetId as Hex);
+      const save = (target: string) => saveOwn(dataset.datasetId, target, { signal });
+      return { path, ...(await (keepsExisting ? save(path) : replacing(path, save))) };
+    },
     'dataset.remove': async ({ datasetId }) => {
       const kept = await keptWithout(openHome, [datasetId as Hex]);
       await removeDataset(openHome, datasetId as Hex, () => member.agenda.remove(jobOf(datasetId as Hex)));
@@ -130,19 +135,6 @@ export function datasetHandlers(
     'preset.load': (request) => stored['preset.load'](request).finally(() => member.changed('datasets')),
     'preset.remove': (request) => stored['preset.remove'](request).finally(() => member.changed('datasets')),
   };
-}
-
-/**
- * Writes the file from which a dataset was imported to `request.path`.
- * @throws AppError `DATASET_UNKNOWN`, `DATASET_WITHOUT_FILE`, `FILE_EXISTS`, `FILE_NOT_WRITABLE`
- */
-async function saveOwnFile({ openHome }: MemberContext, request: RequestOf<'dataset.save'>, signal: AbortSignal) {
-  const { path, keepsExisting } = request;
-  const { datasetId } = await requireDataset(openHome, request.datasetId as Hex);
-  const tables = await openHome.tables;
-  const method = isUnconverted(tables.ownFolder(datasetId)) ? 'saveUnconvertedOwn' : 'saveOwn';
-  const save = (target: string) => tables[method](datasetId, target, { signal });
-  return { path, ...(await (keepsExisting ? save(path) : replacing(path, save))) };
 }
 
 async function summarizeDatasets(member: MemberContext): Promise<ResponseOf<'dataset.summary'>> {

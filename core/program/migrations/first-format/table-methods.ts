@@ -2,8 +2,9 @@
 
 import type { Hex } from '../../../base/bytes.ts';
 import type { TransferOptions } from '../../../platform/rules/messages/service-ports.ts';
-import type { HomeTables } from '../../../platform/tables/home-tables.ts';
+import type { HomeTables, TableWorker } from '../../../platform/tables/home-tables.ts';
 import type { TableKey } from '../../../platform/tables/payload-file.ts';
+import { isUnconverted } from '../../../platform/tables/table-folder.ts';
 
 const load = () => import('./folder.ts');
 
@@ -26,4 +27,9 @@ export function firstFormatTableMethods(tables: HomeTables) {
 type Methods = ReturnType<typeof firstFormatTableMethods>;
 declare module '../../../platform/tables/home-tables.ts' {
   interface TableWorker extends Methods {}
+}
+
+/** Saves the file from which a dataset was imported, also if that dataset could not be converted. */
+export function saveOfAnyVersion(tables: TableWorker, datasetId: Hex, path: string, options: TransferOptions) {
+  return tables[isUnconverted(tables.ownFolder(datasetId)) ? 'saveUnconvertedOwn' : 'saveOwn'](datasetId, path, options);
 }
