@@ -1,4 +1,4 @@
-/** Checks the list of stored documents against the code, and generates docs/spec/documents.md from it. */
+/** Checks the list of stored documents against the code, and generates docs/reference/documents.md from it. */
 import { expect, test } from 'vitest';
 import { type KindName, kindOf, type MemberKind, memberKinds, serviceKinds } from '../../core/platform/rules/documents/document-kinds.ts';
 import { projectFiles, readProjectFile } from './project.ts';
@@ -35,13 +35,13 @@ test('the specification lists every kind', async () => {
   const services = Object.entries(serviceKinds).map(([name, home]) => row(linkOf(name), contentOf(name), home));
   const page = `# The documents of a home
 
-A home stores these kinds of [encrypted document](formats-files.md#encrypted-documents), and writes no others. It keeps a document of an unknown kind, also in backups. Each name links to its schema. \`npm test -- tidy/documents -u\` generates this page from \`core/platform/rules/documents/document-kinds.ts\`.
+A home stores these kinds of [encrypted document](../spec/formats-files.md#encrypted-documents), and writes no others. It keeps a document of an unknown kind, also in backups. Each name links to its schema. \`npm test -- tidy/documents -u\` generates this page from \`core/platform/rules/documents/document-kinds.ts\`.
 
 ## Members
 
 - **Belongs to** names the record with the same id, and what happens when that record is deleted. A dataset is unused if no offer, part or copy outlasts it.
-- **Phrase** says what a [restore from the recovery phrase](recovery.md#restoring-from-the-recovery-phrase) does. The program makes some documents again when it needs them. Only a backup holds a lost one.
-- **Network** says what [the reconciliation](recovery.md#after-a-restore-of-the-network) does after a restore of the network.
+- **Phrase** says what a [restore from the recovery phrase](../spec/recovery.md#restoring-from-the-recovery-phrase) does. The program makes some documents again when it needs them. Only a backup holds a lost one.
+- **Network** says what [the reconciliation](../spec/recovery.md#after-a-restore-of-the-network) does after a restore of the network.
 
 ${row('Name', 'Content', 'Belongs to', 'Phrase', 'Network')}
 ${row('---', '---', '---', '---', '---')}
@@ -55,5 +55,5 @@ ${row('Name', 'Content', 'Home')}
 ${row('---', '---', '---')}
 ${services.join('\n')}
 `;
-  await expect(page).toMatchFileSnapshot('../../docs/spec/documents.md');
+  await expect(page).toMatchFileSnapshot('../../docs/reference/documents.md');
 });

@@ -1,4 +1,4 @@
-/** Checks the catalogue of error codes against the source, and generates docs/errors.md from it. */
+/** Checks the catalogue of error codes against the source, and generates docs/reference/errors.md from it. */
 import { expect, expectTypeOf, test } from 'vitest';
 import type { AppError, isAppError } from '../../core/base/app-error.ts';
 import { type ErrorCode, errorCodesByArea } from '../../core/base/error-codes/index.ts';
@@ -45,9 +45,9 @@ test('the reference lists every code', async () => {
   ]);
   const page = `# Error codes
 
-This page explains each error code. The error's own message has the details: what happened, what that means for your data, and what to do next. The [glossary](manual/glossary.md) explains terms such as *home* and *pseudonym*. If you have no code, look for the symptom in [Troubleshooting](manual/troubleshooting.md).
+This page explains each error code. The error's own message has the details: what happened, what that means for your data, and what to do next. The [glossary](../manual/glossary.md) explains terms such as *home* and *pseudonym*. If you have no code, look for the symptom in [Troubleshooting](../manual/troubleshooting.md).
 
-Codes stay the same between versions, but messages can change, so [a script](manual/command-line.md#scripts-and-servers) should test \`error.code\`. A service that runs another version of Vouchsafe can send a code that is not listed here. In that case, follow the advice in its message.
+Codes stay the same between versions, but messages can change, so [a script](../manual/command-line.md#scripts-and-servers) should test \`error.code\`. A service that runs another version of Vouchsafe can send a code that is not listed here. In that case, follow the advice in its message.
 
 ${contents.join('\n')}
 
@@ -57,5 +57,5 @@ ${sections.join('\n\n')}
 
 \`npm test -- tidy/error-codes -u\` generates this page from \`core/base/error-codes\`.
 `;
-  await expect(page).toMatchFileSnapshot('../../docs/errors.md');
+  await expect(page).toMatchFileSnapshot('../../docs/reference/errors.md');
 });

@@ -38,6 +38,6 @@ test('every screen and button that the page on the paper names is a text of the 
 
 test("the app's help has the title of every page, and of no other", () => {
   const texts: Record<string, string> = JSON.parse(readProjectFile('renderer/texts/en/help.json'));
-  const titles = [...pages, 'docs/errors.md'].map((page) => [page, /^# (.+)/.exec(readProjectFile(page))?.[1]]);
+  const titles = [...pages, 'docs/reference/errors.md'].map((page) => [page, /^# (.+)/.exec(readProjectFile(page))?.[1]]);
   expect(Object.fromEntries(Object.entries(texts).filter(([key]) => key.endsWith('.md')))).toEqual(Object.fromEntries(titles));
 });

@@ -1,5 +1,5 @@
 /**
- * The catalogue of error codes. `npm test -- tidy/error-codes -u` generates docs/errors.md from it.
+ * The catalogue of error codes. `npm test -- tidy/error-codes -u` generates docs/reference/errors.md from it.
  * The program imports only the type `ErrorCode`, so no command has to load these descriptions.
  */
 import { appCodes } from './app.ts';

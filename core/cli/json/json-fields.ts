@@ -1,7 +1,7 @@
 /**
  * Declares, as zod schemas, the fields that each command prints with `--json`. Most fields are taken from *views*, the result objects that
  * commands get from the program's operations. A command prints only what is declared here. json-schema.ts explains the helper functions.
- * The output conversion, docs/commands.md and the tests' check are all derived from these declarations. After a change, run
+ * The output conversion, docs/reference/commands.md and the tests' check are all derived from these declarations. After a change, run
  * `npm test -- test/unit/core/cli/command-line.test.ts -u`.
  */
 
@@ -90,7 +90,7 @@ import { matchView, requirementView, termsView } from '../../trade/operations/re
 import type { PlannedField } from './json-conversion.ts';
 import { derive, field, flat, omit, optional, pick, renamed } from './json-schema.ts';
 
-/** Declares a command that prints one object. `note` is Markdown for docs/commands.md, which also lists the values of each enum. */
+/** Declares a command that prints one object. `note` is Markdown for docs/reference/commands.md, which also lists enum values. */
 const object = <Fields extends z.ZodRawShape>(fields: Fields, note = '') => z.strictObject(fields).describe(note);
 const list = <Fields extends z.ZodRawShape>(fields: Fields, note = '') => z.array(z.strictObject(fields)).describe(note);
 const log = (note: string) => z.never().describe(note);
@@ -127,7 +127,7 @@ const testCheck = z.enum(testChecks).optional();
 const proofPlan = { requestVersion: int.optional(), expectedRows: int.optional(), provingSeconds: int.optional() };
 const error = errorView.omit({ data: true });
 
-const service = log('Runs until it is stopped, and prints [its log](operate/monitor.md#logs).');
+const service = log('Runs until it is stopped, and prints [its log](../operate/monitor.md#logs).');
 const epoch = object(pick(operator.epochView, 'epoch', 'sinceBlock'));
 const distributed = optional({ changed: flag, behind: texts });
 const month = omit(settledMonthView, 'lines');
@@ -297,7 +297,7 @@ const ownEntry = {
   ...optional({ buyers: list({ ...listingBuyerView.shape, earned: weiAndCoins, buyerName }), earned: weiAndCoins }),
   ...pick(ownListingView, 'suspended'),
 };
-const withPrice = 'The fields from `listingId` on exist only with a price. `price` is in [wei](manual/command-line.md#amounts).';
+const withPrice = 'The fields from `listingId` on exist only with a price. `price` is in [wei](../manual/command-line.md#amounts).';
 const withEarnings = `${withPrice} \`earned\` is in wei too.`;
 const shownEntry = object(
   { listed: flag, ...ownEntry, trackRecord: unchanged(trackRecordView.nullish()) },
@@ -419,7 +419,7 @@ const declarations = {
   'network create': object({ name, home: text, file }),
   'node up': object(
     { name, address: text },
-    'Without `--no-start`, it prints [its log](operate/monitor.md#logs), and these fields are the data of the event `node-ready`.',
+    'Without `--no-start`, it prints [its log](../operate/monitor.md#logs), and these fields are the data of the event `node-ready`.',
   ),
   'node invite': object(
     { networkCode: textOrNull, invitations: list({ ...issuedInvitation, path: named('file', file), isNew: flag }) },
@@ -651,13 +651,13 @@ const declarations = {
         ...pick(healthEntryView, 'machineState'),
       }),
     },
-    'The exit status is 0 even if services are down. `connection` says [what answers](spec/health.md#the-connection), and `verification` how answers are checked. A home keeps warnings only while `run` runs.',
+    'The exit status is 0 even if services are down. `connection` says [what answers](../spec/health.md#the-connection), and `verification` how answers are checked. A home keeps warnings only while `run` runs.',
   ),
   'service install': object({ ...systemService, steps: serviceSteps }, 'With `--dry-run`, it has only `name`, `home` and `steps`.'),
   'service status': object(systemService, '`expires` is set for a delegate that is running and reaches the network.'),
   'service uninstall': object({ name: text, home: text, wasInstalled: flag, steps: serviceSteps }, '`steps` appears with `--dry-run`.'),
   'service run': service,
-  run: log('Runs until it is stopped, and prints [its log](manual/command-line.md#the-log).'),
+  run: log('Runs until it is stopped, and prints [its log](../manual/command-line.md#the-log).'),
 
   'dataset inspect': object(
     { rows, columns: inspectedColumns, time: inspectedTime, series: z.unknown(), ...reading, preset: textOrNull.optional() },
@@ -706,7 +706,7 @@ const declarations = {
       readableByOperator: flag.optional(),
       isZoneUnknown: flag.optional(),
     },
-    'A part is listed after the dataset from which it was cut, whose id is `partOf`. A dataset with [several versions](manual/import.md#add-or-correct-readings) has one entry for each, with its number and the id of the first. `overallState` is as in `dataset show`. `sealed` marks a part that was made for one free share. `readableByOperator` marks [readings that were uploaded without a seal](manual/sell.md#who-can-read-your-data). `isOldImport` marks a dataset that [an old version may have misread](spec/older-versions.md#old-imports). Unfinished deletions follow, as `dataset delete` prints them.',
+    'A part is listed after the dataset from which it was cut, whose id is `partOf`. A dataset with [several versions](../manual/import.md#add-or-correct-readings) has one entry for each, with its number and the id of the first. `overallState` is as in `dataset show`. `sealed` marks a part that was made for one free share. `readableByOperator` marks [readings that were uploaded without a seal](../manual/sell.md#who-can-read-your-data). `isOldImport` marks a dataset that [an old version may have misread](../spec/older-versions.md#old-imports). Unfinished deletions follow, as `dataset delete` prints them.',
   ),
   'dataset show': object(
     {
@@ -723,7 +723,7 @@ const declarations = {
       disclosed: list(disclosureView.shape).optional(),
       obstacle: errorView.nullable(),
     },
-    '`offers` is the number of offers. `offerParts` lists the parts that Vouchsafe has cut for offers, listings and shares. `overallState` and `overallOffers` count those parts too. `warnings` and `removedReadings` both hold the notice about [an old import](spec/older-versions.md#old-imports). `obstacle` is an error or null. `recipients` lists who has the data, and `onOffer` the open offers, listings and shares. `disclosed` lists what members or the operator can read without an offer. All cover all versions and parts.',
+    '`offers` is the number of offers. `offerParts` lists the parts that Vouchsafe has cut for offers, listings and shares. `overallState` and `overallOffers` count those parts too. `warnings` and `removedReadings` both hold the notice about [an old import](../spec/older-versions.md#old-imports). `obstacle` is an error or null. `recipients` lists who has the data, and `onOffer` the open offers, listings and shares. `disclosed` lists what members or the operator can read without an offer. All cover all versions and parts.',
   ),
   'dataset quality': object(
     { hasFindings: flag, ...qualityReportShape.shape, limits: texts },
@@ -731,7 +731,7 @@ const declarations = {
   ),
   'dataset history': list(
     { ...timedEvent, ...pick(activityView, 'offerId', 'fields') },
-    '`fields` holds the event as the contract recorded it, with amounts in [wei](manual/command-line.md#amounts).',
+    '`fields` holds the event as the contract recorded it, with amounts in [wei](../manual/command-line.md#amounts).',
   ),
   'dataset watch start': watched,
   'dataset watch show': watched,
@@ -875,7 +875,7 @@ const declarations = {
   'listing approve': object({ listingId, buyer: text, approved: flag }),
   'listing deposits': object(
     { limit: weiAndCoins, locked: weiAndCoins },
-    '`limit` and `locked` are in [wei](manual/command-line.md#amounts).',
+    '`limit` and `locked` are in [wei](../manual/command-line.md#amounts).',
   ),
   'catalogue sales': object({ owner, ...pastTradesView.shape }),
   'catalogue buy': object(
@@ -970,7 +970,7 @@ const declarations = {
   'fleet list': list(fleetSummaryView.shape),
   'fleet show': object(
     fleetView.shape,
-    '`deliveredPercent` counts the due periods of the last 30 days that were delivered, and `coverage` repeats it. `lastDelivery` is the end of the latest period, and `lastArrival` is when the latest delivery arrived. `health` and `needsAttention` are about deliveries. `status` says how an invited machine is doing now, and is null unless its customer sends [status messages](spec/alarms.md#status-messages).',
+    '`deliveredPercent` counts the due periods of the last 30 days that were delivered, and `coverage` repeats it. `lastDelivery` is the end of the latest period, and `lastArrival` is when the latest delivery arrived. `health` and `needsAttention` are about deliveries. `status` says how an invited machine is doing now, and is null unless its customer sends [status messages](../spec/alarms.md#status-messages).',
   ),
   'fleet template': object({ file }),
   'fleet change': fleetView,

@@ -1,5 +1,5 @@
 /** The pages at which the help opens. */
-export const errorReference = 'docs/errors.md';
+export const errorReference = 'docs/reference/errors.md';
 
 /** A page also applies to the routes below its route, unless they have their own entry. */
 const pageByRoute: Readonly<Record<string, string>> = {

@@ -149,12 +149,12 @@ test('fails the files of a runner that dies, and still runs the other checks', a
 });
 
 test('carries a result over until something changes that its check reads', async () => {
-  commit('test/kept/manual.test.ts', `test('reads docs/errors.md', () => {});`);
+  commit('test/kept/manual.test.ts', `test('reads docs/reference/errors.md', () => {});`);
   commit('test/kept/other.test.ts', `test('holds', () => {});`);
   expect((await checkAll('test/kept/')).code).toBe(0);
   const missing = async () => (await checkAll('test/kept/', '--status')).output.match(/(?<=^MISSING test\/kept\/).*/gm);
 
-  commit('docs/errors.md', 'Text');
+  commit('docs/reference/errors.md', 'Text');
   expect(await missing()).toEqual(['manual.test.ts']);
   commit('core/code.ts', '');
   expect(await missing()).toEqual(['manual.test.ts', 'other.test.ts']);
@@ -180,7 +180,7 @@ test.each([
   ['test/simulator/member-canaries.long.test.ts', 'core/cli/main.ts', false],
   ['test/assurance/rebuild.long.test.ts', 'package-lock.json', true],
   ['test/assurance/rebuild.long.test.ts', 'core/cli/main.ts', false],
-  ['test/e2e/screens/help.test.ts', 'docs/errors.md', true],
+  ['test/e2e/screens/help.test.ts', 'docs/reference/errors.md', true],
   ['test/e2e/screens/help.test.ts', 'test/e2e/kit/responder.ts', true],
   ['test/e2e/screens/help.test.ts', 'test/e2e/kit/after-each.ts', true],
   ['test/e2e/security/lock.test.ts', 'test/e2e/security/kills.steps.ts', true],

@@ -2,8 +2,8 @@
  * A home, the folder with the keys and data of one member or service, stores its state as named JSON documents. This file lists every kind
  * of document, and says what happens to it when a member is restored from the recovery phrase, when the network is restored from a backup,
  * and when a related record is deleted. A key is a document's name. A key that ends in a hyphen is the prefix of a family of documents, one
- * for each id. docs/spec/documents.md is generated from this file and its comments. Each kind's schema is declared beside the code that
- * uses it (see documents.ts), so a command loads only the schemas that it needs. docs/manual/glossary.md explains the terms.
+ * for each id. docs/reference/documents.md is generated from this file and its comments. Each kind's schema is declared beside the code
+ * that uses it (see documents.ts), so a command loads only the schemas that it needs. docs/manual/glossary.md explains the terms.
  */
 
 interface Decisions {

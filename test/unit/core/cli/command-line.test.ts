@@ -15,15 +15,15 @@ const { output: firstPage } = await vouchsafe(['--help']);
 const firstCommands = [...firstPage.matchAll(/^ {2}([a-z]+) {2,}/gm)].map(([, name]) => name);
 
 it('every command has a help text, and those of the program, a group and a command match help.txt', async () => {
-  // docs/commands.md has the texts of all commands, so this snapshot needs only the layouts. Run vitest with -u to update both.
+  // docs/reference/commands.md has the texts of all commands, so this snapshot needs only the layouts. Run vitest with -u to update both.
   const all = helpOf(commandLine());
   expect(all.filter((text) => !text.includes('Usage: vouchsafe'))).toEqual([]);
   const shown = all.filter((text) => /^Usage: vouchsafe (?:COMMAND|request \[|request publish)/m.test(text));
   await expect(shown.join('\n')).toMatchFileSnapshot('./help.txt');
 });
 
-it('docs/commands.md is current', async () => {
-  await expect(commandReference(commandLine())).toMatchFileSnapshot('../../../../docs/commands.md');
+it('docs/reference/commands.md is current', async () => {
+  await expect(commandReference(commandLine())).toMatchFileSnapshot('../../../../docs/reference/commands.md');
 });
 
 it('--help fits 50 lines of 80 columns, and begins with the trade', () => {
@@ -71,7 +71,7 @@ it.each(['--help', 'dataset --help', 'dataset import', 'network mistyped'])('loa
 
 it('leaves the JSON fields to the reference', async () => {
   expect((await vouchsafe(['fees', '--help'])).output).not.toContain('chargesFees');
-  expect(readProjectFile('docs/commands.md')).toContain('JSON: `limit`, `chargesFees`.');
+  expect(readProjectFile('docs/reference/commands.md')).toContain('JSON: `limit`, `chargesFees`.');
 });
 
 it('names every option in the reference, in the section of its command or among the common options', () => {

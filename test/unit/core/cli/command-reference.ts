@@ -1,4 +1,4 @@
-/** Generates docs/commands.md from the definitions of the commands and their declared JSON fields. */
+/** Generates docs/reference/commands.md from the definitions of the commands and their declared JSON fields. */
 
 import { type Command, Help, type Option } from 'commander';
 import { z } from 'zod';
@@ -123,7 +123,7 @@ export function commandReference(program: Command): string {
     const description = `${command.description().replace(/^./, (first) => first.toUpperCase())}.`;
     return [
       `## ${name}`,
-      isForOtherSetUps(command) ? `${description} This is for [other set-ups](operate/other-set-ups.md).` : description,
+      isForOtherSetUps(command) ? `${description} This is for [other set-ups](../operate/other-set-ups.md).` : description,
       usage(name, command),
       ...optionParagraphs(name, command, commonRows, firstWith),
       examples[name] === undefined ? '' : `Example: ${code(`vouchsafe ${name} ${examples[name]}`)}`,
@@ -134,12 +134,12 @@ export function commandReference(program: Command): string {
   const paragraphs = [
     '# Commands',
     'This page is generated from the code by `npm test -- test/unit/core/cli/command-line.test.ts -u`. Do not edit it.',
-    'It lists every command with its options and the fields of its JSON. [The command line](manual/command-line.md) teaches the commands, and explains environment variables, JSON values, errors and exit codes. [The glossary](manual/glossary.md) explains the terms. Parentheses after a JSON field list the fields of its object, or of each entry of its list. In an example, replace each word in capitals.',
+    'It lists every command with its options and the fields of its JSON. [The command line](../manual/command-line.md) teaches the commands, and explains environment variables, JSON values, errors and exit codes. [The glossary](../manual/glossary.md) explains the terms. Parentheses after a JSON field list the fields of its object, or of each entry of its list. In an example, replace each word in capitals.',
     ...commandGroups.flatMap(({ heading, names }) => [heading, names.map((first) => `- ${links(first).join(', ')}`).join('\n')]),
     '## Common options',
     'Every command takes `--json` and `--help`. A command that takes `--home`, or requires `--network-home`, also takes the two options for the passphrase, unless its section says otherwise. A section repeats one of these options only if it has another meaning there.',
     table('option', commonRows),
-    '`--help` leaves out what only [other set-ups](operate/other-set-ups.md) need. A help that leaves out something for other set-ups offers `--help-all`, which shows it.',
+    '`--help` leaves out what only [other set-ups](../operate/other-set-ups.md) need. A help that leaves out something for other set-ups offers `--help-all`, which shows it.',
     ...commandGroups.flatMap(({ names }) => names.flatMap(below).flatMap(section)),
   ];
   return `${paragraphs.filter(Boolean).join('\n\n')}\n`;
