@@ -1,5 +1,5 @@
 /**
- * Types every line of the manual's `sh` blocks into bash, in the order of the pages, and then the README's example. Needs jq.
+ * Types every line of the manual's `sh` blocks into bash, in the order of the pages, and then its example of a share. Needs jq.
  * The test only adds the passphrases, and replaces words in capitals with what earlier commands printed.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -95,10 +95,10 @@ test('every command of the manual succeeds, and the buyer gets the table', async
   expect(linesIn(join(folder, 'table.csv'))).toBe(linesIn(join(project, sample)));
 });
 
-test("the README's share delivers the readings", async () => {
+test("the manual's share delivers the readings", async () => {
   // The example needs only the node, which was started first.
   await stop(services.splice(1));
-  await typeLines(sectionCommands('README.md', 'Feeds, fleets and shares'));
+  await typeLines(sectionCommands('docs/manual/share.md', 'On the command line'));
   const tables = () => globSync('readings/**/*.{csv,parquet}', { cwd: folder });
   await expect.poll(tables, { timeout: 600_000 }).not.toEqual([]);
 });
