@@ -12,7 +12,7 @@ updates:
     groups:
       minor-and-patch:
         update-types: [minor, patch]
-    # Another version can change the frozen contracts and circuits (CONTRIBUTING.md).
+    # Another version can change the frozen contracts and circuits (docs/recipes.md).
     ignore:
       - dependency-name: "@openzeppelin/contracts"
       - dependency-name: circom2

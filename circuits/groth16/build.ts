@@ -1,7 +1,7 @@
 /**
  * Compiles NAME.cpp to NAME.wasm for each argument NAME. Without arguments, it compiles all .cpp files. The .wasm files are kept in Git.
  * With `--check`, this script writes nothing. It fails if an existing .wasm file differs from the compiler's output.
- * Use clang 19, because other versions produce other bytes. CONTRIBUTING.md says how to install clang and run this script.
+ * Use clang 19, because other versions produce other bytes. docs/recipes.md says how to install clang and run this script.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -49,7 +49,7 @@ export function hashOfSources(name: string): Uint8Array {
 /** Runs the compiler with this folder as its working directory, so that the module contains no local paths. */
 function runCompiler(args: readonly string[]): string {
   const { error, status, stdout, stderr } = spawnSync(compiler, args, { cwd: folder, encoding: 'utf8' });
-  if (error) throw new Error(`${compiler} does not start (${error.message}). Install the packages listed in CONTRIBUTING.md.`);
+  if (error) throw new Error(`${compiler} does not start (${error.message}). Install the packages listed in docs/recipes.md.`);
   if (status !== 0) throw new Error(`${compiler} exited with code ${status}:\n${stderr}`);
   return stdout.trim();
 }

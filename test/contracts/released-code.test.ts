@@ -1,5 +1,5 @@
 /**
- * Compares the built contracts and circuits with the released ones (CONTRIBUTING.md#contracts-and-circuits-are-frozen).
+ * Compares the built contracts and circuits with the released ones (docs/recipes.md#contracts-and-circuits-are-frozen).
  * Members accept a contract only if it has their own bytecode, and a ceremony's keys fit only the circuit that they were made for.
  */
 import { createHash } from 'node:crypto';

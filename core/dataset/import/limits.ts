@@ -1,5 +1,5 @@
 /**
- * The limits of the files that an import reads. docs/manual/limits.md states them for users, and table/constants.ts has those of a dataset.
+ * The limits of the files that an import reads. docs/manual/limits.md states the main ones, and table/constants.ts has those of a dataset.
  * Each limit is checked before the work that it bounds, so a refusal needs little time and memory.
  * The functions here throw the AppError `DATASET_TOO_LARGE`.
  */

@@ -1,4 +1,4 @@
-/** Waits for a node's news (docs/spec/channels.md). The client has a connection of its own, so no other pseudonym's request shares it. */
+/** Waits for a node's news (docs/spec/background-work.md), on a connection that no other pseudonym's request shares. */
 import type { Agent } from 'node:http';
 import { say } from '../../base/sentence.ts';
 import { type Destination, msSinceNewConnection, newAgent } from '../http/connection/outgoing.ts';

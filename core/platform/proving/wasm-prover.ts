@@ -1,6 +1,7 @@
 /**
  * The fast prover for Groth16 zero-knowledge proofs. It runs circuits/groth16/prover.wasm in several threads that share one memory.
  * The proving key stays in that memory between proofs.
+ * We precompute no multiples of its points: that needs about 240 doublings per point, while a proof adds each point about 17 times.
  * Invariant: the witness (the secret input) and all values derived from it are wiped after every proof, even if the proof failed or was
  * cancelled.
  */

@@ -1,4 +1,4 @@
-/** The content of the help: the open page beside the list of pages. The pages exist only in English; their titles are translated. */
+/** Shows the open page of the help beside the list of pages. Only titles are translated, because a second manual would fall behind. */
 import { ArrowLeft } from 'lucide-react';
 import { useEffect, useMemo, useRef, useState } from 'react';
 import { Link } from 'react-aria-components';

@@ -1,5 +1,5 @@
 /**
- * Shows the app's screens with recorded responses, without a network, services or keys. See "Tests" in CONTRIBUTING.md.
+ * Shows the app's screens with recorded responses, without a network, services or keys. See docs/recipes.md#window-tests.
  * All tests of a process share one window, and each call of {@link show} loads its page afresh.
  */
 import { once } from 'node:events';

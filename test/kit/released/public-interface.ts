@@ -1,5 +1,5 @@
 /**
- * Describes what scripts and other programs rely on, and finds what a later version has taken away (CONTRIBUTING.md#released-versions).
+ * Describes what scripts and other programs rely on, and finds what a later version has taken away (docs/recipes.md#released-versions).
  * Run as a program, this file prints the snapshot of its checkout.
  */
 import { readFileSync } from 'node:fs';

@@ -1,5 +1,5 @@
 /**
- * Runs the networks that released programs made, from their archives in test/vectors (CONTRIBUTING.md#released-versions).
+ * Runs the networks that released programs made, from their archives in test/vectors (docs/recipes.md#released-versions).
  * Offers and pseudonyms expire, so the test's process and its children continue from the time of archiving.
  */
 import { createHash } from 'node:crypto';

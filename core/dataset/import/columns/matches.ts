@@ -1,4 +1,4 @@
-/** Lets a column whose heading was renamed continue a dataset's column (docs/spec/datasets.md, "Matching columns"). */
+/** Lets a column whose heading was renamed continue a dataset's column (docs/spec/datasets.md, "Adding readings"). */
 import { unitInName } from '../../units/titles.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Layout } from '../plan.ts';

@@ -1,5 +1,5 @@
 /**
- * Gives columns and sensors the names that the owner chose (docs/spec/import.md, "Names").
+ * Gives columns and sensors the names that the owner chose (docs/spec/import.md, "Columns").
  * It runs after the file is read, so a new name never changes a unit, a kind or the choice of the time column.
  */
 import { say } from '../../../base/sentence.ts';

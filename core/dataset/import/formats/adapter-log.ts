@@ -1,7 +1,7 @@
 /**
  * Reads the log of an MTConnect adapter, whose protocol is called SHDR. A line has a time and then pairs of name and value, as in
  * `2026-01-30T08:00:00Z|load|30|x|1.5`. Each value becomes a row. The log does not state the types of its items, so conditions, messages
- * and time series are recognised by their shape (docs/spec/import.md, "Machine formats").
+ * and time series are recognised by their shape (docs/spec/import.md, "Formats").
  */
 import { say } from '../../../base/sentence.ts';
 import { parseDecimal } from '../../decimal.ts';

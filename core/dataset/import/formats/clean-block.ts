@@ -1,5 +1,5 @@
 /**
- * The fast way to read a table (docs/spec/import.md, "Speed"). Consecutive rows are a *clean block* if each has a cell for every column and
+ * The fast way to read a table. Consecutive rows are a *clean block* if each has a cell for every column and
  * a valid time. The block holds plain numbers in typed arrays. block-scanner.ts fills it from text, and typed-block.ts from typed values.
  * Invariant: a block has the same effect as its rows would have one by one. In any doubt, the lines are read as rows (records.ts).
  */

@@ -61,6 +61,7 @@ function indexedTrade(index: ChainIndex, markets: () => Hex[]): TradeReader {
       index.read((tables) => jointUse(markets().map((market) => tables.item('use', datasetId, market) ?? unusedDataset))),
     isProved: withChainErrors(async (summary) => contract()('isProved', [summary], await stateTag())),
     readingsOf: withChainErrors(async (prover, summary) => contract()('readingsOf', [prover, summary], await stateTag())),
+    // The index does not store the events `TestProved`, because a large column causes thousands.
     isTestProved: withChainErrors(async (address, subject) => records(address)('isProved', [subject], await stateTag())),
     testStateOf: withChainErrors(async (address, prover, subject) => records(address)('stateOf', [prover, subject], await stateTag())),
     async balanceOf(account) {

@@ -1,6 +1,7 @@
 /**
  * Checks a phase 1 file (Powers of Tau) before the setup ceremony builds proving keys on it. A public file is recognised by its hash.
  * In a file that members made, every point is checked against the "chains", which list the contributions to each secret.
+ * Checking the prepared points is much faster than preparing them again.
  */
 import type { Curve } from 'ffjavascript';
 import { createBLAKE2b, createSHA256 } from 'hash-wasm';

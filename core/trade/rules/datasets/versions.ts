@@ -60,7 +60,7 @@ export function isNewest(historyOf: HistoryOf, datasetId: Hex): boolean {
   return historyOf(datasetId).existing.at(-1)?.datasetId === datasetId;
 }
 
-/** Proposes how files should update a dataset (docs/spec/datasets.md, "The proposal"), from its comparison with these files alone. */
+/** Proposes how files should update a dataset (docs/spec/datasets.md, "Adding readings"), by comparing it with these files alone. */
 export function proposedMode({ changes, common: { equal, different } }: ComparedVersions): UpdateMode {
   if (changesNothing(changes)) return 'add';
   const { period: earlier } = changes.before;
