@@ -7,7 +7,7 @@ import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, expect, test } from 'vitest';
 import { withoutSlowNotices } from '../../kit/commands/command-line.ts';
-import { stepsInReadme } from '../../kit/commands/manual-commands.ts';
+import { fencedText, sectionText, stepsInReadme } from '../../kit/commands/manual-commands.ts';
 import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
 import { plainNode } from '../../kit/runner/runtime.ts';
 import { projectRoot } from '../../tidy/project.ts';
@@ -31,6 +31,7 @@ test('the demo passes every stage and check', async () => {
   const { stdout: output, stderr: errors } = await promisify(execFile)(plainNode, demo, { cwd: projectRoot, env });
   expect(withoutSlowNotices(errors)).toBe('');
   expect(output.match(/(?<=^Step )\d+: .*/gm)).toEqual(stepsInReadme().map((title, index) => `${index + 1}: ${title}`));
+  expect(output).toContain(fencedText(sectionText('README.md', 'How a trade works'), 'console'));
   expect(output).toContain('9 services run');
   expect(output).toContain('600 rows of 2 columns, without the original file');
   expect(output).toContain('every reading is proved, and three storage nodes promised to deliver');
