@@ -32,7 +32,6 @@ import { Programs } from './age/programs.ts';
 import { type Note, Results } from './age/results.ts';
 import { type Scene, settleServices, startNode } from './age/scene.ts';
 import { buyers, HOURS_MAX, makeSeed, saveSeed, seedIn } from './age/seed.ts';
-import { figure } from './figures.ts';
 
 const rows: Record<string, (scene: Scene) => Promise<void>> = {
   node,
@@ -109,19 +108,6 @@ async function measureNetworks(): Promise<void> {
   if (results.missesCalls) process.exitCode = 1;
   console.log(`Generated sales: ${sizes.join(' / ')}`);
   for (const what of results.names) console.log(`${what}: ${results.describe(what)}`);
-  reportFigures(results);
-}
-
-/** A row that has failed, or was not asked for, has no figure. */
-function reportFigures(results: Results): void {
-  const ledgers = results.valuesOf("A node's ledgers", 'MB');
-  if (ledgers !== null) figure("A node's ledger", ledgers);
-  const databases = results.valuesOf("The databases of a node's two storage nodes", 'MB');
-  if (databases !== null) figure('The databases of its two storage nodes', databases);
-  const memory = results.valuesOf('Restarting a node', 'MB of memory');
-  if (memory !== null) figure('A node after a restart', memory);
-  const [seconds, size] = (['s', 'MB'] as const).map((unit) => results.valuesOf("A new member's first index", unit));
-  if (seconds && size) figure("A new member's first index of the chain", `${seconds} of processor time; ${size}`);
 }
 
 /** Prints the figures of `work` as they come, and stores them in `file` if it succeeds. */

@@ -14,7 +14,6 @@ import { loadPoseidon } from '../../core/platform/proving/poseidon.ts';
 import { createProver } from '../../core/platform/proving/prover.ts';
 import { provingFiles, readingsExample } from '../circuits/readings-example.ts';
 import { cachedKnownPowers } from '../kit/crypto/ceremony-files.ts';
-import { figure } from './figures.ts';
 
 /** /proc reports processor time in ticks. This is the number of ticks in a second. */
 const TICKS_A_SECOND = 100;
@@ -82,9 +81,6 @@ async function measure<Result>(label: string, work: () => Promise<Result>): Prom
   const result = await work().finally(() => clearInterval(sampling));
   const processor = processorSeconds() - startSeconds;
   printRow(label, ((performance.now() - startMs) / 1000).toFixed(1), processor.toFixed(1), peak > 0 ? peak.toFixed(0) : '-');
-  const cost = `${processor.toFixed(0)} s of processor time, ${peak.toFixed(0)} MB`;
-  if (label.endsWith('first keys')) figure("A ceremony's first keys", cost);
-  if (label.startsWith('member 1:')) figure('One contribution to a ceremony', cost);
   return result;
 }
 

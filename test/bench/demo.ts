@@ -5,7 +5,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { projectRoot } from '../tidy/project.ts';
-import { figure } from './figures.ts';
 import { descendants, processorSeconds, procFile } from './trade/meter.ts';
 
 const ROUNDS = 3;
@@ -43,6 +42,4 @@ for (let round = 0; round <= ROUNDS; round++) {
   costs.push(await measureDemo());
   console.log(`Run ${round + 1}: ${describeMean(costs.slice(-1))}`);
 }
-const result = describeMean(costs.slice(1));
-console.log(`A repeated demo: ${result}`);
-figure('Processor time of a repeated demo', result);
+console.log(`A repeated demo: ${describeMean(costs.slice(1))}`);

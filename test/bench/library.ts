@@ -22,7 +22,6 @@ import { ask } from '../e2e/kit/bridge.ts';
 import { choosePassphrase, confirmNewPhrase, secretPage, typePassphrase } from '../e2e/kit/secret-page.ts';
 import { chooseFile } from '../e2e/kit/system-dialogs.ts';
 import { createStoryNetwork } from '../kit/networks/story-network.ts';
-import { figure } from './figures.ts';
 
 const DATASETS = 2000;
 /** Lets the app finish what follows a step, so that the next step does not pay for it. */
@@ -101,7 +100,7 @@ async function timeStep({ route, header, search }: Step): Promise<number> {
   return Math.round(performance.now() - begun);
 }
 
-async function measure(running: RunningApp, name: string, step: Step): Promise<{ readonly wall: number; readonly processor: number }> {
+async function measure(running: RunningApp, name: string, step: Step): Promise<void> {
   const before = await processorMs(running);
   const wall = await running.window.evaluate(timeStep, step);
   const used = [...(await processorMs(running))].map(([kind, ms]) => ({ kind, ms: Math.round(ms - (before.get(kind) ?? 0)) }));
@@ -109,34 +108,22 @@ async function measure(running: RunningApp, name: string, step: Step): Promise<{
   const shares = used.filter(({ ms }) => ms > 0).map(({ kind, ms }) => `${kind} ${ms}`);
   console.log(`${name}: ${wall} ms, with ${processor} ms of processor time (${shares.join(', ')})`);
   await running.window.waitForTimeout(SETTLE_MS);
-  return { wall, processor };
 }
 
 async function measureAll(running: RunningApp): Promise<void> {
   const { app, window } = running;
   await window.waitForTimeout(HOME_SETTLE_MS);
   assert.equal((await ask(window, 'dataset.summary', {})).total, DATASETS);
-  const opening = await measure(running, 'opening', { route: '/datasets' });
+  await measure(running, 'opening', { route: '/datasets' });
   await savePicture(app, 'bench-library');
-  const sorts = [];
-  const reversals = [];
   for (const header of ['Name', 'Period', 'Rows', 'Who has it']) {
-    sorts.push(await measure(running, `sorting by ${header}`, { header }));
+    await measure(running, `sorting by ${header}`, { header });
     // No dataset has gone anywhere, so reversing that order would change no row.
-    if (header !== 'Who has it') reversals.push(await measure(running, '  and reversing', { header }));
+    if (header !== 'Who has it') await measure(running, '  and reversing', { header });
   }
   await window.getByRole('button', { name: 'Imported' }).click();
   await window.waitForTimeout(SETTLE_MS);
-  const searches = [];
-  for (const search of ['kuhlung', 'hall 3 checked', 'pump 19', 'boiler'])
-    searches.push(await measure(running, `searching "${search}"`, { search }));
-
-  const range = (values: number[]) => [...new Set([Math.min(...values), Math.max(...values)])].join(' to ');
-  const timesOf = (steps: readonly (typeof opening)[]) =>
-    `${range(steps.map(({ wall }) => wall))} ms; processor time ${range(steps.map(({ processor }) => processor))} ms`;
-  figure('Opening a list of 2,000 datasets', timesOf([opening]));
-  figure('Sorting that list', timesOf([...sorts, ...reversals]));
-  figure('Searching that list', timesOf(searches));
+  for (const search of ['kuhlung', 'hall 3 checked', 'pump 19', 'boiler']) await measure(running, `searching "${search}"`, { search });
   console.log('Goal: each step takes less than half a second on a quiet machine.');
 }
 

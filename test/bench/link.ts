@@ -31,7 +31,7 @@ async function measure(member: RemoteMember, ...args: string[]) {
   const bytes = member.traffic() - before.bytes;
   member.setLink(fibre);
   console.log(`${args.slice(0, 2).join(' ')}: ${seconds} s, ${Math.round(bytes / 1000)} kB`);
-  return { result, seconds, bytes };
+  return result;
 }
 
 async function importTable(owner: RemoteMember, rows: number): Promise<string> {
@@ -42,7 +42,7 @@ async function importTable(owner: RemoteMember, rows: number): Promise<string> {
 
 async function measureCommands(network: RemoteNetwork, owner: RemoteMember): Promise<void> {
   const buyer = await network.addComputer('buyer', fibre);
-  figure('`join`', `${(await measure(buyer, ...(await network.invite(buyer)))).seconds} s`);
+  await measure(buyer, ...(await network.invite(buyer)));
   const prepare = async (rows: number) => {
     const datasetId = await importTable(owner, rows);
     await owner.cli('dataset', 'publish', datasetId, '--no-proofs');
@@ -51,9 +51,8 @@ async function measureCommands(network: RemoteNetwork, owner: RemoteMember): Pro
   // A first offer fetches the keys.
   await owner.cli(...(await prepare(200)));
   const offer = await measure(owner, ...(await prepare(300)));
-  figure('`offer make`, with a small table', `${offer.seconds} s`);
-  figure('`purchase accept`', `${(await measure(buyer, 'purchase', 'accept', offer.result.offerId)).seconds} s`);
-  figure('`purchase confirm`', `${(await measure(buyer, 'purchase', 'confirm', offer.result.offerId)).seconds} s`);
+  await measure(buyer, 'purchase', 'accept', offer.offerId);
+  await measure(buyer, 'purchase', 'confirm', offer.offerId);
 }
 
 async function measureKeys(network: RemoteNetwork, owner: RemoteMember): Promise<void> {
@@ -62,20 +61,17 @@ async function measureKeys(network: RemoteNetwork, owner: RemoteMember): Promise
   const datasetId = await importTable(owner, 150);
   await owner.cli('dataset', 'publish', datasetId, '--no-proofs');
   const plain = requestForTable.filter((word) => word !== '--check-on-delivery');
-  const offerFor = async (request: readonly string[]) => {
-    const { bytes, seconds } = await measure(owner, 'offer', 'make', (await buyer.cli(...request)).requestId, datasetId, '--whole');
-    return `${megabytes(bytes)} of traffic, ${seconds} s`;
-  };
+  const requestsByKey = { requirement: requestForTable, readings: plain, quality: [...plain, '--max-flat', '5'] };
   owner.hasOwnCache = true;
-  figure('The first offer that needs the key `requirement`', await offerFor(requestForTable));
-  figure('The first offer that needs the key `readings`', await offerFor(plain));
-  figure('The first offer that needs the key `quality`', await offerFor([...plain, '--max-flat', '5']));
+  for (const [key, request] of Object.entries(requestsByKey)) {
+    console.log(`The first offer that needs the key ${key}`);
+    await measure(owner, 'offer', 'make', (await buyer.cli(...request)).requestId, datasetId, '--whole');
+  }
 }
 
 async function measureUpload(owner: RemoteMember): Promise<void> {
-  const { seconds, bytes } = await measure(owner, 'dataset', 'publish', await importTable(owner, 94_000), '--no-proofs');
-  const size = /Uploaded [\d.]+ of ([\d.]+ MB)/.exec(owner.errors)?.[1];
-  figure('Publishing a dataset', `${size}: ${megabytes(bytes)} of traffic, ${seconds} s`);
+  await measure(owner, 'dataset', 'publish', await importTable(owner, 94_000), '--no-proofs');
+  console.log(`  The encrypted file has ${/Uploaded [\d.]+ of ([\d.]+ MB)/.exec(owner.errors)?.[1]}.`);
 }
 
 /** A new owner sells a year of 20 healthy sensors to a buyer with a fast link. The commands take the way of the app's defaults. */
@@ -91,8 +87,8 @@ async function measureYear(network: RemoteNetwork): Promise<void> {
   const joining = await network.invite(owner);
   const begunMs = performance.now();
   await measure(owner, ...joining);
-  const { datasetId } = (await measure(owner, 'dataset', 'import', file)).result;
-  const { offerId } = (await measure(owner, 'offer', 'make', requestId, datasetId)).result;
+  const { datasetId } = await measure(owner, 'dataset', 'import', file);
+  const { offerId } = await measure(owner, 'offer', 'make', requestId, datasetId);
   await buyer.cli('purchase', 'accept', offerId);
   await buyer.cli('purchase', 'confirm', offerId);
   const seconds = Math.round((performance.now() - begunMs) / 1000);

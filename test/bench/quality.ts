@@ -119,7 +119,6 @@ try {
   console.log(`Goal: at most 1 GiB, and 8 bytes for each row. After writing ${rows} rows, the process has used at most ${peak()}.`);
   const seconds = await secondsFor(large, { ...HEALTHY, while: { slot: 1, above: '65' } }, 1);
   console.log(`healthy with while: ${seconds.toFixed(1)} s of processor time, and at most ${peak()}`);
-  figure('`healthy` with `while` on 100 million rows', `${seconds.toFixed(1)} s; ${peak()} of memory`);
 
   const year = await writeTable('year', SENSORS, YEAR_ROWS);
   const healthy = `${(await secondsFor(year, HEALTHY, SENSORS)).toFixed(1)} s of processor time`;

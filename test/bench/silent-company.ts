@@ -13,7 +13,6 @@ import { networkFolders, smallestGroups } from '../../core/platform/network-file
 import { FOLLOW_MS } from '../../core/platform/network-file/followed-network.ts';
 import { freePorts } from '../../core/platform/system/free-ports.ts';
 import { begin, vouchsafe } from '../kit/commands/command-line.ts';
-import { figure } from './figures.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-bench-silent-'));
 const at = (name: string) => join(folder, name);
@@ -109,13 +108,10 @@ try {
   await validators.end('SIGTERM');
   await silenceChainNodes();
   for (const { pid } of frozen) process.kill(pid, 'SIGSTOP');
-  const extras: number[] = [];
   for (const [name, ...command] of commands) {
     const extra = (await secondsOf(...command)) - (usual.get(name) ?? 0);
     console.log(`${name}: ${extra.toFixed(1)} s longer`);
-    extras.push(extra);
   }
-  figure('Extra time of a command while one company is silent', `${Math.min(...extras).toFixed(1)} to ${Math.max(...extras).toFixed(1)} s`);
 } finally {
   for (const service of services) await service.end('SIGKILL');
   rmSync(folder, { recursive: true });

@@ -133,7 +133,7 @@ async function importing(): Promise<void> {
   const memory = Math.max(...ours.map(({ megabytes }) => megabytes));
   const text = `${seconds(median(ours))}, ${(median(ours) / median(theirs)).toFixed(2)} times as long as DuckDB; all processes ${memory} MB`;
   const peer = `DuckDB reads the file into a table in ${seconds(median(theirs))}`;
-  figure('Importing 1.5 million rows of 15 columns', result(text, '3.3 times; 600 MB'), peer);
+  result(`${text}. ${peer}`, '3.3 times; 600 MB');
 }
 
 async function demo(): Promise<void> {

@@ -22,7 +22,7 @@ import { switchAddress } from '../kit/nodes/network-namespaces.ts';
 import { enableQuickProofs } from '../kit/runner/quick-proofs.ts';
 import { Programs } from './age/programs.ts';
 import { MINUTE_MS, rowAt } from './channels/readings.ts';
-import { figure, MONTH_HOURS, size } from './channels/report.ts';
+import { figure, MONTH_HOURS, print, size } from './channels/report.ts';
 import { type Customer, startMeteredCustomer, startNode } from './channels/scene.ts';
 import { FORGET_SECONDS, type Site, Sites } from './channels/sites.ts';
 import { type Run, range, startRun } from './feeds/fleet-scene.ts';
@@ -146,7 +146,7 @@ async function run(programs: Programs): Promise<void> {
   figure('A month of traffic at rest', atRest, '', '170 MB');
   figure('A month of traffic with 4 / 12 machines', withMachines.join(' / '), '', '230 MB with four');
   const slowest = `${Math.max(...seconds).toFixed(1)} s, the slowest of ${seconds.length}`;
-  figure('From the end of a row outside its range until the alarm, behind two NATs', slowest, '', '120 s');
+  print('From the end of a row outside its range until the alarm, behind two NATs', slowest, '', '120 s');
   console.log(`Packets that a NAT has dropped: ${forgotten}`);
   await Promise.all(writers);
   await Promise.all([maker, ...customers.map((customer) => customer.run)].map(({ stop }) => stop()));

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { assert } from '../../core/base/assert.ts';
 import { vouchsafeProcess } from '../kit/commands/command-line.ts';
 import { zipOf } from '../kit/tables/zip.ts';
-import { figure } from './figures.ts';
 import { measure } from './trade/meter.ts';
 
 const passphrase = 'the passphrase of the benchmark';
@@ -29,13 +28,12 @@ function writeInputs(): void {
   writeFileSync(at('wide.csv'), `time,${tags.map((tag) => `T${tag},T${tag}.Quality`)}\n${rows.join('')}`);
 }
 
-/** Runs `dataset inspect` or `dataset import`, and returns its wall time. */
-async function timeOf(command: 'inspect' | 'import', input: string, outcome: 'read' | 'refused'): Promise<string> {
+/** Runs `dataset inspect` or `dataset import`, and prints its times. */
+async function time(command: 'inspect' | 'import', input: string, outcome: 'read' | 'refused'): Promise<void> {
   const home = command === 'import' ? ['--home', at('ada')] : [];
   const { result, wall, processor } = await measure(() => vouchsafeProcess(['dataset', command, at(input), ...home], { passphrase }));
   assert(outcome === 'read' ? result.code === 0 : result.errors.includes('DATASET_TOO_LARGE'), result.errors);
   console.log(`${command} ${input}: ${outcome} after ${wall.toFixed(1)} s, with ${processor.toFixed(1)} s of processor time`);
-  return `${wall.toFixed(1)} s`;
 }
 
 try {
@@ -45,11 +43,11 @@ try {
   await vouchsafeProcess(['join', '--home', at('ada'), '--network', at('net/network.json'), '--name', 'Ada'], { passphrase });
 
   console.log('Goals: 10,000 files are read within 20 s, and a refusal comes within 2 s.');
-  const zipped = await timeOf('import', 'logs.zip', 'read');
-  figure('Importing 10,000 files of ten rows', `${zipped} from a ZIP archive; ${await timeOf('import', 'logs', 'read')} from a folder`);
-  figure('Inspecting 20,000 columns of 20 rows', await timeOf('inspect', 'wide.csv', 'read'));
-  const files = await timeOf('import', 'too-many.zip', 'refused');
-  figure('Refusing an import', `${files} for 60,000 files; ${await timeOf('import', 'wide.csv', 'refused')} for 20,000 columns`);
+  await time('import', 'logs.zip', 'read');
+  await time('import', 'logs', 'read');
+  await time('inspect', 'wide.csv', 'read');
+  await time('import', 'too-many.zip', 'refused');
+  await time('import', 'wide.csv', 'refused');
 } finally {
   rmSync(folder, { recursive: true });
 }

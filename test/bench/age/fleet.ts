@@ -16,7 +16,6 @@ import { hourFrom } from '../channels/readings.ts';
 import { startCustomer, startNode } from '../channels/scene.ts';
 import { DELIVERED } from '../feeds/fleet.ts';
 import { range, startRun } from '../feeds/fleet-scene.ts';
-import { figure as recordFigure } from '../figures.ts';
 import { ageHome, copyMachine, YEAR_HOURS } from './fleet-home.ts';
 import { ageTable, measureWriting } from './fleet-table.ts';
 import { weigh } from './folders.ts';
@@ -55,28 +54,7 @@ export async function measureFleet(folder: string, size: FleetSize): Promise<voi
     };
   await programs.within(15 + size.days / 5, () => measure(programs, size, noteAt(0), noteAt(1))).finally(() => programs.stop());
   console.log('A new fleet / after a year');
-  report(results);
-}
-
-function report(results: Results): void {
-  const figure = (what: string) => {
-    console.log(`${what}: ${results.describe(what)}`);
-    recordFigure(what, results.describe(what));
-  };
-  figure('Starting the maker');
-  figure('`fleet show` without a running program');
-  figure("The fleet's screen");
-  figure("A real machine's hour, for the maker");
-  figure("The maker's backup with all data, projected");
-  figure("The table's merged files");
-  figure("The table's origins, projected from one commit");
-  figure('Opening the table');
-  figure("Writing all machines' hour to the table");
-  figure('Merging that hour');
-  figure('Replacing an hour in a full merged file');
-  figure("Growth of the node's backup, projected from two key trades");
-  figure("Growth of the node's ledger, projected from two key trades");
-  figure("Growth of the node's backup during eight deliveries");
+  for (const what of results.names) console.log(`${what}: ${results.describe(what)}`);
 }
 
 async function measure(programs: Programs, { machines, days }: FleetSize, fresh: Note, aged: Note): Promise<void> {

@@ -47,12 +47,6 @@ export class Results {
     return all.some(([unit, series]) => ['calls', 'MB fetched'].includes(unit) && this.#verdict(unit, series).includes(MISSED));
   }
 
-  /** Returns the values of all sizes without a verdict, or null if one is missing. */
-  valuesOf(what: string, unit: Unit): string | null {
-    const series = this.#figures.get(what)?.get(unit);
-    return series?.values.size === this.#sizes.length ? this.#listed(unit, series) : null;
-  }
-
   describe(what: string): string {
     const parts = [...(this.#figures.get(what) ?? [])].map(([unit, series]) => this.#listed(unit, series) + this.#verdict(unit, series));
     return parts.join('; ');

@@ -10,7 +10,6 @@ import { finished } from 'node:stream/promises';
 import type { Page } from '@playwright/test';
 import type { RunningApp } from '../../e2e/kit/app.ts';
 import { ask } from '../../e2e/kit/bridge.ts';
-import { figure } from '../figures.ts';
 
 const rows = 1_000_000;
 const rowBytes = 1000;
@@ -108,7 +107,6 @@ export async function measureLargeFile({ app, window }: RunningApp, folder: stri
   const size = `${(statSync(file).size / 1e9).toFixed(2)} GB`;
   const stalls = await stallsOf(window);
   report(`importing ${size}`, stalls);
-  figure('Importing 1 GB in the app', `${seconds.toFixed(0)} s; longest stall ${ms(quantile(stalls, 1))}`);
   report('  an idle window meanwhile', await stallsOf(idleWindow));
   process.stdout.write(`  the import took ${seconds.toFixed(0)} s, including the inspection of the file\n\n`);
   await idleWindow.close();

@@ -7,7 +7,6 @@ import { ask } from '../../e2e/kit/bridge.ts';
 import type { Sample } from '../../e2e/kit/sample-trade.ts';
 import { HOUR_MS, hourOfLines, until } from '../../kit/feeds/feed-scene.ts';
 import { sendLines } from '../../kit/sources/line-protocol.ts';
-import { figure } from '../figures.ts';
 import { addDeliveries, openDelegate } from './deliveries.ts';
 
 const sizes = { month: 730, year: 8760 };
@@ -36,7 +35,6 @@ export async function measureViewer(running: RunningApp, sample: Sample, passphr
     await window.waitForTimeout(SETTLE_MS);
   };
   let filled = 1;
-  let ofMonth = '';
   for (const [name, hours] of Object.entries(sizes)) {
     await restartDelegate(async () => {
       const delegate = await openDelegate(userData, sample.consumer, passphrase);
@@ -67,9 +65,6 @@ export async function measureViewer(running: RunningApp, sample: Sample, passphr
     ].join('; ');
     const large = peaks.filter(({ megabytes }) => megabytes > 250).map(({ kind, megabytes }) => `${kind} ${megabytes}`);
     process.stdout.write(`a ${name}: ${result}\n  zooms in ms: ${zoomsMs.join(' ')}\n  peaks in MB: ${large.join(', ')}\n`);
-    const summary = `opens in ${openMs} ms; a zoom takes ${sorted[ZOOMS / 2]} ms`;
-    if (name === 'month') ofMonth = summary;
-    else figure('The viewer on a year of readings', summary, `a month: ${ofMonth}`);
     filled = hours;
   }
   console.log('Goals for the year: it opens in 2 s, a zoom takes 300 ms, both at most twice as long as for the month; 500 MB a process.');

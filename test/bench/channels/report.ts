@@ -27,7 +27,7 @@ const onChain = ({ transactions, blocks }: Costs) => `${Number(transactions.toFi
 /** Subtracting the costs at rest can leave a small negative number, which must not lower a projection. */
 const repeated = (count: number, bytes: number) => count * Math.max(0, bytes);
 
-function print(name: string, result: string, peer: string, goal: string): void {
+export function print(name: string, result: string, peer: string, goal: string): void {
   console.log(`${name}: ${result}${peer && `; ${peer}`}. Goal: ${goal}`);
 }
 
@@ -42,12 +42,12 @@ export function report(results: Results): void {
   const sold = times([sale.salesSeconds, sale.nodeSeconds, sale.makerSeconds]);
   const goal = times([sale.salesSeconds / 20, sale.nodeSeconds / 20, sale.makerSeconds / 5]);
   figure('Processor time of a delivery: customer / node / maker', sent, `as a sale: ${sold}`, `1/20, 1/20 and 1/5, which is ${goal}`);
-  figure('Transactions of a delivery', onChain(message), `as a sale: ${onChain(sale)}; a key trade: ${onChain(keyTrade)}`, '0');
+  print('Transactions of a delivery', onChain(message), `as a sale: ${onChain(sale)}; a key trade: ${onChain(keyTrade)}`, '0');
   const peer = `Mosquitto: ${size(mosquitto.byRow)} row by row, ${size(mosquitto.byHour)} in one message`;
   print('Traffic of a delivery for its customer', size(message.channelBytes), `as a sale: ${size(sale.salesBytes)}; ${peer}`, '25 kB');
   print('Traffic of a delivery for another customer', size(message.salesBytes), `as a sale: ${size(sale.channelBytes)}`, '0');
-  figure('Traffic until the first delivery', size(results.firstBytes), '', '90 MB');
-  figure('From a late reading until its hour is replaced', `${results.revisionSeconds.toFixed(1)} s`, '', 'it is replaced');
+  print('Traffic until the first delivery', size(results.firstBytes), '', '90 MB');
+  print('From a late reading until its hour is replaced', `${results.revisionSeconds.toFixed(1)} s`, '', 'it is replaced');
   reportMonth(results);
   reportYear(results);
 }

@@ -6,7 +6,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { feedSettingTable } from '../../../core/base/feed-settings.ts';
 import { HOUR_MS, until } from '../../kit/feeds/feed-scene.ts';
 import { startTradeNetwork } from '../../kit/networks/trade-network.ts';
-import { figure } from '../figures.ts';
 import { fillRetention } from './full-retention.ts';
 import { addFeed, addSource, log, openBuyers, paidOffers, startOwner } from './plant-scene.ts';
 
@@ -68,8 +67,6 @@ export async function plant(closing: number): Promise<void> {
     console.log(`  processor time for a delivery: ${compared(full.seconds, 'one new feed', single.seconds)}. Goal: ratio 1.3`);
     console.log(`  most memory, with the source and the prover: ${full.megabytes} MB. Goal: 1000 MB`);
     console.log(`  processor time to start: ${compared(owner.startSeconds, 'no periods', emptyStart)}. Goal: ratio 1`);
-    const result = `${full.seconds.toFixed(1)} s of processor time; at most ${full.megabytes} MB`;
-    figure('A delivery, for an owner of 50 feeds', result, `one new feed: ${single.seconds.toFixed(1)} s`);
   } finally {
     await Promise.all([owner.stop(), ...buyers.map((buyer) => buyer.close())]);
     await net.end();

@@ -6,7 +6,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { HOUR_MS, until } from '../../kit/feeds/feed-scene.ts';
 import { startTradeNetwork } from '../../kit/networks/trade-network.ts';
-import { figure } from '../figures.ts';
 import { descendants, procFile } from '../trade/meter.ts';
 import { addFeed, addSource, log, openBuyers, paidOffers, SERIES, startOwner } from './plant-scene.ts';
 import { usageOf } from './usage.ts';
@@ -52,7 +51,6 @@ export async function provedPlant(): Promise<void> {
     console.log(`  one proved series, and the prover's start: ${times(one)}`);
     console.log(`  ${SERIES.length} proved series, and a running prover: ${times(all)}`);
     console.log(`  proved series that fill one core: ${series}`);
-    figure('Proved series that fill one core', String(series));
   } finally {
     await Promise.all([owner.stop(), ...buyers.map((buyer) => buyer.close())]);
     await net.end();

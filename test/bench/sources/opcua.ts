@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { startOpcuaServer } from '../../kit/sources/opcua-server.ts';
 import { type SourceScene, sourceScene } from '../../kit/sources/source-scene.ts';
-import { figure } from '../figures.ts';
 import { descendants } from '../trade/meter.ts';
 
 /** Each variable changes ten times a second, which is twice the goal in all. */
@@ -50,7 +49,6 @@ async function opcuaLoad(minutes: number, isDiskSlow: boolean, count = VARIABLES
     if (isDiskSlow || count < VARIABLES) return console.log(`${what}: ${memory}; ${rates} a second stored. Goal: flat`);
     const result = `${rates} offered, with ${((100 * busy) / seconds).toFixed(0)}% of a core`;
     console.log(`OPC UA values a second on disk: ${result}. Goal: 5,000`);
-    figure('OPC UA values a second', result);
   } finally {
     await scene.close();
     await server.stop();
