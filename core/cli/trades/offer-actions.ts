@@ -130,7 +130,8 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
       print(`Your deposit is ${deposit} coins. You lose it only if the data differs from what you recorded.`);
     };
 
-    const offer = await call('offer.make', { ...asked, acceptUnits, acceptOverlap, ...(preview && { preview }) }, { onProgress });
+    const decided = { ...asked, requestHash: dryRun.requestHash, acceptUnits, acceptOverlap };
+    const offer = await call('offer.make', { ...decided, ...(preview && { preview }) }, { onProgress });
     if (offer.datasetId !== asked.datasetId) print(`The offer holds the part ${offer.datasetId}.`);
     await printOffer(call, offer, home);
     if (preview !== undefined) print(previewLine(offer.offerId, preview, home));

@@ -198,18 +198,20 @@ export const offerOperations = {
    */
   'offer.dryRun': vault.query(
     offeredData.extend({ columns: z.array(columnPosition.nullable()).nullable() }),
-    dryRunView.extend({ words: requirementDescriptionView, passingPart: passingPartView.nullable() }),
+    dryRunView.extend({ words: requirementDescriptionView, requestHash: id32, passingPart: passingPartView.nullable() }),
     ['offers'],
   ),
   /**
    * Makes an offer. The offered data is first cut, uploaded and recorded, if that is needed.
    * `acceptOverlap` confirms that no exclusive trade has the same readings.
+   * `requestHash` names the request that the owner has seen or checked. The offer fails if the chain shows another one.
    */
   'offer.make': vault.task(
     offeredData.extend({
       acceptOverlap: z.boolean().exactOptional(),
       acceptUnits: z.boolean().exactOptional(),
       preview: previewLevel.exactOptional(),
+      requestHash: id32.optional(),
     }),
     offerView,
     { renewsMembership: true },

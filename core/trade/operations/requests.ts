@@ -57,6 +57,8 @@ export const requirementView = z.strictObject({
   words: requirementDescriptionView.nullable(),
   terms: termsView,
   requirementHash: line(80).nullable(),
+  /** The hash of the whole request, with its buyer and key, for `offer.make`. Only `requirement.get` sets it, for another member's request. */
+  requestHash: id32.exactOptional(),
   publishedInBlock: z.int().nullable(),
   /** The number of offers so far. */
   offers: z.int(),

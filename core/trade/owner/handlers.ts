@@ -18,6 +18,7 @@ import { otherPreviewError } from '../market/previews/previews.ts';
 import { requirePublishedRequest } from '../market/requests/published-requests.ts';
 import type { OfferView } from '../operations/offers.ts';
 import { requirePlainDataset } from '../rules/datasets/dataset-record.ts';
+import { requestHashOf } from '../rules/seals/recipient.ts';
 import { blockingErrors, offerContents } from './contents.ts';
 import { tableOfDataset } from './converted-dataset.ts';
 import { partForOffer } from './offered-data.ts';
@@ -69,6 +70,7 @@ export function offerHandlers(member: MemberContext, viewOf: ViewOf) {
       return {
         ...trialView(trial.slots, trial.columns),
         words: published.requirement,
+        requestHash: requestHashOf(published.request),
         passingPart: await passingPart(openHome, published, table.datasetId, trial, part, options),
       };
     },

@@ -16,12 +16,14 @@ import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
 import { notMetError } from '../rules/sale-record.ts';
 import { type OfferChoices, requireOfferable } from './offers.ts';
 import { plainSale } from './policy.ts';
+import { requireSameRequest } from './recipients.ts';
 import { askedCut } from './requested-part.ts';
 
 /** The owner's choice. `columns` holds positions in the source dataset. */
 interface OfferedChoice {
   readonly columns?: readonly number[] | undefined;
   readonly part?: PartChoice | undefined;
+  readonly requestHash?: OfferChoices['requestHash'];
 }
 
 interface OfferedData {
@@ -36,16 +38,18 @@ interface OfferedData {
 
 /**
  * Works out which data an offer would hold, without changing anything.
- * @throws AppError `OFFER_NOT_MET` if a requested column is missing, `PART_INVALID`, `PART_EMPTY`
+ * @throws AppError `OFFER_NOT_MET` if a requested column is missing, `OFFER_REQUEST_CHANGED`, `PART_INVALID`, `PART_EMPTY`
  */
 export async function offeredData(
   openHome: ReadingHome,
   requestId: Hex,
   source: DatasetWork,
-  { columns: chosen, part = {} }: OfferedChoice,
+  { columns: chosen, part = {}, requestHash }: OfferedChoice,
   options: TransferOptions = {},
 ): Promise<OfferedData> {
-  const { requirement } = await requirePublishedRequest(openHome, requestId);
+  const { request, requirement } = await requirePublishedRequest(openHome, requestId);
+  // A forged request could ask for more columns or a longer period.
+  requireSameRequest(requestHash, request);
   const { columns } = await (await openHome.tables).document(source.datasetId);
   const found = chosen ?? columnsAsked(requirement, columns);
   const asked = requirement.slots.map((_, slot) => found[slot] ?? columns.length);

@@ -125,7 +125,7 @@ export interface OfferChoices {
   readonly acceptOverlap?: boolean | undefined;
   readonly preview?: PreviewLevel | undefined;
   /** The hash of the request that the caller has checked (`requestHashOf`). */
-  readonly requestHash?: Hex;
+  readonly requestHash?: string | undefined;
 }
 
 /**

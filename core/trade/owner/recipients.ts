@@ -39,7 +39,7 @@ export async function requireSealable(openHome: LocalHome, request: Request, dat
 }
 
 /** Refuses a request that differs from the one that the owner has decided on. @throws AppError `OFFER_REQUEST_CHANGED` */
-export function requireSameRequest(decidedOn: Hex | undefined, request: Request): void {
+export function requireSameRequest(decidedOn: string | undefined, request: Request): void {
   if (decidedOn === undefined || decidedOn === requestHashOf(request)) return;
   throw new AppError('OFFER_REQUEST_CHANGED', {
     what: 'The network now shows another buyer, key or conditions for the request of this offer. A published request never changes.',

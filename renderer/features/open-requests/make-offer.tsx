@@ -49,7 +49,14 @@ interface OfferProps {
 }
 
 /** The card appears once the part has passed the dry run, which checks the request's conditions on this computer. */
-export function MakeOffer({ requirement: { requestId, terms, words }, dataset, columns, cut, acceptUnits, change }: OfferProps) {
+export function MakeOffer({
+  requirement: { requestId, requestHash, terms, words },
+  dataset,
+  columns,
+  cut,
+  acceptUnits,
+  change,
+}: OfferProps) {
   const t = useTexts('open-requests');
   const language = useLanguage();
   const openNext = useNextScreen();
@@ -58,7 +65,7 @@ export function MakeOffer({ requirement: { requestId, terms, words }, dataset, c
   const [acceptOverlap, setAcceptOverlap] = useState(emptyOfferDraft.acceptOverlap);
   const [preview, setPreview] = useState(emptyOfferDraft.preview);
   const matched = { requestId, datasetId: dataset.datasetId, columns };
-  const request = buildOfferRequest({ ...matched, cut, acceptUnits }, { original, acceptOverlap, preview });
+  const request = buildOfferRequest({ ...matched, requestHash, cut, acceptUnits }, { original, acceptOverlap, preview });
   const result = useCall('offer.contents', { ...matched, part: request.part }, { keepPrevious: true });
   const isOffline = useCall('network.status', {}).data?.connection.state === 'offline';
   const owner = usePerson()(dataset.owner);

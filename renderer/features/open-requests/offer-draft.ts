@@ -12,7 +12,7 @@ interface OfferDraft {
 }
 
 /** What the owner has chosen before the form appears. */
-type Matched = Pick<RequestOf<'offer.make'>, 'requestId' | 'datasetId' | 'columns'> & {
+type Matched = Pick<RequestOf<'offer.make'>, 'requestId' | 'requestHash' | 'datasetId' | 'columns'> & {
   readonly cut: CutChoice;
   readonly acceptUnits: boolean;
 };

@@ -1,4 +1,5 @@
 /** The detail pane of a buyer's request as an owner sees it: conditions, price, deadline and the steps to make an offer. */
+import { useState } from 'react';
 import type { RequirementView } from '../../../core/trade/operations/requests.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -30,14 +31,17 @@ export function RequestDetail({ requestId, datasetId, onClose }: RequestDetailPr
     data?.mine === false ? t('pays', { buyer: nameOf(data.publisher, 'consumer'), price: priceText(data.terms.price) }) : undefined;
   return (
     <DetailPane title={titleOf(data?.words ?? null)} lead={lead} onClose={onClose}>
-      <Query result={requirement}>{(loaded) => <OpenRequest requirement={loaded} datasetId={datasetId} />}</Query>
+      <Query result={requirement}>{(loaded) => <OpenRequest key={loaded.requestId} requirement={loaded} datasetId={datasetId} />}</Query>
     </DetailPane>
   );
 }
 
 function OpenRequest({ requirement, datasetId }: { readonly requirement: RequirementView; readonly datasetId: string | null }) {
   const t = useTexts('open-requests');
-  const { words } = requirement;
+  const { words, requestHash } = requirement;
+  // The pane reloads by itself, and the owner would hardly notice another buyer.
+  const [firstHash] = useState(requestHash);
+  if (requestHash !== firstHash) return <Notice kind="warning">{t('changed')}</Notice>;
   const closed = closedBecause(requirement, Math.floor(Date.now() / 1000));
   return (
     <>

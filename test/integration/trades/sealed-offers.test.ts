@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
+import { once } from '../../../core/base/once.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { advanceSale, draftSale } from '../../../core/demo/owner-steps.ts';
 import { orderDocument } from '../../../core/features/listings/orders/record.ts';
@@ -61,6 +62,9 @@ async function sell(owner: OpenHome, requestId: Hex, id: Hex): Promise<string> {
   expect(await advanceBuying(net.buyer, BigInt(offerId), { buy: true, confirm: true })).toMatchObject({ outcome: 'paid', received: true });
   return (await owner.trade.publishedOffer(BigInt(offerId))).words;
 }
+
+/** Closing this program also closes the owner's home, so only the last test that uses it does that. */
+const ownersProgram = once(() => openProgram(net.owner, { notify: () => undefined, log: () => undefined, translate: english }));
 
 const holdersOf = async (id: Hex) => (await datasetHolders({ openHome: net.owner } as never, [id]))[0] as HoldersView;
 
@@ -169,8 +173,23 @@ test('a dataset that is restored from the phrase sells sealed', async () => {
   }
 });
 
+test('an offer by hand stops if the chain shows another buyer than the owner has seen', async () => {
+  const requestId = await published();
+  const program = await ownersProgram();
+  const offered = { requestId, datasetId, columns: null };
+  const { requestHash } = await program.call('offer.dryRun', offered);
+  expect(await program.call('requirement.get', { requestId })).toMatchObject({ requestHash });
+
+  const { trade } = net.owner;
+  const operator = net.owner.keysOf(1);
+  const request = await trade.request(requestId);
+  vi.spyOn(trade, 'request').mockResolvedValue(request && { ...request, buyer: operator.account.address });
+  vi.spyOn(trade, 'requestDescription').mockResolvedValue(recipient.withRecipient(JSON.stringify(warm), operator, requestId));
+  await expect(program.call('offer.make', { ...offered, requestHash })).rejects.toMatchObject({ code: 'OFFER_REQUEST_CHANGED' });
+});
+
 test('a listing shows a buyer who is noted under it, as those of a feed are, although the chain shows no request', async () => {
-  const program = await openProgram(net.owner, { notify: () => undefined, log: () => undefined, translate: english });
+  const program = await ownersProgram();
   try {
     const listed = { datasetId, title: 'Heat', price: '500', keywords: [], checkOnDelivery: true };
     const { listingId } = (await program.call('listing.add', { ...listed, admits: 'all' })).priced;

@@ -18,7 +18,7 @@ import { requirePublishedRequest } from '../../market/requests/published-request
 import { offerCount, publishedRequestView } from '../../market/requests/views.ts';
 import { type RequirementView, requestTexts } from '../../operations/requests.ts';
 import { type RequestWork, requestDocument, requirementOf } from '../../rules/request-workflow.ts';
-import { recipientOf } from '../../rules/seals/recipient.ts';
+import { recipientOf, requestHashOf } from '../../rules/seals/recipient.ts';
 import { isMarketClosed, requests } from './publish-request.ts';
 
 export const requestJob = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;
@@ -84,9 +84,9 @@ export async function requestView(member: MemberContext, requestId: Hex): Promis
   const work = await loadOwnRequest(member, requestId);
   if (work !== undefined && work.state !== 'published') return storedRequestView(member, work, 0n);
   const now = await timeNow(member);
-  return work === undefined
-    ? publishedRequestView(member, await requirePublishedRequest(member.openHome, requestId), now)
-    : ownRequestView(member, work, now);
+  if (work !== undefined) return ownRequestView(member, work, now);
+  const published = await requirePublishedRequest(member.openHome, requestId);
+  return { ...(await publishedRequestView(member, published, now)), requestHash: requestHashOf(published.request) };
 }
 
 async function ownRequestView(member: MemberContext, work: RequestWork, now: bigint): Promise<RequirementView> {
