@@ -24,7 +24,7 @@ import { Backups } from './installation/backups.ts';
 import { Installation } from './installation/installation.ts';
 import { openInstallationFile } from './installation/installation-file.ts';
 import { clearUnfinished } from './installation/unfinished-folders.ts';
-import { countUnsafePurchases, endWithServices, mayLock, quitIfConfirmed } from './lifecycle/quit.ts';
+import { endWithServices, quitIfConfirmed } from './lifecycle/quit.ts';
 import { consequencesOfQuitting, type Running } from './lifecycle/quit-consequences.ts';
 import { updateLoginEntry } from './lifecycle/start-at-login.ts';
 import { Updates } from './lifecycle/updates.ts';
@@ -36,6 +36,7 @@ import { AutoLock, hasLockedHint } from './lock/auto-lock.ts';
 import { passphraseSealing, systemKeychain } from './lock/keychain.ts';
 import { Lock } from './lock/lock.ts';
 import { leaveProofs, stopAfterProofs, takeBackProofs } from './lock/locked-proofs.ts';
+import { countUnsafePurchases, stopAfterPurchases } from './lock/locked-purchases.ts';
 import { askUntilValid } from './lock/phrase-checks.ts';
 import { Recovery } from './lock/recovery.ts';
 import { JoinedValidators } from './networks/joined-validators.ts';
@@ -75,12 +76,12 @@ export function startApp(frame: WindowFrame): RunningApp {
   const { window, translate, installation, lock, log, services, collecting, warn } = parts;
   const quit = () => void listRunningWork(parts).then((running) => quitIfConfirmed(consequencesOfQuitting(running), translate));
   const logFailure = (error: unknown) => log(`locking failed: ${english(viewOfError(error).what)}`);
-  const lockNow = () => void lockIfConfirmed(parts).catch(logFailure);
+  const lockNow = () => void lock.lock().catch(logFailure);
   new AutoLock({
     idleSeconds: () => powerMonitor.getSystemIdleTime(),
     isScreenLocked: async () => powerMonitor.getSystemIdleState(1) === 'locked' || (await hasLockedHint()),
     minutes: () => installation.state.settings.autoLockMinutes,
-    lock: () => void lock.lock().catch(logFailure),
+    lock: lockNow,
   }).watch(powerMonitor);
   const updateMenu = setMenu({
     translate,
@@ -258,7 +259,7 @@ type AppComponents = ReturnType<typeof createComponents>;
 /** Routes the window's calls to the main process or to a service. */
 function createWindowCalls(parts: AppComponents, languageChanged: () => void): WindowCalls {
   const { window, services, profiles, networks, files, dialogs, lock, log, tasks } = parts;
-  const handlers = mainHandlers({ ...parts, languageChanged, lockIfConfirmed: () => lockIfConfirmed(parts) });
+  const handlers = mainHandlers({ ...parts, languageChanged });
   assert(unhandled(handlers).length === 0, 'main must have a handler for each of its channels');
   const saved = new SavedInvitations(parts);
   const homes = { delegates: parts.delegates, copies: parts.copies, saved, vaultOf: (id: string) => profiles.startVault(id) };
@@ -314,7 +315,13 @@ function newLock(parts: {
   stopDelegates(): Promise<void>;
   endConnections(): Promise<void>;
 }): Lock {
-  const { installation, services, tasks, files, secretWindow, changed, unlocked } = parts;
+  const { installation, services, tasks, files, secretWindow, log, changed, unlocked } = parts;
+  const stopVaults = async () => {
+    const keepsProving = installation.state.settings.proveWhileLocked && (await leaveProofs(parts));
+    await services.stopKinds(['vault', ...(keepsProving ? [] : (['data', 'prover'] as const))]);
+    if (keepsProving) void stopAfterProofs(parts, () => lock.state === 'locked');
+    tasks.forgetEnded();
+  };
   const lock: Lock = new Lock(installation, {
     system: systemKeychain,
     sealing: passphraseSealing,
@@ -329,18 +336,19 @@ function newLock(parts: {
       // If the delegates keep running while the app is locked, do not wait for them to close their connections, because a delegate may be
       // busy or still starting.
       if (installation.state.settings.keepRunning) void parts.endConnections();
-      const stopping = installation.state.settings.keepRunning ? undefined : parts.stopDelegates();
-      const keepsProving = installation.state.settings.proveWhileLocked && (await leaveProofs(parts));
-      await services.stopKinds(['vault', 'operator', ...(keepsProving ? [] : (['data', 'prover'] as const))]);
-      if (keepsProving) void stopAfterProofs(parts, () => lock.state === 'locked');
-      await stopping;
+      const ports = { services, lock, wait: setTimeout, log };
+      await Promise.all([
+        services.stopKinds(['operator']),
+        stopAfterPurchases(ports, 'vault', stopVaults),
+        installation.state.settings.keepRunning || stopAfterPurchases(ports, 'delegate', parts.stopDelegates),
+      ]);
       files.clear();
       tasks.forgetEnded();
     },
     leaving: () =>
       parts
         .stopDelegates()
-        .then(() => services.stopKinds(['data', 'prover', 'scheduler', 'proxy', 'pkg', 'validator', 'front', 'manager'])),
+        .then(() => services.stopKinds(['vault', 'data', 'prover', 'scheduler', 'proxy', 'pkg', 'validator', 'front', 'manager'])),
     changed,
     wait: (ms) => setTimeout(ms),
   });
@@ -359,10 +367,6 @@ function continueUnattended({ lock, networks, validators, delegates, installatio
     .catch((error: unknown) => log(`the unattended start failed: ${english(viewOfError(error).what)}`));
 }
 
-async function lockIfConfirmed({ services, installation, lock, translate }: AppComponents): Promise<void> {
-  if (await mayLock(services, installation.state.settings.keepRunning, translate)) await lock.lock();
-}
-
 /** Collects what would stop if the app quit now, for the dialog that asks the user to confirm. */
 async function listRunningWork({ networks, services, collecting, lock }: AppComponents): Promise<Running> {
   const isShared = async (id: string) => {
@@ -373,7 +377,7 @@ async function listRunningWork({ networks, services, collecting, lock }: AppComp
   return {
     collecting: collecting.view,
     lock: lock.state,
-    unsafePurchases: await countUnsafePurchases(services, ['vault', 'delegate']),
+    unsafePurchases: await countUnsafePurchases(services, ['vault', 'delegate'], 2000),
     // An unreadable network file must not prevent quitting.
     // Such a network counts as not shared with other companies, which gives the more serious warning.
     networks: await Promise.all(running.map(async ({ id, name }) => ({ name, isShared: await isShared(id).catch(() => false) }))),

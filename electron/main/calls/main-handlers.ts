@@ -82,7 +82,6 @@ interface HandlerParts extends Omit<GatewayPorts, 'services'>, MainPorts {
   /** Reads a network file or validator file that the user chose. The window refers to a chosen file by a token instead of its path. */
   readonly networkText: (token: string) => Promise<string>;
   readonly languageChanged: () => void;
-  readonly lockIfConfirmed: () => Promise<void>;
   /**
    * If the installation file is unreadable at startup, the app renames it.
    * This field holds the file's new name, or null if the file was not renamed.
@@ -217,7 +216,7 @@ function lockHandlers(parts: HandlerParts): MainHandlers {
       await lock.begin(withPassphrase);
       return buildAppView(parts);
     },
-    'lock.lock': parts.lockIfConfirmed,
+    'lock.lock': () => lock.lock(),
     'lock.unlock': async () => {
       await lock.unlock();
       return buildAppView(parts);

@@ -30,7 +30,7 @@ export interface LockPorts {
   unlocked(): void;
   /** Cancels any open prompt for a passphrase or another secret. */
   dismiss(): void;
-  /** Stops all processes that hold the user's keys. The sealing key is already erased, so none of these processes can restart. */
+  /** Stops the processes that hold the user's keys. The sealing key is already erased, so none of these processes can restart. */
   locking(): Promise<void>;
   /** Stops the services that keep running while the app is locked. Called before {@link Lock.startOver} empties the installation. */
   leaving(): Promise<void>;
@@ -163,6 +163,13 @@ export class Lock {
     if (this.state === 'first-start') return;
     this.#ports.dismiss();
     await this.#mutex(() => this.#eraseKey());
+  }
+
+  /** Runs `work` if the app is locked. An unlock waits for it. */
+  ifLocked(work: () => Promise<void>): Promise<void> {
+    return this.#mutex(async () => {
+      if (this.state === 'locked') await work();
+    });
   }
 
   async #eraseKey(): Promise<void> {

@@ -6,6 +6,7 @@
 
 import { english } from '../../../core/base/sentence.ts';
 import { viewOfError } from '../../../core/platform/hosting/link.ts';
+import { unlessAborted } from '../../../core/platform/system/polling.ts';
 import { responseTimeout } from '../../../core/platform/system/timeout.ts';
 import type { MainPorts } from '../main-ports.ts';
 
@@ -22,7 +23,7 @@ export async function leaveProofs({ services }: Ports): Promise<boolean> {
   const responses = await Promise.all(
     vaults.map(({ id }) =>
       // A vault that does not answer is stopped anyway. Its proofs resume after the unlock.
-      services.call<{ readonly left: boolean }>(id, 'leaveReadings', {}, { signal }).catch(() => ({ left: false })),
+      unlessAborted(services.call<{ readonly left: boolean }>(id, 'leaveReadings', {}, { signal }), signal).catch(() => ({ left: false })),
     ),
   );
   return responses.some(({ left }) => left);

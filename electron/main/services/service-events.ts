@@ -74,7 +74,11 @@ export function createEventDispatcher(listeners: Listeners) {
     if (event === 'roles' && profile !== undefined) storeRoles(installation, profile, value);
     if (event === 'collecting' && profile !== undefined) listeners.onWaiting(profile, value);
     if (event === 'sales-due' && profile !== undefined) listeners.onSalesDue(profile, value);
-    if (event === 'notice' && profile !== undefined) showNotice(notices, profile, value);
+    if (event === 'notice' && profile !== undefined) {
+      // A vault can outlive the lock to finish a purchase, and a locked app shows no names, prices or reasons.
+      const lockedText = { title: say`The state of your profile has changed`, body: say`Unlock Vouchsafe to see why.` };
+      showNotice(notices, profile, { ...Object(value), ...(listeners.isLocked() && lockedText) });
+    }
     if (event === 'application-received') notifyOperator(service, say`Somebody wants to join`);
     if (event === 'admission-refused') notifyOperator(service, say`Somebody tried an invitation that is not valid`, requestNotices);
     if (event === 'name-pending') notifyOperator(service, say`A member asks for a confirmed name`, requestNotices);

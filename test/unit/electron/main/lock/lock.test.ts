@@ -2,13 +2,14 @@
  * Tests how the app creates, stores and unlocks the key that seals its data. The tests simulate a system keychain that works, one that is
  * missing, and one that was reset.
  */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { AppError } from '../../../../../core/base/app-error.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import type { SecretPurpose } from '../../../../../electron/ipc-contract.ts';
 import { emptyInstallation, Installation } from '../../../../../electron/main/installation/installation.ts';
 import { AutoLock } from '../../../../../electron/main/lock/auto-lock.ts';
 import { Lock, tryDelayMs } from '../../../../../electron/main/lock/lock.ts';
+import { stopAfterPurchases } from '../../../../../electron/main/lock/locked-purchases.ts';
 import type { PassphraseSealing, SystemKeychain } from '../../../../../electron/main/lock/sealing-key.ts';
 
 /** Creates a fake keychain. It "seals" a text by putting `mark` in front of the text. */
@@ -258,6 +259,40 @@ test('the app notices each time the screen is locked, even if the system sends n
   });
   for (; polls < screen.length; polls++) await autoLock.pollScreenLock();
   expect(lockedAt).toEqual([1, 4]);
+});
+
+/** Locks an app whose vault answers with the numbers of unchecked purchases in `counts`. `onWait` runs before each further question. */
+async function lockWithPurchases(counts: number[], onWait: (lock: Lock) => Promise<void> = async () => undefined) {
+  const { lock } = installation(keychain('mine'));
+  await lock.begin(false);
+  await lock.lock();
+  const services = { views: () => [{ id: 'vault-1', kind: 'vault', state: 'running' }], call: async () => counts.shift() } as never;
+  const firstPoll = Promise.withResolvers<void>();
+  const wait = () => firstPoll.promise.then(() => onWait(lock));
+  const stop = vi.fn(async () => undefined);
+  await stopAfterPurchases({ services, lock, wait, log: expect.unreachable }, 'vault', stop);
+  const isStoppedAtOnce = stop.mock.calls.length > 0;
+  firstPoll.resolve();
+  return { lock, stop, isStoppedAtOnce };
+}
+
+test('the lock stops the vaults at once if no purchase needs them', async () => {
+  expect(await lockWithPurchases([0])).toMatchObject({ isStoppedAtOnce: true });
+});
+
+test('a locked app keeps its vaults until their purchases are checked', async () => {
+  const counts = [2, 1, 0];
+  const { lock, stop, isStoppedAtOnce } = await lockWithPurchases(counts);
+  expect([lock.state, isStoppedAtOnce]).toEqual(['locked', false]);
+  await expect.poll(() => stop).toHaveBeenCalledOnce();
+  expect(counts).toEqual([]);
+});
+
+test('the end of a purchase stops no vault after the user has unlocked the app', async () => {
+  const { lock, stop } = await lockWithPurchases([1, 0], (locked) => locked.unlock());
+  await expect.poll(() => lock.state).toBe('unlocked');
+  await lock.ifLocked(stop);
+  expect(stop).not.toHaveBeenCalled();
 });
 
 test('without a passphrase, the user may start over only if the keychain has lost the old key', async () => {
