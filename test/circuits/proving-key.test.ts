@@ -13,7 +13,9 @@ import { preparedKeys } from '../../circuits/prepared-keys.ts';
 import type { ArtifactFile } from '../../core/platform/proving/artifact-files.ts';
 import { loadPoseidon } from '../../core/platform/proving/poseidon.ts';
 import { type ProofEngine, WITNESS_HEADER_BYTES } from '../../core/platform/proving/proof-engine.ts';
-import { createProver } from '../../core/platform/proving/prover.ts';
+import { ProofJobs } from '../../core/platform/proving/proof-jobs.ts';
+import { createProver, decimalInputs } from '../../core/platform/proving/prover.ts';
+import { SnarkjsProver } from '../../core/platform/proving/snarkjs-prover.ts';
 import { createWasmProver } from '../../core/platform/proving/wasm-prover.ts';
 import { provingFiles, readingsExample } from './readings-example.ts';
 import { calculateWitness, witnessValues } from './witness.ts';
@@ -136,7 +138,6 @@ describe('a hostile key', () => {
     wire = values.findIndex((value, index) => value === 0n && otherValues[index] !== 0n);
   });
 
-  // In these cases the fast prover tries first, and snarkjs second.
   it.each<[string, () => Buffer | number]>([
     ['is zero', () => 0],
     ['is outside its group', pointOutsideGroup],
@@ -161,6 +162,16 @@ describe('a hostile key', () => {
     provingKey = saved(keyWith(ALL, { 8: leaking(wire) }));
     expect(await prover.verify(verifyingKey, statement.publicSignals, await prover.prove(circuit, statement))).toBe(true);
     await expect(prover.prove(circuit, other)).rejects.toMatchObject(invalid);
+  });
+
+  it('gets no slow second attempt after an invalid proof', async () => {
+    const jobs = new ProofJobs();
+    onTestFinished(() => jobs.close());
+    const secondAttempt = vi.spyOn(SnarkjsProver.prototype, 'load');
+    const proved = { inputs: decimalInputs(other.inputs), publicSignals: other.publicSignals.map(String) };
+    const job = { kind: 'prove', ...proved, ...files, provingKey: saved(keyWith(ALL, { 8: leaking(wire) })) } as const;
+    expect(await jobs.perform(job, new AbortController().signal)).toMatchObject({ kind: 'faulty-key' });
+    expect(secondAttempt).not.toHaveBeenCalled();
   });
 
   it('cannot make point A of a proof predictable, even if the key forces the fallback to snarkjs', async () => {

@@ -54,7 +54,7 @@ interface Turn {
   endTurn(): void;
 }
 
-/** A proof failed its check. If snarkjs fails in this way too, the cause is the proving key. */
+/** A proof failed its check. We blame the proving key. */
 class BadProofError extends Error {}
 
 /** Runs the jobs of one process. While a proof runs, it computes the next witness and verifies the previous proof. */
@@ -99,7 +99,7 @@ export class ProofJobs {
     await this.#fast?.close();
   }
 
-  /** Makes a proof. If the first attempt fails, this method tries once more with snarkjs, which reads the proving key from disk again. */
+  /** Makes a proof. If the first attempt gives none, this method tries once more with snarkjs, which reads the proving key from disk again. */
   async #prove(job: ProveJob, signal: AbortSignal): Promise<unknown> {
     return (
       (await this.#withWitness(job, signal, (turn) => this.#firstAttempt(job, turn, signal))) ??
@@ -139,6 +139,8 @@ export class ProofJobs {
       // After these two errors, do not retry with snarkjs. It would fail too, because it needs the same files and even more memory.
       if (error instanceof DamagedFileError || error instanceof RangeError) throw error;
       await engine.close();
+      // A key could make only the first proof invalid for chosen data. The slow second attempt would then reveal that without a stop.
+      if (error instanceof BadProofError) throw error;
       return null;
     }
   }
