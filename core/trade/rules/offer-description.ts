@@ -57,7 +57,7 @@ interface Description extends Stated, Partial<StatedPrice> {
 
 /**
  * Writes an offer's JSON description. To make it fit, `withheld` is dropped first, and then the lists of columns are cut.
- * Returns null if the rest is too long for the market.
+ * Returns null if the rest is too long for the market. The price is never dropped, because the offer could then be replayed at any price.
  */
 export function describedOffer(mapping: ColumnMapping, { rounding, ...stated }: Description, reservedBytes = SEAL_BYTES): string | null {
   const withColumns = (length: number) =>
@@ -71,11 +71,10 @@ export function describedOffer(mapping: ColumnMapping, { rounding, ...stated }: 
     const outliers = { ...stated.outliers, columns: stated.outliers.columns.slice(0, -1) };
     return describedOffer(mapping, { ...stated, rounding, outliers }, reservedBytes);
   }
-  if (shortest === null && stated.price !== undefined) {
-    // Drop the price and the covered share last. Data that is already on sale may leave no room for them, and must still be sellable.
-    const { price: _, exclusiveUntil: __, ...rest } = stated;
-    const extent = rest.extent && { rows: rest.extent.rows, period: rest.extent.period };
-    return describedOffer(mapping, { ...rest, extent, rounding }, reservedBytes);
+  if (shortest === null && stated.extent?.coveredPercent !== undefined) {
+    // Data that is already on sale may leave no room for the covered share, and must still be sellable.
+    const { coveredPercent: _, ...extent } = stated.extent;
+    return describedOffer(mapping, { ...stated, extent, rounding }, reservedBytes);
   }
   return shortest && withColumns(PUBLISHED_JSON_BYTES_MAX - reservedBytes - utf8(shortest).length);
 }

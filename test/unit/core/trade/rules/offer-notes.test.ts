@@ -119,15 +119,15 @@ test('an offer of 1,024 rounded columns fits into the market, even with long tit
   expect(concealedIn(rounding, last, longest)).toEqual([]);
 });
 
-test("an offer's description omits the price only if it cannot fit in any other way", () => {
+test("an offer's description never omits the price", () => {
   const wordsWith = (titleLength: number, price: { price?: string }) => {
     const all = [number('t'.repeat(titleLength), 2, false)];
     return describedOffer(columnMappingOf(all, [0]), { ...price, terms: null, extent, rounding: roundingOf(all) }, 0) as string;
   };
   const room = PUBLISHED_JSON_BYTES_MAX - wordsWith(0, {}).length;
   expect(JSON.parse(wordsWith(room - '"price":"500",'.length, { price: '500' })).price).toBe('500');
-  expect(JSON.parse(wordsWith(room, { price: '500' }))).toEqual(JSON.parse(wordsWith(room, {})));
-  expect(wordsWith(room, { price: '500' })).toHaveLength(PUBLISHED_JSON_BYTES_MAX);
+  expect(wordsWith(room, {})).toHaveLength(PUBLISHED_JSON_BYTES_MAX);
+  expect(wordsWith(room, { price: '500' })).toBeNull();
 });
 
 test('the buyer detects rounding that the offer omitted or understated', () => {
