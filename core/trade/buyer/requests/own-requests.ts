@@ -104,7 +104,7 @@ function withoutKey(): AppError {
   return new AppError('REQUEST_WITHOUT_KEY', {
     what: 'An older version of Vouchsafe has published this request, so it names no key for which data could be sealed.',
     consequence: 'You can buy the offers that it has, but most data cannot be offered for it any more.',
-    remedy: 'Close this request, and publish it again.',
+    remedy: 'Buy the offers that you want first, because closing ends them. Then close this request, and publish it again.',
   });
 }
 
