@@ -78,7 +78,6 @@ export const profileView = z.strictObject({
 export type ProfileView = z.infer<typeof profileView>;
 /** Whether a profile has not joined a network (docs/spec/app.md#a-home-without-a-network). */
 export const isStandalone = (profile: Pick<ProfileView, 'networkName'> | null | undefined): boolean => profile?.networkName === '';
-/** The name of the network that "Try with sample data" makes. */
 export const sampleNetworkName = 'Sample network';
 /**
  * The column of the sample dataset, and the dataset's price.

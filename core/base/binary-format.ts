@@ -50,7 +50,6 @@ export const flag: Format<boolean> = {
   read: (decoder) => uint(1, 1).read(decoder) === 1,
 };
 
-/** The format of a byte string with a fixed length. */
 export function fixed(length: number): Format<Uint8Array> {
   return { write: (encoder, value) => encoder.fixed(value, length), read: (decoder) => decoder.fixed(length) };
 }

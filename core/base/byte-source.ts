@@ -21,7 +21,6 @@ export class ByteSource {
     return piece;
   }
 
-  /** Reads exactly `length` bytes. */
   async exactly(length: number): Promise<Uint8Array> {
     const pieces: Uint8Array[] = [];
     for (let left = length; left > 0;) {

@@ -58,14 +58,12 @@ export function verbatim(text: string): Sentence {
   return { template: '{0}', values: [text] };
 }
 
-/** Joins the parts with `separator`. */
 export function listed(parts: readonly Sentence[], separator: string): Sentence {
   return { template: parts.map((_, index) => `{${index}}`).join(separator), values: parts };
 }
 
 /** The translation and formatting rules of a language. */
 export interface Speech {
-  /** Translates an English template. */
   readonly template: (english: string) => string;
   readonly number: (value: number) => string;
   readonly moment: (moment: Moment) => string;

@@ -31,7 +31,6 @@ export class TokenBucket {
     this.#tokens -= tokens;
   }
 
-  /** Seconds until `tokens` are available. */
   secondsUntil(tokens: number, nowMs: number): number {
     this.#fill(nowMs);
     return Math.max(0, tokens - this.#tokens) / this.#rate.perSecond;

@@ -87,7 +87,6 @@ export class Committee {
     return members;
   }
 
-  /** Returns the groups in which a majority of the members meets a condition. */
   groupsWhere(meets: (member: MemberId) => boolean): GroupId[] {
     return this.#groups.flatMap((members, group) => (members.filter(meets).length >= this.majority(group) ? [group] : []));
   }

@@ -38,7 +38,6 @@ import type { Envelope } from './runtime.ts';
  * This is possible because the gas limit keeps a block and its receipts from both reaching their maximum sizes.
  */
 export const envelopeBytesMax = 6_291_456;
-/** Maximum number of messages in one encoded envelope. */
 export const envelopeMessagesMax = 1_024;
 /** Maximum size of an encoded transaction. */
 export const spreadTransactionBytesMax = 131_072;

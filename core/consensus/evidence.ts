@@ -22,7 +22,6 @@ export function accusedBy(evidence: Evidence): MemberId {
   return evidence.kind === 'amnesia' ? evidence.commit.member : evidence.first.member;
 }
 
-/** Returns whether the evidence is valid. */
 export function isProof(committee: Committee, verify: Verify, evidence: Evidence): boolean {
   switch (evidence.kind) {
     case 'two-votes': {

@@ -7,7 +7,6 @@ import type { Committee, MemberId } from './committee.ts';
 
 /** Signs with the member's key. */
 export type Sign = (message: Uint8Array) => Uint8Array;
-/** Whether the signature is valid for the key and message. */
 export type Verify = (publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array) => boolean;
 
 export interface MemberSignature {

@@ -58,7 +58,6 @@ export interface EpochStart {
   readonly blockHash: Hex;
 }
 
-/** Returns the bytes that a member signs for a VIEW-CHANGE. */
 export function viewChangeBytes(committee: Committee, group: GroupId, viewChange: Omit<ViewChange, 'signature'>): Uint8Array {
   const { member, newView, finalHeight, finalHash, lock } = viewChange;
   const encoder = encodeSigningPrefix(committee, viewChangeTag)

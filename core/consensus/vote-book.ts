@@ -95,7 +95,6 @@ export class VoteBook {
     return [...this.#votes.values()].filter((vote) => vote.height === height);
   }
 
-  /** Returns this member's vote for the phase, height and view, or undefined if it has not voted. */
   voteIn({ phase, height, view }: Omit<Ballot, 'blockHash'>): MemberVote | undefined {
     return this.#votes.get(ballotKey({ phase, height, view }));
   }

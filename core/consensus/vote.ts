@@ -21,7 +21,6 @@ export interface Ballot {
   readonly blockHash: Hex;
 }
 
-/** One member's signature on a ballot. */
 export interface MemberVote extends Ballot, MemberSignature {}
 
 /** The votes of a majority of one group for the same ballot. */
@@ -52,7 +51,6 @@ export function isValidSlot({ height, view }: { readonly height: number; readonl
   return height <= counterMax && view <= counterMax;
 }
 
-/** Verifies a member's vote. */
 export function isMemberVote(committee: Committee, verify: Verify, vote: MemberVote): boolean {
   if (!committee.has(vote.member) || !isValidSlot(vote)) return false;
   return verify(committee.publicKey(vote.member), voteBytes(committee, committee.groupOf(vote.member), vote), vote.signature);

@@ -74,7 +74,6 @@ export function encodePublishedShares(engine: PairingEngine, { twins, deal }: Pu
   );
 }
 
-/** Decodes the shares of exactly `count` authorities. */
 export function decodePublishedShares(engine: PairingEngine, bytes: Uint8Array, count: number): PublishedShares {
   if (count < 1 || count > authoritiesMax) throw new DecodeError(`a network must have 1 to ${authoritiesMax} authorities`);
   return decodeAll(bytes, (decoder) => ({

@@ -23,7 +23,6 @@ export interface PublicParameters {
   readonly zc: GtElement;
 }
 
-/** The key of one identity. */
 export interface IdentityKey {
   readonly a1: G2Element;
   readonly a2: G2Element;

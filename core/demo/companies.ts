@@ -107,7 +107,6 @@ export class DemoCompanies {
     await this.#start(home);
   }
 
-  /** Replaces each of the `leaving` companies with a new company. */
   async replace(leaving: readonly Company[]): Promise<void> {
     const { home, lock } = this.#plan;
     this.present = this.present.filter((company) => !leaving.includes(company));

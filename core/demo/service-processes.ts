@@ -3,7 +3,6 @@ import type { ChildProcess } from 'node:child_process';
 import { AppError } from '../base/app-error.ts';
 import { startOwnProcess } from '../platform/system/own-process.ts';
 
-/** Describes how a child process ended: with an exit code or by a signal. */
 export function describeExit({ exitCode, signalCode }: ChildProcess): string {
   return signalCode === null ? `exit code ${exitCode}` : `signal ${signalCode}`;
 }

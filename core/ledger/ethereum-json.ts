@@ -12,7 +12,6 @@ const zeroHash = '0x000000000000000000000000000000000000000000000000000000000000
 /** Hash of an empty list of uncles. */
 const noUncles = '0x1dcc4de8dec75d7aab85b567b6ccd41ad312451b948a7413f0a142fd40d49347';
 
-/** Formats a number as a JSON-RPC quantity. */
 export function quantity(value: number | bigint): string {
   return `0x${value.toString(16)}`;
 }

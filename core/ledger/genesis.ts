@@ -65,7 +65,6 @@ const schema = z.strictObject({
  */
 export type GenesisDocument = z.infer<typeof schema>;
 
-/** Builds and validates a document. */
 export function createGenesisDocument(fields: {
   chainId: number;
   timestampSeconds: number;
@@ -115,7 +114,6 @@ export function parseGenesisDocument(document: unknown): GenesisDocument {
   return result.data;
 }
 
-/** An account of the genesis block. */
 export interface GenesisAccount {
   readonly address: Uint8Array;
   readonly balance: bigint;

@@ -108,7 +108,6 @@ export const pendingRange = range('pending');
 export const accountKey = (address: Uint8Array): Uint8Array => key('account', address);
 /** The key under which the value of a contract's storage slot is stored. */
 export const slotKey = (address: Uint8Array, slot: Uint8Array): Uint8Array => key('slot', address, slot);
-/** The key under which a contract's code is stored. `hash` is the hash of that code. */
 export const codeKey = (hash: Uint8Array): Uint8Array => key('code', hash);
 /** The key under which a node of the account trie is stored. */
 export const nodeKey = (path: Uint8Array): Uint8Array => key('node', path);

@@ -17,7 +17,6 @@ import { decodeReceipts, type Receipt } from './receipt.ts';
 const fewBlocks = 16;
 const batch = { limit: 2_000, bytesMax: 1_048_576 };
 
-/** Returns the index key of one address or topic at a height. */
 type KeyAt = (height: number) => Uint8Array;
 
 const heightIn = (key: Uint8Array): number => new Decoder(key.slice(-8)).count(8);

@@ -37,7 +37,6 @@ export type MempoolVerdict =
 export interface BlockShares {
   /** Accounts to skip for the rest of the block. */
   readonly skipped: ReadonlySet<Hex>;
-  /** Gas that each account has used. */
   readonly gasUsed: ReadonlyMap<Hex, bigint>;
 }
 

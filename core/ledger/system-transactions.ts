@@ -22,7 +22,6 @@ import { type ValidatorList, validatorChangeFault, validatorListFormat } from '.
 /** The address for membership changes. To the EVM it is an account without code. */
 export const membershipAddress: Hex = '0x0000000000000000000000000000766f75636801';
 
-/** An epoch as the ledger stores it. */
 export interface LedgerEpoch {
   readonly number: number;
   /** The height of the last block before the epoch. */
@@ -89,7 +88,6 @@ const membershipOrderFormat = withAuthorities(
 /** The storage slot in which contracts/Authorities.sol holds the hash of the latest approved membership change. */
 const approvedOrderSlot = keccak_256(utf8('vouchsafe.validators.order'));
 
-/** Encodes a membership change as transaction data. */
 export function encodeMembershipOrder(order: MembershipOrder): Uint8Array {
   return encodeAs(membershipOrderFormat, { version: versionOf(order), ...order });
 }

@@ -23,7 +23,6 @@ export function serviceProgram(kind: ServiceKind | 'node-role' | 'unseal' | 'bac
   return join(root, 'build', 'services', `${kind}.js`);
 }
 
-/** Returns the paths inside Electron's `userData` folder. */
 export function userFolders(userData: string) {
   return {
     profiles: join(userData, 'profiles'),

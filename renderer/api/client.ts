@@ -301,7 +301,6 @@ export function useTask<Name extends ChannelName>(channel: Name): Task<Name> {
   };
 }
 
-/** Cancels the tasks of `channel` that are running now. */
 export async function cancelTasks(channel: ChannelName): Promise<void> {
   const running = (await call('app.tasks', {})).filter(({ kind, cancellable }) => kind === channel && cancellable);
   await Promise.all(running.map(({ id }) => call('app.cancelTask', { id })));

@@ -102,7 +102,6 @@ export function screensFor(trader: ProfileView | null, hidden: readonly string[]
   });
 }
 
-/** Returns the screen that a path belongs to. */
 export function screenOf(path: string): Screen | undefined {
   const base = `/${path.split('/')[1]}`;
   return screens.find((candidate) => base === candidate.path || base === candidate.otherPath);

@@ -37,7 +37,6 @@ export function localInteger(value: number | bigint, language: string): string {
   return new Intl.NumberFormat(language, { maximumFractionDigits: 0 }).format(value);
 }
 
-/** Returns the language's decimal separator. */
 export function decimalMark(language: string): string {
   return (
     numberFormat(language)

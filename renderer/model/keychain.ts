@@ -8,7 +8,6 @@ const names: Readonly<Record<string, string>> = {
   kwallet6: 'KWallet',
 };
 
-/** Returns the display name for one of Electron's keychain backends. */
 export function keychainName(backend: string): string {
   return names[backend] ?? backend;
 }

@@ -309,7 +309,6 @@ export interface RadioCardsProps<Id extends string = string> {
   readonly hideLabel?: boolean;
 }
 
-/** A radio group in which each option is a card with an explanation. */
 export function RadioCards<Id extends string>({ label, value, onChange, options, columns = 1, hideLabel = false }: RadioCardsProps<Id>) {
   return (
     <RadioGroup

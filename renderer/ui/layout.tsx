@@ -285,7 +285,6 @@ export type OptionalItems<Item> = readonly (Item | false | null | undefined)[];
 
 export const present = <Item,>(items: OptionalItems<Item>) => items.filter((item): item is Item => Boolean(item));
 
-/** A list of labelled values. */
 export function KeyValueList({ items, columns = 1 }: { readonly items: OptionalItems<KeyValue>; readonly columns?: 1 | 2 }) {
   return (
     <dl className={classNames(styles.keyValues, columns === 2 && styles.twoColumns)}>

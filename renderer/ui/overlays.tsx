@@ -242,7 +242,6 @@ export function Menu({ label, items, trigger }: MenuProps) {
   );
 }
 
-/** A menu whose button shows the menu's label. */
 export function MenuButton({ label, items, ...button }: Omit<MenuProps, 'trigger'> & Omit<ButtonProps, 'children' | 'onPress'>) {
   return <Menu label={label} items={items} trigger={<Button {...button}>{label}</Button>} />;
 }

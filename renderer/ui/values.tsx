@@ -39,7 +39,6 @@ export function Amount({ wei, at, worth = null, stacked = false }: AmountProps) 
   );
 }
 
-/** The price of one trade. */
 export function Price(props: AmountProps) {
   const t = useTexts('listings');
   return isFree(props.wei) ? t('price.free') : <Amount {...props} />;

@@ -112,7 +112,6 @@ function addInspect(dataset: Command): void {
     .action(importActions.inspect);
 }
 
-/** Adds a command that makes a new version of a dataset. */
 function updateCommand(dataset: Command, mode: 'add' | 'correct' | 'replace', description: string): Command {
   return readAs(homeCommand(dataset, mode, description))
     .argument('<dataset>', 'id of any version of the dataset; the new version follows the newest')

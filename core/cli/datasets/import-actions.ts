@@ -125,7 +125,6 @@ function similarLines({ datasetId, name, reason }: SimilarDataset, newId: string
   ];
 }
 
-/** Prints a dataset that was imported or cut. */
 export function printNew(dataset: ResponseOf<'dataset.import'>): void {
   const { datasetId, report } = dataset;
   printMessage(...readingLines({ decisions: [], questions: [], losses: report.losses }));

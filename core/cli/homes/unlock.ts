@@ -41,7 +41,6 @@ export async function lockOf(options: PassphraseOptions): Promise<{ readonly pas
   return { passphrase: await current.passphrase };
 }
 
-/** Reads the passphrase for a new home, and returns it as a `DocumentLock`. */
 export async function newLockOf(options: PassphraseOptions, prompt: string): Promise<DocumentLock> {
   const current = invocation();
   current.passphrase ??= readNewPassphrase(passphraseSource(options, prompt));

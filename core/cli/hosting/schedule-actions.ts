@@ -72,7 +72,6 @@ export async function stop({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
   print('No backups are scheduled. Existing backups stay in their folder.');
 }
 
-/** Returns the command that makes the scheduled backups of this folder. */
 async function findBackupCommand(home: string): Promise<string> {
   if (isNode(home)) return 'node up';
   if (existsSync(join(home, 'operator'))) return 'network start';

@@ -32,7 +32,6 @@ const stateWords: Readonly<Record<string, string>> = {
 /** Words the state of an invitation, for its customer or its maker. */
 export const stateWord = (state: (SupplyView | CustomerView)['state']) => stateWords[state] ?? state;
 
-/** Says what an invitation asks for. */
 export function invitationLines({ from, invitee, template, terms, machinesMax }: Asked): string[] {
   const describe = ({ title, unit, optional }: Template['columns'][number]) =>
     `${nameForPeople({ title, unit })}${optional ? ', optional' : ''}`;

@@ -22,7 +22,6 @@ export function shellWord(text: string): string {
 export const zoneUnknownLine =
   'The time zone is unknown, so the times stay as written. The dataset cannot be sent until you give the zone.';
 
-/** Returns the command that publishes a dataset, with `--zone` if the dataset needs it. */
 export function publishCommand({ datasetId, isZoneUnknown }: { datasetId: string; isZoneUnknown?: true }, home: string): string {
   return command(`dataset publish ${datasetId}${isZoneUnknown ? ' --zone ZONE' : ''}`, home);
 }

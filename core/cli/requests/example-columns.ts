@@ -21,7 +21,6 @@ export interface AskedColumn {
 
 export interface Example {
   readonly rows: number;
-  /** The names of the number columns. */
   readonly names: readonly string[];
   /** Adds what the example says about a column. */
   complete(column: AskedColumn): Promise<AskedColumn>;

@@ -20,7 +20,6 @@ const machineUrls = 'opc.tcp://HOST:PORT for an OPC UA server, or mqtts://HOST/T
 const onSource = (parent: Command, name: string, description: string) =>
   homeCommand(parent, name, description).argument('<name>', 'name of the source');
 
-/** Adds the options for logging in at a machine. */
 function withAccess(command: Command, certificate = 'the user certificate for logging in at the machine (PEM or DER)'): Command {
   return command
     .optionsGroup('Logging in:')

@@ -183,7 +183,6 @@ export class Replica {
     return this.#viewChanges.of(member);
   }
 
-  /** This member's VIEW-CHANGE for the current view. */
   get ownViewChange(): ProvenViewChange | null {
     const viewChange = this.#book.viewChange;
     return viewChange === null || viewChange.newView !== this.view ? null : this.#viewChanges.of(viewChange.member);
@@ -475,7 +474,6 @@ export class Replica {
     this.#out.voted(signed.value);
   }
 
-  /** Enters the view of a certificate. */
   #enterBy(view: number): void {
     if (view === this.view && this.#isEntered) return;
     if (view > this.view) {

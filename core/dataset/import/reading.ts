@@ -172,7 +172,6 @@ async function readRows(source: RowSource, plan: Plan, { missing = [] }: ImportO
   return { rows, notes, labels, columns, times, dates, series, offset, bareDates, isPartlyZoned };
 }
 
-/** Returns a visitor that adds the values of each row to `series`. */
 function sensorCollector(columns: SeriesColumns, series: Map<string, SeriesSummary>, summaryOf: NewSummary): RowVisitor {
   const positions = columns.values ?? [columns.value];
   const sensorsIn = sensorFinder(columns);

@@ -87,7 +87,6 @@ export const noFile = (path: string): AppError =>
     say`${path} is a pipe or a device, not a file.`,
     'Choose a file, or several files with the same columns.',
   );
-/** Returns the error for a file that changed between the inspection and the import. */
 export const fileChanged = (): AppError =>
   refusal(
     'DATASET_FILE_CHANGED',

@@ -35,7 +35,6 @@ export interface Rule {
   readonly sampleRate?: string | undefined;
 }
 
-/** One message from a broker. */
 export interface Message {
   readonly topic: string;
   readonly payload: Uint8Array;

@@ -17,7 +17,6 @@ export interface Cells {
   readonly least: bigint;
   /** The largest distance in any cell. */
   readonly spread: number;
-  /** The sum of all distances. */
   readonly sum: bigint;
 }
 

@@ -112,7 +112,6 @@ async function timeOfRow(table: BlockTable, row: number): Promise<number> {
   return millisecondsOf(times[row % BLOCK_ROWS] as bigint, (table.columns[position] as Column).decimals);
 }
 
-/** Returns whether the error says that a choice gives no part. */
 export function isNoPart(error: unknown): boolean {
   return isAppError(error, 'PART_EMPTY') || isAppError(error, 'PART_INVALID');
 }

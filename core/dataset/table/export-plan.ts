@@ -35,7 +35,6 @@ export interface RequestedColumn {
 }
 
 export interface PlannedColumn {
-  /** The column as the owner recorded it. */
   readonly recorded: Column;
   readonly column: Column;
   readonly change: UnitChange | null;

@@ -18,7 +18,6 @@ export const columnOutliersShape = z.strictObject({
 });
 export type ColumnOutliers = z.infer<typeof columnOutliersShape>;
 
-/** Returns the outliers that may lie in a part of the table. */
 export function outliersInPart(
   outliers: readonly ColumnOutliers[],
   plan: Pick<CutPlan, 'columns' | 'firstRow' | 'endRow' | 'every'>,

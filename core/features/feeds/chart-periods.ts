@@ -39,7 +39,6 @@ export function timeOfPeriod(cadence: Cadence, period: number): Range {
   return { from: fromMs, to: toMs };
 }
 
-/** Returns the numbers of the periods from `first` to `last` that overlap the time range. */
 export function periodsWithin(cadence: Cadence, first: number, last: number, { from, to }: Range): number[] {
   const newest = Math.min(last, periodAt(cadence, Math.ceil(to) - 1));
   const oldest = Math.max(first, periodAt(cadence, from), newest - PERIODS_MAX);

@@ -52,7 +52,6 @@ export function stateFromHealth(health: Health): MachineStateView {
 }
 
 export interface ReceivedMachineFacts {
-  /** The health of the machine's deliveries. */
   readonly health: Health;
   readonly hasSubscription: boolean;
   readonly status: Pick<MachineStatusView, 'state' | 'why' | 'lagMinutes'> | null;
@@ -96,7 +95,6 @@ export function receivedMachineState(facts: ReceivedMachineFacts): MachineStateV
 }
 
 export interface SuppliedMachineFacts extends Pick<SuppliedMachineView, 'state' | 'hasJoined' | 'refusal' | 'asksForRecords' | 'delivery'> {
-  /** The health of the machine's feed. */
   readonly health: Health;
   /** Whether the source has a fault of its own, as opposed to a machine that sends nothing. */
   readonly isSourceBroken: boolean;

@@ -54,7 +54,6 @@ export interface AuthorityBase {
   readonly stopped: AbortSignal;
 }
 
-/** The dependencies of an authority in a network. */
 export interface AuthorityContext extends AuthorityBase {
   /** Holds the network file, which can change while the service runs. */
   readonly followed: FollowedNetwork;

@@ -35,7 +35,6 @@ import { openAuthorityKeys, publicKeysOf } from './keys.ts';
 interface AuthorityPlan extends ListenPlan {
   readonly home: string;
   readonly lock: DocumentLock;
-  /** The company's name. */
   readonly name: string;
 }
 

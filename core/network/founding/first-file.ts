@@ -75,7 +75,6 @@ export async function waitUntilJoined(card: AuthorityCard, signal: AbortSignal |
   await poll(joined, { everyMs: JOIN_POLL_MS, forMs: JOIN_MS, awaited: `the authority of ${card.name} to join the network` });
 }
 
-/** Returns the contract call that records the hash of the first network file. */
 export function firstFileCall(contract: Hex, file: string, until: number): AuthoritiesCall {
   return { ...nameEffect(contract, null, networkFileHash(file)), until };
 }

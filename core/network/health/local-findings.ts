@@ -20,7 +20,6 @@ import { findingOf, problems } from './problems.ts';
 
 const relayedFile = 'node-findings.json';
 
-/** Returns the local findings for the node, company or network in `folder`. */
 export async function localFindingsIn(folder: string, nowMs: number): Promise<Finding[]> {
   const tasks = isNode(folder) ? (await blockedTasksOf(folder)).flatMap((process) => process.tasks ?? []) : [];
   const disk = isNode(folder) ? await diskFindings(folder, nowMs) : [];

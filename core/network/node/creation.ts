@@ -54,7 +54,6 @@ type EndpointOptions = { readonly [Name in keyof NodeEndpoint]?: NodeEndpoint[Na
 interface NodeOptions extends EndpointOptions {
   readonly home: string;
   readonly lock: DocumentLock;
-  /** The company's name. */
   readonly name?: string | undefined;
   /** Drops the stored `listen`, `reverseProxy` and `tls`. */
   readonly direct?: boolean | undefined;

@@ -7,7 +7,6 @@ import { toHex } from '../../base/bytes.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { HomeStore, sealedHomeKey } from '../../platform/home/home-store.ts';
 
-/** Returns the key of the home with this name. */
 export type HomeKeys = (name: string) => Promise<Uint8Array>;
 
 /**

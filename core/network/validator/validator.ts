@@ -27,7 +27,6 @@ import { blockMethods } from './block-methods.ts';
 import type { LedgerSettings, OpenLedger } from './open-ledger.ts';
 import { type LedgerControls, type LedgerUser, ledgerFor } from './shared-ledger.ts';
 
-/** Starts consensus on an open ledger. */
 export type StartOrdering = (ledger: OrderedLedger, context: LedgerControls & Pick<OpenLedger, 'keccak256' | 'store'>) => Promise<Ordering>;
 
 /** The settings of a validator. Without a TLS certificate, the validator serves only local clients. */
@@ -44,7 +43,6 @@ export interface ValidatorConfig extends Omit<ListenAddress, 'host'>, Partial<Om
   readonly onFailure?: (error: unknown) => void;
 }
 
-/** A running validator. */
 export interface Validator {
   /** JSON-RPC over HTTP. */
   readonly rpcUrl: string;

@@ -77,7 +77,6 @@ export class PkgClient {
     this.#connection = new ServiceConnection({ url, authority, serviceName, clock, random, timeoutMs });
   }
 
-  /** The account of the authority. */
   get account(): Hex {
     return this.#network.enrolmentAddress;
   }
@@ -135,7 +134,6 @@ export class PkgClient {
     return (await this.#connection.requestJson(request, applicationListSchema)).applications;
   }
 
-  /** Sends the operator's decision on an application. */
   async decide(operator: RequestSigner, applicationId: Hex, decision: Omit<DecisionRequest, 'version'>): Promise<ApplicationStatus> {
     const value = { version: pkgMessagesVersion, ...decision };
     return this.#post(operator, `/v1/applications/${applicationId}/decision`, value, applicationStatusSchema);

@@ -91,7 +91,6 @@ export class HomeStore {
     this.#key = key;
   }
 
-  /** Whether `folder` holds a home. */
   static async exists(folder: string): Promise<boolean> {
     return readOrNull(folder, homeKeyName) !== null;
   }
@@ -386,7 +385,6 @@ export function archivedDocuments(folder: string, prefix: string): string[] {
     .map((path) => path.slice(0, -suffix.length));
 }
 
-/** Returns the file name of a document. */
 export function documentFile(name: string): string {
   return name + suffix;
 }

@@ -34,7 +34,6 @@ interface RequestAuthenticationOptions {
   readonly serviceName: Sentence;
   readonly clock: Clock;
   readonly replays: ReplayStore;
-  /** The rate limit per signer. */
   readonly signerRate: RateLimit;
 }
 

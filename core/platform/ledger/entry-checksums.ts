@@ -21,7 +21,6 @@ const summaryKey = Uint8Array.of(255, 1);
 const passKey = Uint8Array.of(255, 3);
 
 export interface Summary {
-  /** The sum of all checksums. */
   total: number;
   /** The sum of the checksums in `openingRanges`, the keys that are verified whenever the store is opened. */
   openingTotal: number;

@@ -43,7 +43,6 @@ export class FlatState {
   #cachedCount = 0;
   #cachedCodeBytes = 0;
 
-  /** Opens the state in `store`. `stateRoot` is the root of that state. */
   constructor(store: StateStore, keccak256: Keccak256, stateRoot: Uint8Array, source?: StateSource) {
     const tries = {
       root: () => this.#stateRoot,

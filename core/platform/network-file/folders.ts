@@ -6,7 +6,6 @@ import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { groupMembersMin, groupsMin } from '../../consensus/limits.ts';
 
-/** The number of validators in each group of the smallest allowed network. */
 export const smallestGroups: readonly number[] = new Array<number>(groupsMin).fill(groupMembersMin);
 
 /** The number of proxies and validators in a network. */
@@ -16,7 +15,6 @@ export interface NetworkShape {
   readonly groups: readonly number[];
 }
 
-/** Returns the paths of the folders and files inside a network's folder. */
 export function networkFolders(home: string, { proxies, groups }: NetworkShape) {
   return {
     operator: join(home, 'operator'),

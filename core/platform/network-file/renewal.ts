@@ -41,7 +41,6 @@ import { storedNetworkFile } from './stored-files.ts';
  */
 const HEAD_START_MS = 1000;
 
-/** A network with the text of its file. */
 export interface HeldNetwork extends SignedNetwork {
   readonly text: string;
 }

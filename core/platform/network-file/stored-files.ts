@@ -12,7 +12,6 @@ import { networkFileHash } from '../rules/network/network-file.ts';
 import { writeFileAtomically, writing } from '../system/atomic-file.ts';
 import { textFile } from '../system/text-file.ts';
 
-/** Stores a network file in the authority's home, and returns the file's hash. */
 export async function storeNetworkFile(home: string, text: string): Promise<Hex> {
   const hash = networkFileHash(text);
   const path = pathOf(home, hash);

@@ -62,7 +62,6 @@ interface MemberPeer {
   readonly fault: ReportedFault | null;
 }
 
-/** The status of one validator. */
 export interface ValidatorHealth {
   readonly key: Hex;
   /** The validator's JSON-RPC URL, or null if unknown. */

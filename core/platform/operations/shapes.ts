@@ -82,7 +82,6 @@ export type AboutView = z.infer<typeof aboutView>;
 /** `webassembly` is the fast prover, and `snarkjs` is the fallback. */
 export const proofEngine = z.enum(['webassembly', 'snarkjs']);
 
-/** The progress of a task. */
 export const progressView = z.strictObject({
   /** The translation key of the current step. */
   step: line(80),
@@ -157,5 +156,4 @@ export type Topic = z.infer<typeof topicName>;
 
 export type DeepReadonly<Value> = { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> };
 
-/** The result of a call: a value or an error. */
 export type CallResponse<Value> = { readonly ok: true; readonly value: Value } | { readonly ok: false; readonly error: ErrorView };

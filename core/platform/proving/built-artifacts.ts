@@ -49,7 +49,6 @@ class BuiltArtifacts {
     return this.#manifest !== null;
   }
 
-  /** Whether the manifest lists this artifact. */
   lists(name: string): boolean {
     return this.#manifest !== null && Object.hasOwn(this.#manifest.files, name);
   }

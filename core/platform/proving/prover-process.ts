@@ -5,7 +5,6 @@
 import { flushCompileCache } from 'node:module';
 import { type ProofJob, ProofJobs, type ProofResponse } from './proof-jobs.ts';
 
-/** A job with its id, or the id of a job to cancel. */
 export type ProverRequest = { readonly id: number; readonly job: ProofJob } | { readonly cancelled: number };
 export interface ProverResponse {
   readonly id: number;

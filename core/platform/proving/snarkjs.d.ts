@@ -16,7 +16,6 @@ declare module 'snarkjs' {
     calculate(inputs: unknown, wasm: string | MemoryFile, witness: MemoryFile): Promise<void>;
   };
   export const zKey: {
-    /** Extracts the verifying key from a proving key. */
     exportVerificationKey(zkey: string): Promise<unknown>;
     newZKey(r1cs: string, ptau: string, zkey: string): Promise<unknown>;
     verifyFromR1cs(r1cs: string, ptau: string, zkey: string): Promise<boolean>;

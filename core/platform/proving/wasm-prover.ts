@@ -34,7 +34,6 @@ interface ProverModule extends KeyFunctions {
 /** The addresses in the module's memory for proofs with the loaded key, whose hash is `sha256`. */
 interface Layout {
   readonly sha256: string;
-  /** The number of values in a witness. */
   readonly values: number;
   readonly random: number;
   readonly witness: number;

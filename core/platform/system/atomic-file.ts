@@ -24,7 +24,6 @@ const WRITE_ATTEMPTS = 3;
 /** These errors mean that a folder cannot be flushed at all, as on some network shares, or in a folder that may not be read. */
 export const cannotFlush = ['EINVAL', 'ENOTSUP', 'ENOSYS', 'EBADF', 'EISDIR', 'EACCES', 'EPERM', 'EBUSY'];
 
-/** Suffix of an incomplete file. */
 export const partialSuffix = '.partial';
 
 /** A file that is being written. Finish it with either {@link commit} or {@link discard}. Discarding twice does nothing. */

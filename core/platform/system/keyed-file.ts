@@ -180,7 +180,6 @@ export class KeyedFile {
     }
   }
 
-  /** Yields all bytes of a file in pieces. */
   static async *pieces(location: KeyedPath, size = PIECE_BYTES): AsyncGenerator<Uint8Array> {
     await using file = await KeyedFile.open(location);
     yield* file.pieces(0, file.size, size);
@@ -287,7 +286,6 @@ export class KeyedFile {
     return bytes;
   }
 
-  /** Yields the bytes from `begin` to `end` in pieces. */
   async *pieces(begin: number, end: number, size = PIECE_BYTES): AsyncGenerator<Uint8Array> {
     for (let position = begin; position < end; position += size) yield await this.read(position, Math.min(size, end - position));
   }

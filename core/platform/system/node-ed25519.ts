@@ -39,7 +39,6 @@ export function parsePrivateKey(privateKey: Uint8Array): KeyObject {
   }
 }
 
-/** Signs with a private Ed25519 key. */
 export function signerOf(privateKey: KeyObject): Sign {
   return (message) => new Uint8Array(sign(null, message, privateKey));
 }

@@ -111,7 +111,6 @@ export async function cleanUpFolders(home: string, datasetIds: readonly Hex[]): 
   });
 }
 
-/** Moves an imported dataset to its final folder. */
 export async function finishImport(home: string, datasetId: Hex): Promise<void> {
   await renameDurably(datasetPaths.imported(home, datasetId), datasetPaths.own(home, datasetId));
 }

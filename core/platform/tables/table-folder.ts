@@ -173,7 +173,6 @@ export function readColumnEnds(folder: KeyedFolder): ColumnEnds | undefined {
   return ends?.map((each) => each.map(BigInt));
 }
 
-/** Creates the file of a folder's cells. */
 export function writeCells<Result>(folder: KeyedFolder, fill: (file: KeyedFile) => Promise<Result>): Promise<Result> {
   const { path, key } = fileIn(folder, tableName);
   return KeyedFile.write(path, key, fill);

@@ -58,7 +58,6 @@ import { systemRandom } from '../../platform/system/system-random.ts';
 import type { ProxyStorage } from '../../trade/storage-node/proxy.ts';
 import { openProxyKeys } from '../../trade/storage-node/state.ts';
 
-/** A running service. */
 export interface Running {
   readonly name: ServiceName;
   readonly url: string;

@@ -53,7 +53,6 @@ interface InviteContext {
   readonly admits: boolean;
   /** The settings that are the same for every customer. */
   readonly request: Omit<RequestOf<'customer.invite'>, 'customer'>;
-  /** The text of the maker's current network file. */
   readonly networkText: string;
   readonly folder: string;
   readonly from: string | undefined;

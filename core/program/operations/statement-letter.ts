@@ -10,7 +10,6 @@ import type { RoleName } from '../../platform/operations/shapes.ts';
 import { dayOf } from '../../platform/rules/accounting/rates.ts';
 import { type Cell, type Letter, moneyTotal, weiTotal } from './statement-file.ts';
 
-/** Translates a sentence into the statement's language. */
 export type Translate = (sentence: Sentence) => string;
 /** Names the other party of a trade. */
 export type NameOf = (entry: EntryView) => string;

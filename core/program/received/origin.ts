@@ -28,7 +28,6 @@ export interface Origin extends StoredOrigin, KnownRequest {
   /** Whether the row count and the period of the received data match what the offer stated. Null if the offer did not state them. */
   readonly isAsStated: boolean | null;
   readonly isSealed: boolean;
-  /** The columns of the received data. */
   readonly columns: readonly Column[];
   /** The position of each requested column. Null if the offer described its columns wrongly, or cannot be read now. */
   readonly positions: readonly number[] | null;

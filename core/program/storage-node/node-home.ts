@@ -45,7 +45,6 @@ const unfinishedFiles = [...sealedFiles, 'network.json', 'proxy.json', 'artifact
 interface ProxyPlan extends ListenPlan {
   readonly home: string;
   readonly lock: DocumentLock;
-  /** The text of the network file. */
   readonly networkFile: string;
 }
 

@@ -41,7 +41,6 @@ interface Range {
   readonly most: bigint | null;
 }
 type Ranges = (factIndex: number) => Range;
-/** The values that are invented for one column. */
 type Invented = Pick<ColumnCommitment, 'facts'> & Pick<Summary, 'sum' | 'spread'>;
 interface RequestedColumn {
   readonly slot: RequirementSlot;

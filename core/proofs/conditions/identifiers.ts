@@ -3,7 +3,6 @@ import { type Hex, toBigEndian, toHex } from '../../base/bytes.ts';
 import { FIELD_ORDER } from '../../dataset/constants.ts';
 import { hashWords, word } from '../identifiers.ts';
 
-/** Returns the id of the request that a buyer publishes with this salt. */
 export function tradeRequestId(chainId: bigint, market: Hex, buyer: Hex, salt: Hex): Hex {
   return toHex(toBigEndian(hashWords(chainId, word(market), word(buyer), word(salt)), 32));
 }

@@ -22,7 +22,6 @@ import { unusedDescription } from './column-mapping.ts';
 import { type EncodedSlot, requirementHash } from './encoding.ts';
 import { SLOTS_MAX } from './requirement.ts';
 
-/** The circuits of a market. */
 export const marketCircuits = ['requirement', 'readings'] as const;
 
 const unusedColumn: ColumnCommitment = {

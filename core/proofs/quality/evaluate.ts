@@ -52,7 +52,6 @@ export async function testColumn(table: Table, asked: ColumnTest, rows?: Stretch
   return { ...outcome, readings };
 }
 
-/** Opens the columns that a test reads. */
 export function openReader(table: Table, { test, position, gate }: ColumnTest, rows?: Stretch): Promise<ColumnReader> {
   assert(test.while === undefined || gate !== undefined, 'a test with `while` needs its column');
   return ColumnReader.open(table, {

@@ -12,7 +12,6 @@ export const TESTS_MAX = 16;
 export const DEFAULT_ON_SHARE = '10%';
 
 const optionalParts = ['gone', 'frozen', 'stuck', 'dropout', 'straight', 'spikes'] as const;
-/** The parts of the test `healthy`. */
 export const healthyParts = ['short', 'dead', ...optionalParts] as const;
 export type HealthyPart = (typeof healthyParts)[number];
 

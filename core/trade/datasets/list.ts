@@ -62,7 +62,6 @@ async function searchDatasets(openHome: LocalHome, works: Works, search: string)
   });
 }
 
-/** Returns the value by which each dataset is sorted. */
 async function sortValues(member: MemberContext, reachOf: ReachOf, works: Works, key: DatasetSortKey): Promise<SortValue[]> {
   const { openHome } = member;
   switch (key) {

@@ -25,7 +25,6 @@ interface ChainLink {
 export interface ProofChain extends Pick<Segments, 'circuit' | 'name'> {
   /** The SHA-256 of the proving key. */
   readonly key: Hex;
-  /** The number of proofs. */
   readonly length: number;
   /** The prefix of the outbox steps. It identifies the contract and the subject. */
   readonly step: string;

@@ -423,7 +423,6 @@ export const datasetOperations = {
   'dataset.remove': noWindow.action(datasetRef, keptView, { worksStandalone: true }),
 } as const;
 
-/** Returns the field of a dataset's view that says whether the dataset is sealed. */
 export function encryptionView({ sealed }: DatasetWork): Pick<DatasetView, 'sealed'> {
   return { sealed: sealed !== undefined };
 }
@@ -442,7 +441,6 @@ export const watchOperations = {
   'watch.end': standalone.action(nothing, watchedFolderView),
 } as const;
 
-/** Converts a column of a dataset. */
 export function tableColumnView({ kind, title, unit, decimals }: TableColumn, source: number): ColumnView {
   const scale = kind === 'text' ? 0 : Math.min(Math.max(0, decimals), scaleMax);
   return { source, name: clipped(title, titleLengthMax), unit: kind === 'number' ? clipped(unit, unitLengthMax) : '', type: kind, scale };

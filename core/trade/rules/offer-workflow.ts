@@ -57,7 +57,6 @@ export interface SalePorts {
   requireStillWanted(): Promise<void>;
 }
 
-/** Creates the state machine of an offer. */
 export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWork> {
   const { documents, keysOf, trade } = tools;
   return {

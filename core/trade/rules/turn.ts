@@ -31,7 +31,6 @@ export function nextTurn(side: TradeSide, { state, dueAt }: { readonly state: Sa
   return { waitsFor: 'buyer', actions, until: dueAt, silence };
 }
 
-/** Describes each state in a sentence. */
 export const stateSentences: Readonly<Record<SaleState, Sentence>> = {
   none: say`The offer is not recorded yet.`,
   open: say`The offer has not been bought.`,

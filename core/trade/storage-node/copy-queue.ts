@@ -122,7 +122,6 @@ export class CopyQueue {
       .run(peer, this.#clock.nowMs() + RETRY_MS.most, NEVER_MS);
   }
 
-  /** Queues the repair of each damaged file from this peer. */
   addRepairs(peer: Hex): void {
     this.#database.prepare("INSERT OR IGNORE INTO copy_queue SELECT 'repair', sha256, 0, ?, NULL, 1, 0, 0 FROM damaged_file").run(peer);
   }

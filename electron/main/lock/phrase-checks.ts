@@ -9,7 +9,6 @@ import { splitPhraseWords } from '../../../core/base/typed-text.ts';
 import type { SecretPurpose } from '../../ipc-contract.ts';
 import type { Acceptance, SecretWindow } from '../windows/secret-window.ts';
 
-/** Checks a new passphrase. */
 export async function passphraseProblem(text: string): Promise<LocalizedText | null> {
   const { requireAcceptablePassphrase } = await import('../../../core/crypto/sealed-document.ts');
   return problemOf(() => requireAcceptablePassphrase(text));

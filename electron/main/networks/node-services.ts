@@ -38,7 +38,6 @@ export function runningNodes(services: Pick<Services, 'views'>, appFolders: User
   return fronts.flatMap(({ belongsTo }) => (belongsTo === null ? [] : appFolders.network(belongsTo)));
 }
 
-/** Returns the numbers in the names of the storage nodes' homes. */
 export function storageNumbersIn(home: string): number[] {
   return readdirSync(home).flatMap((name) => /^proxy-(\d+)$/.exec(name)?.slice(1).map(Number) ?? []);
 }

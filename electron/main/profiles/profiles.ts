@@ -36,7 +36,6 @@ const welcomeWei = (100n * 10n ** 18n).toString();
 
 const knownMemberResponse = z.strictObject({ name: z.string(), roles: z.array(roleName) }).nullable();
 const phraseResponse = z.strictObject({ phrase: z.string() });
-/** A vault's summary of its profile. */
 export const summaryResponse = z.object({
   address: address.nullable(),
   roles: z.array(roleName),

@@ -54,7 +54,6 @@ export function accountIn(name: string, value: string | undefined): string | nul
   return accountFields.has(name) && /^0x[0-9a-f]{40}$/.test(account) ? account : null;
 }
 
-/** The event fields that hold an amount in wei. */
 export const weiFields: ReadonlySet<string> = new Set(['price', 'amount', 'escrow', 'bond', 'forfeitedBond', 'returned']);
 const accountFields: ReadonlySet<string> = new Set([
   'publisher',

@@ -51,7 +51,6 @@ export function choicesAfter(choices: readonly ColumnChoice[], before: readonly 
   });
 }
 
-/** Returns the name that a column gets in the dataset. */
 export function finalName({ name }: FoundColumn, choice: ColumnChoice | undefined): string {
   return (choice?.isRecorded === true && cleanName(choice.title)) || name;
 }

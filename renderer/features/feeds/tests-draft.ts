@@ -43,7 +43,6 @@ export function withoutFlat(tests: ColumnTests): ColumnTests {
   return { ...tests, added, running: added.length > 0 ? tests.running : undefined };
 }
 
-/** Returns the tests of a running feed. */
 export function testsDraftOf({ columns, tests = [] }: Pick<FeedView, 'columns' | 'tests'>, mark: DecimalMark): TestsDraft {
   const keys = new Map(columns.map((_, index) => [index, index]));
   return columns.map(({ series, unit }, index) => {

@@ -2,7 +2,6 @@
 import { lexer, type Token } from 'marked';
 import { errorReference } from './start-pages.ts';
 
-/** A location in the help: a page, and optionally one of its headings. */
 export interface HelpLocation {
   readonly page: string;
   readonly anchor?: string;

@@ -35,7 +35,6 @@ export interface FirstTrade {
   readonly result: Pick<FirstStep, 'to' | 'by'> & { readonly id: 'earnings' | 'received' | 'validators' };
 }
 
-/** Returns the checklist for `profile`. */
 export function firstTrade(world: UnderWay, profile: ProfileView): FirstTrade {
   const sampleProfiles = [profile, ...world.app.profiles].filter(
     ({ networkId, networkName }) => networkId !== null && networkId === profile.networkId && networkName === sampleNetworkName,

@@ -14,7 +14,6 @@ import { type AppView, sampleData, sampleNetworkName } from '../../../electron/v
 import { turnKey } from '../my-offers/offer-turn.ts';
 import { buyerTurn } from '../my-requests/buyer-turn.ts';
 
-/** One item in a list on Home. */
 export interface WaitingItem {
   readonly id: string;
   readonly kind: 'offer' | 'purchase' | 'dataset' | 'folder' | 'match' | 'requirement' | 'identity' | 'backup' | 'outbox';

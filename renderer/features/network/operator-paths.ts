@@ -11,7 +11,6 @@ const fixedRoutes = new Map([
   ['/network/new', '/advanced/new'],
 ]);
 
-/** Returns the route for a path, and the network id if the path has one. */
 export function resolveOperatorRoute(path: string): { readonly to: string; readonly networkId?: string } {
   const known = fixedRoutes.get(path);
   if (known !== undefined) return { to: known };

@@ -125,7 +125,6 @@ export function ConditionText({ condition: { label, asked } }: { readonly condit
   );
 }
 
-/** Says when a condition is checked. */
 export function CheckLabel({ check }: { readonly check: Check }) {
   const t = useTexts('open-requests');
   return (

@@ -57,7 +57,6 @@ export function useMachineActions(supply: SupplyView) {
   const { supplyId } = supply;
   const MachineDialog = open?.step === 'correct' ? CorrectionDialog : ColumnsDialog;
   return {
-    /** Returns the menu of one machine. */
     machineEntries(machine: SuppliedMachineView): MenuEntry[] {
       const common = this.entries([machine], 'one');
       if (machine.state === 'ended' || !takesMachines(supply)) return common;

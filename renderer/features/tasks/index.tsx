@@ -10,7 +10,6 @@ import { QueueRow } from '../queue/queue-list.tsx';
 import { useQueue } from '../queue/use-queue.ts';
 import styles from './tasks.module.css';
 
-/** Returns a function that gives the translated title for a kind of task. */
 export function useTaskTitle(): (kind: string) => string {
   const t = useTexts('tasks');
   return (kind) => (hasText('tasks', `kind.${kind}`) ? t(`kind.${kind}`) : kind);

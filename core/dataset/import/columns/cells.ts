@@ -107,7 +107,6 @@ export class ColumnCells {
     return isMissing;
   }
 
-  /** Returns this text column's value in `row`. */
   text(row: readonly string[]): string {
     const cell = row[this.#index] ?? '';
     // A number column is stored as text if it has no readings, or if they are too large. Its missing values must stay missing.

@@ -211,7 +211,6 @@ export class NumberSummary {
     return least && greatest && { least: toNumber(least), greatest: toNumber(greatest) };
   }
 
-  /** Whether all numbers are the same. */
   get isConstant(): boolean {
     const { least, greatest } = this;
     return least !== null && greatest !== null && compareDecimals(least, greatest) === 0;

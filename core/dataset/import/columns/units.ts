@@ -25,7 +25,6 @@ const EITHER = ' or ';
 interface Finding {
   readonly unit: string | null;
   readonly group?: string;
-  /** Builds the message from the columns' names. */
   readonly message?: (names: Sentence) => Sentence;
   /** Set if the owner must choose among `units`. It identifies the question, together with the columns' names. */
   readonly topic?: Question['topic'];

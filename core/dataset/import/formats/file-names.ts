@@ -3,7 +3,6 @@
  * The rest shows which files belong together, such as the daily files of one sensor, and whether a file is a corrected version.
  */
 
-/** The file extensions of data files. */
 export const dataEndings: readonly string[] = 'csv tsv txt dat lvm cnv lp log json jsonl ndjson xlsx xlsm parquet'.split(' ');
 
 export function isNamedAsData(file: string): boolean {

@@ -25,7 +25,6 @@ interface List extends JsonList {
   first: string;
 }
 
-/** The location of the records in the text. */
 export interface RecordLocation extends JsonList {
   /** The number of characters before the first record. */
   readonly start: number;

@@ -22,7 +22,6 @@ import { memoryScratch, type Scratch, type WithScratch } from './scratch.ts';
 /** The indexes of the columns to include, by default all. If the file has one row per sensor and time, these are indexes of sensors. */
 type TableChoices = { readonly columns?: ReadonlySet<number> };
 
-/** A column, and its index in the table. */
 type Placed = { readonly column: ColumnCells; readonly index: number };
 
 export interface TableDestination {

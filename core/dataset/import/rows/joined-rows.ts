@@ -255,7 +255,6 @@ function withMark(part: Part, mark: DecimalMark, arrange: Arranger): Arranger {
   return (cells) => arrange(cells).map((cell, column) => (isTime[column] || parseNumber(cell.trim(), own) === null ? cell : swapped(cell)));
 }
 
-/** Returns the earliest time in the sample. */
 function earliestTime({ plan: { time, mark, layout } }: Part): number {
   if (time === null) return 0;
   const reader = new TimeReader(time, mark);

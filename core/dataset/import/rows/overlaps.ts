@@ -165,7 +165,6 @@ function asSensors(survey: Survey, haveCommonQuantity: FileTest, questions: read
   };
 }
 
-/** Returns a test for whether several of the spans cover a time. */
 function sharedTimeTest(spans: readonly Span[]): (at: number) => boolean {
   const shared: { readonly first: number; last: number }[] = [];
   let reached = Number.NEGATIVE_INFINITY;

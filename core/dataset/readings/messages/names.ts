@@ -11,7 +11,6 @@ import { seriesBelow } from './values.ts';
 export class Names {
   readonly #children = new BoundedMap<Map<string, SeriesName>>(8);
 
-  /** Returns the series for the field `part` inside `parent`. */
   below(parent: SeriesName, part: string, unit: string | null = null): SeriesName {
     const length = parent.name.length + part.length + (unit?.length ?? 0);
     if (length > NAME_LENGTH_MAX) return seriesBelow(parent, part, unit);

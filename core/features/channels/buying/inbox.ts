@@ -20,7 +20,6 @@ const keyOf = ({ name, tag, nodes }: ListedSlot) => [name, tag, nodes].join();
 
 export class Inbox {
   readonly #clock: Clock;
-  /** Each node's allowance. */
   readonly #allowances = new Map<number, TokenBucket>();
   #waiting = new Map<string, Entry>();
   #lastMs = 0;

@@ -11,7 +11,6 @@ import { deleteSlot, type ListedSlot, listSlots } from '../slots.ts';
 import { loadSenderState } from './acknowledged.ts';
 import { ownChannel } from './keys.ts';
 
-/** Lists the shares of a listing that have ever had a channel. */
 export const channelShareIds = ({ channels = {} }: StoredListing) => Object.keys(channels) as Hex[];
 
 /** Deletes the share's data messages among `listed`. Throws if a node fails, after trying the other nodes. */

@@ -102,7 +102,6 @@ export class SlotStore {
     );
   }
 
-  /** Counts the slots of this kind from the same sender to the same recipient. */
   countBetween({ sender, recipient, kind }: Slot): number {
     const count = this.#database.prepare('SELECT COUNT(*) AS slots FROM slot WHERE sender = ? AND recipient = ? AND kind = ?');
     return Number(count.get(sender, recipient, kind)?.slots);

@@ -128,7 +128,6 @@ export function plainNumber(text: string): string | undefined {
   return value === null ? undefined : formatDecimal(value);
 }
 
-/** Guesses the kind of a column of numbers from its title and unit. */
 export function guessKind(title: string, unit: string): ColumnKind {
   const role = roleByName({ title, unit }) ?? 'measurement';
   return role === 'code' ? 'state' : role;

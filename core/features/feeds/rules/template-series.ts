@@ -28,7 +28,6 @@ export interface SeriesAnswers {
    * It applies only if the unit reported by the source (the connection to the machine) is missing or ambiguous.
    */
   readonly unit?: string | undefined;
-  /** Whether the series is a temperature difference. */
   readonly isDifference?: boolean | undefined;
 }
 

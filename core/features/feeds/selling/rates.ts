@@ -24,7 +24,6 @@ const READINGS_WANTED = 200;
 const WINDOW_MINUTES = [1, 10, 100, 1000, 10_000];
 const unknown: Rate = { timesMs: new Float64Array(), intervalMs: null, reportsChanges: false };
 
-/** Returns the rate of each column. */
 export async function measureRates(
   journal: JournalReader,
   columns: readonly FeedColumn[],

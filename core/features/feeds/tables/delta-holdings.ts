@@ -8,7 +8,6 @@ import { listingOf } from './machine-listings.ts';
 import { type GrowingTarget, machineKey, type PeriodState, periodFileName } from './shapes.ts';
 
 export class DeltaHoldings {
-  /** The machine's key. */
   readonly machine: string;
   readonly #listingId: string;
   readonly #state: TableState;

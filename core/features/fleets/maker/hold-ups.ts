@@ -14,7 +14,6 @@ export interface Supplier extends SubscriptionWithSnapshot {
   readonly name: string;
 }
 
-/** Returns the amounts that a buyer has paid an owner. */
 type PaidAmounts = (pseudonymIndex: number, owner: Hex) => Promise<readonly bigint[]>;
 
 /** Whether the machine has offers, and the program buys none of them. */

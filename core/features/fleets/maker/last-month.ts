@@ -23,7 +23,6 @@ const DAYS = 30;
 type LastMonth = Pick<FleetMachineView, 'deliveredPercent' | 'metTemplate' | 'findings' | 'lastArrivalMs'>;
 
 interface CachedFigures extends Omit<LastMonth, 'findings'> {
-  /** The latest finding of each kind. */
   readonly latest: readonly (PeriodFinding & { readonly count: number })[];
 }
 

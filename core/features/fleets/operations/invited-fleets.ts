@@ -199,7 +199,6 @@ export const supplyView = z.strictObject({
 });
 export type SupplyView = z.infer<typeof supplyView>;
 
-/** Returns the name of the supplied machine whose feed has this listing. */
 export function suppliedMachineName(supplies: readonly SupplyView[], listingId: string | undefined): string | undefined {
   return supplies.flatMap(({ machines }) => machines).find((machine) => machine.listingId === listingId)?.name;
 }
@@ -262,7 +261,6 @@ export type CorrectionChoice = z.infer<typeof correctionChoice>;
 
 export const correctionPlanView = z.strictObject({
   fromMs: z.int(),
-  /** The columns that change. */
   columns: z.array(z.strictObject({ title: line(300), before: localizedText, after: localizedText })),
   /** The number of finished periods that get the new values. */
   periods: z.int(),

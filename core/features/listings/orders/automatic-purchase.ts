@@ -88,7 +88,6 @@ export function runPurchase({ agenda }: MemberContext, offerId: string, caller: 
   return agenda.attend({ kind: 'purchase', id: offerId }, { ...caller, ...automaticOptions, rule }, { confirm: true });
 }
 
-/** Whether the data of a purchase has arrived and passed its check. */
 export function hasPassedCheck(work: BoughtWork | undefined): boolean {
   return work?.state === 'received' || (work?.state === 'ended' && work.received);
 }

@@ -79,7 +79,6 @@ export class Orders implements Feature<'order.'> {
     return this.#orders.get(requestId);
   }
 
-  /** Returns the orders of one listing, or all orders. */
   #ofListing(listingId: string | undefined): Order[] {
     return [...this.#orders.values()].filter(({ record }) => listingId === undefined || record.listing.listingId === listingId);
   }

@@ -24,7 +24,6 @@ export function conversionsOf({ columns, converted = [] }: Pick<Listing, 'column
 
 export const absenceNote = (title: string): Sentence => say`No series is chosen for the column "${visibleLine(title)}", so it stays empty.`;
 
-/** Returns one sentence for each converted or empty column. */
 export function columnNotes(listing: Pick<Listing, 'columns' | 'converted' | 'absent'>): Sentence[] {
   const unitOf = (title: string) => listing.columns.find((column) => column.title === title)?.unit ?? '';
   return [

@@ -46,7 +46,6 @@ export interface PeriodRange {
   readonly toMs: number;
 }
 
-/** Returns the number of the period that holds `ms`. */
 export function periodAt(cadence: Periods, ms: number): number {
   const inUtc = Math.floor(ms / (1000 * cadence.periodSeconds));
   if (cadence.zone === null) return inUtc;

@@ -18,7 +18,6 @@ import { SentPeriods } from './sent-periods.ts';
 /** What a buyer can change in a subscription. Each change raises `revision`. */
 export interface Limits {
   readonly revision: number;
-  /** The last period. */
   readonly last: number;
   /** In wei. Null for a free feed. */
   readonly budget: bigint | null;
@@ -310,7 +309,6 @@ export class FeedBooks {
     return this.#byOrigin.get(`${owner} ${listingId}`) ?? new Set();
   }
 
-  /** Returns the version of the listing that an offer's request names. */
   versionOf({ requestId }: FeedOffer): number {
     const request = this.requests.get(requestId);
     assert(request !== undefined, 'a request is noted before its offers');

@@ -56,7 +56,6 @@ export function addChanges(
   };
 }
 
-/** Adds the routes for an authority that belongs to a network. */
 export function addMemberChanges(
   app: FastifyInstance,
   context: AuthorityContext,

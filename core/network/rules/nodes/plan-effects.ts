@@ -32,7 +32,6 @@ import { type Plan, planInvalid } from './plan.ts';
 import { validatorSteps } from './validator-steps.ts';
 
 type Content = Extract<NetworkContent, { version: 2 }>;
-/** The content of a network file with authorities. */
 export type SharedContent = Content & { authorities: NonNullable<Content['authorities']> };
 
 export interface PlanEffects {

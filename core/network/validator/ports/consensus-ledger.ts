@@ -32,7 +32,6 @@ interface ConsensusLedgerOptions {
   readonly keccak256: Keccak256;
   /** Detects jumps of the local clock. Without this option, the clock is always trusted. */
   readonly time?: Pick<ValidatorClock, 'hasJumped' | 'onRefused' | 'onCommitted'>;
-  /** Called when a proposed block is invalid. */
   readonly onInvalid: (block: ProposedBlock, reason: string) => void;
   /** Called after each committed block. */
   readonly onCommitted: () => void;

@@ -26,7 +26,6 @@ export interface LogFiles {
   read(name: string): Promise<Uint8Array | null>;
   /** Opens a file that exists, to append to it. */
   open(name: string): Promise<LogFile>;
-  /** Creates or overwrites a file. */
   create(name: string): Promise<LogFile>;
   /** Renames a file. Both the source and the target must be closed. */
   rename(from: string, to: string): Promise<void>;

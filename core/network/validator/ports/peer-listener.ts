@@ -21,9 +21,7 @@ export interface ListenerLimits {
    * It drops the oldest handshake from the new client's IP network. If there is no such handshake, it drops the oldest of all.
    */
   readonly strangersMax: number;
-  /** The handshake timeout. */
   readonly handshakeMs: number;
-  /** The rate limit for handshakes from one IP network. */
   readonly handshakes: RateLimit;
 }
 

@@ -99,7 +99,6 @@ export const transportLimits: TransportLimits = {
 interface TransportOptions {
   /** This node's public consensus key. */
   readonly name: Hex;
-  /** This node's transport key. */
   readonly privateKey: KeyObject;
   readonly genesisHash: Hex;
   /** The listen address. Port 0 picks a free port. */

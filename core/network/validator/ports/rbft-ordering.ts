@@ -60,7 +60,6 @@ export interface ValidatorKeys {
 
 interface RbftOptions {
   readonly ledger: OrderedLedger;
-  /** The ledger's store. */
   readonly store: LedgerStore;
   /** The storage for a downloaded snapshot of the ledger. The validator downloads one when it is far behind its peers. */
   readonly copyLocation: LedgerCopyStorage;

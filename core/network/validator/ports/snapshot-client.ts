@@ -46,7 +46,6 @@ export interface LedgerCopyStorage {
 }
 
 interface SnapshotClientOptions {
-  /** The ledger's height. */
   readonly height: () => number;
   /** Returns the largest number of validators that may be Byzantine. */
   readonly liarsMax: () => number;
@@ -105,7 +104,6 @@ export class SnapshotClient {
     this.#offeredAt = options.height();
   }
 
-  /** Handles a message from a validator. */
   receive(from: Hex, message: Message): void {
     if (this.#isOver) return;
     if (message.kind === 'snapshot-offer') {

@@ -43,7 +43,6 @@ export function encodeHeader({ logId, marker }: LogHeader, version = formatVersi
   return concatBytes(body, checksum(body));
 }
 
-/** Builds a batch from encoded records. */
 export function encodeBatch(marker: Uint8Array, number: number, records: readonly Uint8Array[]): Uint8Array {
   const lengths = records.map((record) => new Encoder().uint(record.length, 4).finish());
   const payload = concatBytes(...records.flatMap((record, index) => [lengths[index] ?? new Uint8Array(0), record]));
@@ -116,7 +115,6 @@ function headAt(file: Uint8Array, offset: number, marker: Uint8Array): { readonl
   return { number: decoder.count(8), length: decoder.count(4) };
 }
 
-/** Whether any batch starts after an offset. */
 function hasBatchAfter(file: Uint8Array, offset: number, marker: Uint8Array): boolean {
   const bytes = Buffer.from(file.buffer, file.byteOffset, file.byteLength);
   for (let at = bytes.indexOf(marker, offset + 1); at !== -1; at = bytes.indexOf(marker, at + 1))

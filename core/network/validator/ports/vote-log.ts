@@ -17,7 +17,6 @@ import { systemRandom } from '../../../platform/system/system-random.ts';
 import type { LogFile, LogFiles } from './log-files.ts';
 import { encodeBatch, encodeHeader, logIdBytes, missingLog, readLog } from './vote-log-encoding.ts';
 
-/** The name of the log in its folder. */
 export const voteLogName = 'vote-log';
 const partialName = voteLogName + partialSuffix;
 /**
@@ -281,7 +280,6 @@ async function replaceLog(
   return { batches, bytes };
 }
 
-/** Splits encoded records into batches. */
 function splitIntoBatches(encodings: readonly Uint8Array[]): Uint8Array[][] {
   const parts: Uint8Array[][] = [];
   let bytes = batchBytesMax;

@@ -14,7 +14,6 @@ interface ContractArtifact {
 /** Contracts that need no deployment, because a network's own blockchain has them in its genesis state. */
 export type GenesisContractName = 'misbehaviourRecords';
 
-/** The name of each contract in its Solidity source. */
 export const solidityNames: Readonly<Record<ContractName | GenesisContractName, string>> = {
   authorities: 'Authorities',
   entityRegistry: 'EntityRegistry',

@@ -9,7 +9,6 @@ import { abiOf } from './contract-artifacts.ts';
 
 type Name = keyof ContractFunctions;
 
-/** One of a contract's events. */
 export type EventOf<Contract extends Name> = {
   [Event in keyof ContractEvents[Contract]]: { readonly event: Event; readonly args: ContractEvents[Contract][Event] };
 }[keyof ContractEvents[Contract]];

@@ -28,7 +28,6 @@ export const LOG_BLOCKS_MAX = 10_000;
 const tooWide =
   /range|(?:blocks?|results|logs|response).*(?:exceed|limit|large)|(?:more than|too many|limited to|at most|max).*(?:block|results|logs)/i;
 
-/** Normalizes a hex value from ethers to lower case. */
 export const hex = (value: unknown): Hex => String(value).toLowerCase() as Hex;
 
 /** Returns the reason that a node gave for an error. Hosted nodes put it in the body of an HTTP error, others in a JSON-RPC error. */

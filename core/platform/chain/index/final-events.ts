@@ -94,7 +94,6 @@ export function positionOf(block: number, logIndex = 0): number {
   return block * LOGS_IN_BLOCK_MAX + logIndex;
 }
 
-/** Returns the indexed contracts by address. */
 export function contractsOf({ contracts, markets }: IndexedNetwork): Map<Hex, IndexedContract> {
   const all = new Map<Hex, IndexedContract>([
     [contracts.entityRegistry, 'entityRegistry'],

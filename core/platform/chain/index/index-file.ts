@@ -20,7 +20,6 @@ const damageCodes = [1, 11, 19, 26];
 /** The index has another format, or contradicts itself. */
 export class IndexDamaged extends Error {}
 
-/** Returns whether an error comes from the index's content, from the disk, or from neither. */
 export function faultOf(error: unknown): 'content' | 'disk' | undefined {
   if (error instanceof IndexDamaged) return 'content';
   if (!(error instanceof Error)) return undefined;

@@ -71,7 +71,6 @@ function contractError(data: string): string | undefined {
   return undefined;
 }
 
-/** Implements {@link TransactionSender} with ethers. */
 export class EthersTransactionSender implements TransactionSender {
   readonly provider: ChainProvider;
   readonly #addresses: ContractAddresses;

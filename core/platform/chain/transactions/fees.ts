@@ -57,7 +57,6 @@ export function bidOf({ maxFeePerGas, maxPriorityFeePerGas, gasPrice }: Transact
   return { cap: maxFeePerGas ?? gasPrice ?? 0n, tip: maxPriorityFeePerGas ?? gasPrice ?? 0n };
 }
 
-/** Returns the fields of a transaction that makes this bid. */
 export function feeFields({ cap, tip }: Bid, isLegacy: boolean): TransactionLike<string> {
   return isLegacy ? { type: 0, gasPrice: cap } : { type: 2, maxFeePerGas: cap, maxPriorityFeePerGas: tip };
 }

@@ -56,7 +56,6 @@ const statusSchema = z.object({
   /** How long the oldest transaction has waited. */
   waitingMs: count,
   awaitedPeers,
-  /** Whether the validator has caught up with the chain. */
   isCaughtUp: z.boolean(),
   term: count,
   leader: key.nullable(),

@@ -33,7 +33,6 @@ export interface HeadsContext {
   readonly log: ServiceLog | undefined;
 }
 
-/** A block, and the node that sent it. */
 type ReceivedBlock = Pick<Branch, 'node' | 'certified'>;
 
 /**

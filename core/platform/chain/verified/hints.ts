@@ -24,7 +24,6 @@ export async function receiptHeight(node: BlockNode, hash: Hex): Promise<number 
   return receipt === null ? null : hintedHeight(receipt);
 }
 
-/** Fetches a block that the node has claimed to have. */
 export async function claimedBlock(node: BlockNode, height: number): Promise<CertifiedBytes> {
   const certified = await node.client.certifiedBlock(height);
   if (certified === null) throw new VerificationError(say`block ${height} was announced, but not sent`);

@@ -47,7 +47,6 @@ export class PrivateAddressError extends Error {
  */
 export const addressGuards = new Map<string | symbol, AddressGuard>();
 
-/** Returns the guards that forbid a private address for this connection. */
 export function guardsOf(endpoint: Endpoint, { checksCertificate }: { readonly checksCertificate: boolean }): AddressGuard[] {
   return [...addressGuards.values()].filter((guard) => {
     const limit = guard.limitOf(endpoint);

@@ -12,7 +12,6 @@ const PIECE_MS = 5_000;
 const LONG_MS = 10_000;
 
 export class Transfer {
-  /** The size of the next piece. */
   nextBytes = pieceBytes.first;
   readonly #direction: 'upload' | 'download';
   readonly #totalBytes: number;

@@ -22,7 +22,6 @@ import { webProxyFor } from './web-proxy-settings.ts';
 /** The timeout for opening a tunnel. It is shorter than the callers' own timeouts, so the user gets an error about the web proxy. */
 const tunnelMs = 8_000;
 
-/** The error for a connection that failed at the web proxy. */
 export class WebProxyError extends Error {
   readonly code = 'WEB_PROXY_FAILED';
   readonly reason: Sentence;

@@ -25,7 +25,6 @@ export function isForwarded({ headers }: Pick<IncomingMessage, 'headers'>): bool
   return headers.via === VIA;
 }
 
-/** Whether the service has a front, and that front connects from `address`. */
 export function isFrontAddress(front: FrontUrls | undefined, address: string | undefined): boolean {
   return front !== undefined && isSameAddress(address, '127.0.0.1');
 }

@@ -81,7 +81,6 @@ export interface ServiceEvent {
   readonly data: Readonly<Record<string, string | number | boolean>>;
 }
 
-/** Receives the events of a service. */
 export type ServiceLog = (event: ServiceEvent) => void;
 
 interface HttpServiceOptions {

@@ -16,7 +16,6 @@ export interface ReplayStore {
   admit(keyId: Hex, nonce: string, expiresMs: number, nowMs: number): boolean;
 }
 
-/** Creates a replay store in a service's database. */
 export function createReplayStore(database: DatabaseSync): ReplayStore {
   const forget = database.prepare('DELETE FROM request_nonce WHERE expires_ms < ?');
   const remember = database.prepare('INSERT INTO request_nonce (key_id, nonce, expires_ms) VALUES (?, ?, ?) ON CONFLICT DO NOTHING');

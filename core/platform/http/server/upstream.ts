@@ -23,7 +23,6 @@ const pooling = { keepAlive: true, timeout: 2_000, maxFreeSockets: 16 };
 /** Headers that concern one connection, or that only the front may set. */
 const unforwardedHeader = /^(connection|keep-alive|transfer-encoding|te|trailer|upgrade|expect|forwarded|proxy-.*|x-forwarded-.*)$/;
 
-/** What all roles of one front share. */
 interface SharedByRoles {
   readonly longResponses: ClientSlots;
   readonly log: ServiceLog;

@@ -98,7 +98,6 @@ export interface OpenHomeConfig extends MigrationWatch {
   readonly world?: Partial<World> | undefined;
 }
 
-/** The contents of an opened home. */
 interface OpenedHome {
   readonly config: OpenHomeConfig;
   readonly world: World;
@@ -395,7 +394,6 @@ export class OpenHome {
     return this.#store.savedAtMs(name);
   }
 
-  /** Folder of the home. */
   get home(): string {
     return this.#store.folder;
   }

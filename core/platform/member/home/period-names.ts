@@ -12,7 +12,6 @@ const PREFIX: KindName = 'period-';
 const ID_DIGITS = 16;
 const DATASET_PREFIX: KindName = 'dataset-';
 
-/** Returns the id of a period's document. */
 export function periodId(listingId: Hex, period: number, datasetId: Hex | null): string {
   const id = `${listingId}-${period}`;
   return datasetId === null ? id : `${id}-${datasetId.slice(2, 2 + ID_DIGITS)}`;

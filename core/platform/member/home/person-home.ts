@@ -114,7 +114,6 @@ export function notAParticipant(): AppError {
   });
 }
 
-/** Lists the datasets whose document is in the home. */
 export function datasetIdsIn(documents: Documents): Promise<Hex[]> {
   return hexIdsIn(documents, { prefix: 'dataset-' });
 }

@@ -37,7 +37,6 @@ export const ownTopics: readonly Topic[] = ['offers', 'requirements', 'datasets'
 /** The subject of notifications that concern the membership itself. */
 export const aboutMembership = { kind: 'membership', id: '', side: 'owner' } as const;
 
-/** The events of a member's program. */
 export interface MemberEvents {
   readonly changed: { readonly topics: readonly Topic[] };
   readonly notice: Notice;
@@ -89,7 +88,6 @@ export interface MemberHost {
   translate(message: LocalizedText, language: Language): string;
 }
 
-/** Calls one operation of a member's program. */
 export type Call = <Name extends OperationName>(
   name: Name,
   request: RequestOf<Name>,
@@ -126,7 +124,6 @@ export function isOwn({ openHome }: MemberContext, address: Hex): boolean {
   return openHome.pseudonyms.some((pseudonym) => pseudonym.address === address);
 }
 
-/** Returns the error that blocks a job of the agenda, or null. */
 export function blockingErrorOf({ agenda }: MemberContext, name: JobName): ErrorView | null {
   const error = agenda.view(name)?.error ?? null;
   return error === null ? null : viewOfError(error);

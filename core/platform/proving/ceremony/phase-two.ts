@@ -18,7 +18,6 @@ import { type FileFacts, fileFactsOf, readSections, type Sections, sectionOf } f
 /** In these sections of a proving key, each point equals the first key's point divided by delta. */
 const dividedSections: readonly number[] = [keySection.privateWires, keySection.quotient];
 
-/** The metadata of a proving key's file. */
 export interface KeyFacts extends FileFacts {
   readonly verifyingKey: VerifyingKey;
   /** The encoded contributions, for `checkTranscript`. */

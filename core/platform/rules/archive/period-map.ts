@@ -55,7 +55,6 @@ export class PeriodMap<Value extends object> {
     this.#runs.splice(start, near.length, ...joinRuns([...before, ...added, ...after]));
   }
 
-  /** Counts the runs that end before the period. */
   #countBefore(period: number): number {
     return firstWhere(0, this.#runs.length, (index) => endOf(this.#runs[index] as ValueRun<Value>) > period);
   }

@@ -46,7 +46,6 @@ export interface PanelResponses<Value> {
   readonly failures: ReadonlyMap<PanelMember, AppError>;
 }
 
-/** Returns the largest group of items that have the same key. */
 export function largestGroup<Item>(items: Iterable<Item>, keyOf: (item: Item) => unknown): Item[] {
   return [...Map.groupBy(items, keyOf).values()].sort((left, right) => right.length - left.length)[0] ?? [];
 }

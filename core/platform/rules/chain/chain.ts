@@ -95,7 +95,6 @@ export interface Replacing {
   store(transaction: SignedTransaction): Promise<void>;
 }
 
-/** The outcome of a transaction. */
 export type TransactionFate =
   | { readonly kind: 'final'; readonly transaction: FinalTransaction }
   /** `gasNeeded` is set if the call is expected to succeed with that much gas. */

@@ -46,7 +46,6 @@ export interface TradeOffer {
   readonly datasetId: Hex;
 }
 
-/** The data that an owner published with an offer. */
 export interface PublishedOfferData {
   readonly grantHash: Hex;
   /** The hash of the positions and descriptions of the offered columns. This hash is a public input of the offer's proof. */

@@ -97,7 +97,6 @@ export interface MarketDeployment {
   readonly market: Hex;
 }
 
-/** Signs a proxy's receipt for the grant of an offer. */
 export function signReceipt(account: ChainAccount, deployment: MarketDeployment, offer: bigint, grantHash: Hex): Hex {
   return signDigest(account, receiptDigest(deployment, offer, grantHash));
 }

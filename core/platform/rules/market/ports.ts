@@ -20,7 +20,6 @@ export interface AwaitedCopy extends TransferOptions {
   isNeeded(): boolean;
 }
 
-/** One proxy of a market. */
 export interface SaleProxy
   extends Pick<ProxyPort, 'uploadedBytes' | 'uploadCiphertext' | 'downloadCiphertext' | 'putHeader' | 'getHeader'> {
   /**

@@ -8,7 +8,6 @@ import type { ErrorCode } from '../../../base/error-codes/index.ts';
 import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
 import type { IdentityKey } from '../../../crypto/scheme-algebra.ts';
 
-/** Codes of temporary service errors. */
 const temporaryServiceErrors: readonly ErrorCode[] = [
   'SERVICE_UNREACHABLE',
   // Work waits for an update as it waits for the end of an outage.

@@ -56,7 +56,6 @@ const artifact = z.strictObject({
 const circuit = z.strictObject({
   /** The witness calculator (WebAssembly). */
   witnessCalculator: artifact,
-  /** The Groth16 proving key. */
   provingKey: artifact,
   /** The Groth16 verifying key, as snarkjs exports it. */
   verifyingKey: z.record(z.string(), z.unknown()),

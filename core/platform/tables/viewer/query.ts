@@ -64,7 +64,6 @@ export const passes = ({ low, high }: Filter, value: number): boolean => value >
 const isCacheable = (node: TreeNode, range: Range) => range.from <= node.from && range.to >= node.to && !isMixed(node);
 const listsUntimedRows = (node: TreeNode, range: Range) => node.hasUntimedRows === true && isUnlimited(range);
 
-/** Returns the indexes of the block's rows that a table lists. */
 async function chosenRows(block: Block, { series, range, filter }: RowChoice): Promise<number[]> {
   const [first, end] = rowsWithin(block.times(), range);
   const rows = Array.from({ length: end - first }, (_, index) => first + index);

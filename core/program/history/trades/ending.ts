@@ -67,7 +67,6 @@ function utcMinute(seconds: bigint): string {
   return `${new Date(Math.min(Number(seconds), secondsMax) * 1000).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 }
 
-/** Returns the number of the block in which an offer ended. */
 export async function endingBlock({ trade }: ReadingHome, offer: TradeOffer): Promise<number> {
   const end = (await trade.timeline(offer)).findLast(({ event }) => event === 'Ended');
   assert(end !== undefined, 'an ended offer must have an Ended event');

@@ -42,7 +42,6 @@ export async function pricedOffer({ trade }: ReadingHome, offerId: bigint): Prom
   return offer && request && { ...offer, price: request.price };
 }
 
-/** Returns the member's roles in an offer. */
 export function sidesIn({ pseudonyms }: LocalHome, { owner, buyer }: TradeOffer): RoleName[] {
   const has = (party: Hex) => pseudonyms.some(({ address }) => address === party);
   return [...(has(owner) ? ['owner' as const] : []), ...(has(buyer) ? ['consumer' as const] : [])];

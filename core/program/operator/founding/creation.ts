@@ -355,7 +355,6 @@ function checkPlan(plan: NetworkPlan): void {
 /** The number of proxies whose ports come before the validators' ports. */
 const PROXIES_BEFORE_VALIDATORS = 3;
 
-/** Returns the number of ports that a network needs. */
 function countPorts({ proxies, groups, externalChain }: NetworkPlan): number {
   return 1 + proxies + (externalChain ? 0 : 2 * groups.reduce((total, members) => total + members, 0));
 }

@@ -93,7 +93,6 @@ export function inspectNetwork(network: Network, document: GenesisDocument) {
   };
 }
 
-/** Returns the URL of the first validator that claims to have the block. */
 async function findValidatorWithBlock(height: number, urls: readonly string[], network: Network): Promise<string> {
   const { found, failures } = await askFirst(urls, async (url, signal) => {
     const headers = await validatorAt(network, url, signal, blockResponseMs).blocks.headers(height, height);

@@ -30,7 +30,6 @@ import { restoreBought, restoreRequest, restoreSale } from './trades.ts';
  */
 const PSEUDONYM_GAP = 20;
 
-/** The steps that restore items one by one, with the kind of their items. */
 const itemKinds = {
   requirements: 'requirement',
   datasets: 'dataset',
@@ -197,7 +196,6 @@ async function restoreOlder(restoration: Restoration): Promise<void> {
   await restoreEach(restoration, 'older-offers', find, (keyed) => restoreSale(openHome, keyed, miss));
 }
 
-/** An offer's id, a request or a dataset. */
 type ChainItem = bigint | { readonly requestId: Hex } | { readonly datasetId: Hex };
 
 function idOf(item: ChainItem): string {

@@ -27,7 +27,6 @@ import { importWithReport } from '../tables.ts';
 import { inheritTerms } from '../terms-of-use.ts';
 import { otherVersionsOf } from '../versions.ts';
 
-/** The codes of the errors that make a file wait for the owner. */
 export const waitingCodes: readonly ErrorCode[] = ['PRESET_MISSING', 'IMPORT_NEEDS_OWNER', 'IMPORT_REPEATS_ROWS', 'IMPORT_WAS_DELETED'];
 
 type Publish = (datasetId: Hex) => Promise<void>;

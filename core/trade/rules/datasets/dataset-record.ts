@@ -28,7 +28,6 @@ const facts = z.strictObject({
   salt: hexOfLength(32),
   /** The name that the user chose. */
   name: cutText,
-  /** The index of the user's pseudonym that owns the dataset. */
   pseudonymIndex: z.int().min(0),
   owner: hexOfLength(20),
   /** The secret from which the salts of the dataset's commitment are derived. Only the owner and the buyers know this secret. */

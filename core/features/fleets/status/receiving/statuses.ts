@@ -221,7 +221,6 @@ const keyOf = ({ sender, name, tag, nodes }: ListedSlot) => [sender, name, tag, 
 
 interface StatusSender {
   readonly invitationId: Hex;
-  /** The invitation's key. */
   readonly key: Hex;
   readonly slotName: Hex;
   readonly author: Hex;

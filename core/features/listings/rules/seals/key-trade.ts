@@ -71,7 +71,6 @@ export function keySalt(request: SaltedRequest, random: Random): Hex {
   return toHex(concatBytes(requestMark(request), random.bytes(10)));
 }
 
-/** Whether a dataset with this salt holds a key of this listing. */
 export const isKeySalt = (listingId: Hex, salt: Hex): boolean => salt.startsWith(toHex(listingMark(listingId)));
 
 export const isKeySaltFor = (request: SaltedRequest, salt: Hex): boolean => salt.startsWith(toHex(requestMark(request)));

@@ -32,7 +32,6 @@ export interface Cursor {
   readonly atMs: number;
 }
 
-/** The result of one round of reading. */
 export interface Round {
   /** Whether so many nodes have been read to the end that no published name can be missing. */
   readonly isComplete: boolean;
