@@ -9,8 +9,7 @@ import { viewOfError } from '../../core/platform/hosting/link.ts';
 import type { Call, MemberEvents, MemberHost } from '../../core/platform/member/work/member-context.ts';
 import { type HealthEntryView, isEntryTroubled } from '../../core/platform/operations/health.ts';
 import type { Topic } from '../../core/platform/operations/shapes.ts';
-import type { CollectingReport, TradeCounts } from '../views.ts';
-import { sampleFleet } from '../views.ts';
+import { type CollectingReport, sampleFleet, type TradeCounts } from '../views.ts';
 import { name as sampleName } from './delegate/sample-machine.ts';
 import type { Surroundings } from './service-process.ts';
 

@@ -4,8 +4,7 @@ import i18next, { type TFunction } from 'i18next';
 import { createContext, useCallback, useContext } from 'react';
 import { initReactI18next, useTranslation } from 'react-i18next';
 import type { Language } from '../../core/platform/operations/shapes.ts';
-import type { LocalizedText } from '../../electron/language.ts';
-import { inLanguage } from '../../electron/language.ts';
+import { inLanguage, type LocalizedText } from '../../electron/language.ts';
 import { isolated } from '../model/isolated.ts';
 
 const files = import.meta.glob<Record<string, string>>('../texts/*/*.json', { eager: true, import: 'default' });

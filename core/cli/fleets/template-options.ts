@@ -2,8 +2,7 @@
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
-import type { Template } from '../../features/feeds/rules/template.ts';
-import { rangeOf } from '../../features/feeds/rules/template.ts';
+import { rangeOf, type Template } from '../../features/feeds/rules/template.ts';
 import {
   columnKinds,
   columnsOfExample,

@@ -28,8 +28,7 @@ import { describeClock, describeTime, layoutQuestions, markDecisions, nameOf, nu
 import { ownText } from './formats/records.ts';
 import { missingInTitles } from './layout/titles.ts';
 import { type ImportOptions, withOptions } from './options.ts';
-import type { Plan, RowSource, SeriesColumns } from './plan.ts';
-import { timeColumnsOf } from './plan.ts';
+import { type Plan, type RowSource, type SeriesColumns, timeColumnsOf } from './plan.ts';
 import type { ColumnReading, ColumnRecipe, Pass, Reading, Recipe, SeriesSummary, Span } from './recipe.ts';
 import { noBurst } from './refusals.ts';
 import { codeQuestions, gapCount, gapDecisions } from './rows/gap-reports.ts';

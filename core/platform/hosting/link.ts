@@ -8,8 +8,7 @@
 import { z } from 'zod';
 import { AppError, cancelled, firstError, isAppError, isCancelled } from '../../base/app-error.ts';
 import { english, type LocalizedText, plainly, type Sentence } from '../../base/sentence.ts';
-import type { CallResponse } from '../operations/shapes.ts';
-import { type ErrorView, errorView, sentenceLengthMax } from '../operations/shapes.ts';
+import { type CallResponse, type ErrorView, errorView, sentenceLengthMax } from '../operations/shapes.ts';
 
 /** The common interface of `process.parentPort`, `UtilityProcess` and `MessagePortMain`. */
 export interface Port {

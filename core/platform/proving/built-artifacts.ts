@@ -13,8 +13,7 @@ import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import type { ArtifactFile } from './artifact-files.ts';
-import { sha256OfFile } from './artifact-files.ts';
+import { type ArtifactFile, sha256OfFile } from './artifact-files.ts';
 
 /** Name of the archive that holds a packaged app's code. */
 const archiveName = 'app.asar';

@@ -12,8 +12,7 @@ import { AppError, isAppError } from '../../base/app-error.ts';
 import { fileAdvice, systemReason } from '../../base/file-failure.ts';
 import { say, verbatim } from '../../base/sentence.ts';
 import { parseVerifyingKey, type VerifyingKey } from '../../proofs/verifying-key.ts';
-import type { ArtifactFile } from './artifact-files.ts';
-import { sha256OfFile } from './artifact-files.ts';
+import { type ArtifactFile, sha256OfFile } from './artifact-files.ts';
 import { builtArtifacts } from './built-artifacts.ts';
 
 /** The files and the verifying key that a network needs to support a circuit. */

@@ -4,8 +4,7 @@
  * A *fact* is a statistic of a column, such as the mean. A *claim* is a lower or upper bound on one fact.
  * Facts are numbered, and those from `FIRST_MEASURE` on are measurements with a unit.
  */
-import type { FieldHash } from '../../dataset/field.ts';
-import { toField } from '../../dataset/field.ts';
+import { type FieldHash, toField } from '../../dataset/field.ts';
 import { KINDS, TAG_REQUIREMENT } from '../../dataset/table/constants.ts';
 import { quantityOf, SI_DECIMALS } from '../../dataset/table/conversion.ts';
 import { FIRST_MEASURE, indexOfFact, textNumber } from '../../dataset/table/facts.ts';

@@ -3,8 +3,7 @@
  * `requirement` proves that the statistics of the offered columns meet the buyer's conditions, and `readings` proves that a column's totals
  * match its readings (docs/spec/proofs.md, sections 8 and 9). Each field of the inputs has the name of the signal that it sets.
  */
-import type { FieldHash } from '../../dataset/field.ts';
-import { toField } from '../../dataset/field.ts';
+import { type FieldHash, toField } from '../../dataset/field.ts';
 import {
   type ColumnCommitment,
   type Commitment,

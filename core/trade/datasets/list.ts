@@ -7,8 +7,7 @@ import type { MemberContext } from '../../platform/member/work/member-context.ts
 import { matches, type Page, pageOf, type SortValue, sortedBy } from '../../platform/operations/page.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
 import type { DatasetSortKey, DatasetView, Reach } from '../operations/datasets.ts';
-import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
-import { underSources } from '../rules/datasets/dataset-record.ts';
+import { type DatasetWork, underSources } from '../rules/datasets/dataset-record.ts';
 import { tagsDocument } from '../rules/datasets/tags.ts';
 import { datasetOverview, READS_AT_ONCE } from './datasets.ts';
 import { knownParts, lineages, partsOf } from './lineage.ts';

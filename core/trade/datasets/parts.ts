@@ -20,8 +20,7 @@ import type { TransferOptions } from '../../platform/rules/messages/service-port
 import { transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
 import { sentOriginal } from '../../platform/tables/table-folder.ts';
 import type { OfferContentsView } from '../operations/parts.ts';
-import type { Lineage } from '../rules/datasets/dataset-record.ts';
-import { type DatasetWork, isPlainDataset } from '../rules/datasets/dataset-record.ts';
+import { type DatasetWork, isPlainDataset, type Lineage } from '../rules/datasets/dataset-record.ts';
 import type { Footprint } from '../rules/overlap.ts';
 import { datasetOverview, datasets } from './datasets.ts';
 import { requireUndeleted } from './deletion-records.ts';

@@ -21,11 +21,11 @@ import type { InputFile, Inputs } from '../../platform/tables/import/input-file.
 import { readingsProofs } from '../../proofs/conditions/statements.ts';
 import type { KnownColumn } from '../../proofs/conditions/trial.ts';
 import { datasetIdOf } from '../../proofs/identifiers.ts';
-import type { Lineage } from '../rules/datasets/dataset-record.ts';
 import {
   DATASET_NAME_LENGTH_MAX,
   type DatasetWork,
   datasetDocument,
+  type Lineage,
   type ReadyDataset,
   requirePlainDataset,
 } from '../rules/datasets/dataset-record.ts';

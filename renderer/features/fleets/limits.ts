@@ -1,7 +1,6 @@
 /** Finds the limits that apply to a column of a fleet, and compares a value with them. */
 import type { LimitView } from '../../../core/features/alarms/operations/alarms.ts';
-import type { Template } from '../../../core/features/feeds/rules/template.ts';
-import { measurementOf } from '../../../core/features/feeds/rules/template.ts';
+import { measurementOf, type Template } from '../../../core/features/feeds/rules/template.ts';
 import type { AskedRange } from '../received/asked-range.ts';
 
 /** Returns undefined for a column without limits. A measurement's limits also apply to its extremes. */

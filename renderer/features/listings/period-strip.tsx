@@ -3,8 +3,7 @@
  * draws them as a row of coloured cells, to preview a planned feed. `PeriodList` lists those of a running feed or subscription.
  */
 import { type ReactNode, useState } from 'react';
-import type { LocalizedText } from '../../../electron/language.ts';
-import { localeOf } from '../../../electron/language.ts';
+import { type LocalizedText, localeOf } from '../../../electron/language.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
 import { Badge, Button, classNames, Dialog, formatTime, Hint, Pager, type PagerProps, Stack, Text, type Tone } from '../../ui/index.ts';

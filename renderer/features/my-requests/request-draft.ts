@@ -24,8 +24,7 @@ import {
 } from '../../../core/proofs/conditions/requirement.ts';
 import type { QualityTest } from '../../../core/proofs/quality/tests.ts';
 import { titleLengthMax, unitLengthMax } from '../../../core/trade/operations/datasets.ts';
-import type { RequirementDescriptionView } from '../../../core/trade/operations/requests.ts';
-import { publicationLimits } from '../../../core/trade/operations/requests.ts';
+import { publicationLimits, type RequirementDescriptionView } from '../../../core/trade/operations/requests.ts';
 import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import { keywordsOf } from '../../model/keywords.ts';
 import type { Claim, Slot } from '../../model/requirement-sentence.ts';

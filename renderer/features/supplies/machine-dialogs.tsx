@@ -6,8 +6,7 @@
 
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import type { Template, TemplateColumn } from '../../../core/features/feeds/rules/template.ts';
-import { extremesOf } from '../../../core/features/feeds/rules/template.ts';
+import { extremesOf, type Template, type TemplateColumn } from '../../../core/features/feeds/rules/template.ts';
 import type {
   MachineChoice,
   MatchedColumn,

@@ -5,8 +5,7 @@
  */
 
 import { looksLikePlaceholder } from '../../fields/placeholders.ts';
-import type { Plan } from '../plan.ts';
-import { timeColumnsOf } from '../plan.ts';
+import { type Plan, timeColumnsOf } from '../plan.ts';
 import { valueIn } from './decimal-marks.ts';
 import { sum } from './numbers.ts';
 

@@ -7,8 +7,7 @@
 import { type CleanBlock, cellsIn } from '../formats/clean-block.ts';
 import { ownText } from '../formats/records.ts';
 import { SAMPLE_ROWS } from '../layout/layout.ts';
-import type { Plan } from '../plan.ts';
-import { timeColumnsOf } from '../plan.ts';
+import { type Plan, timeColumnsOf } from '../plan.ts';
 import type { TimeSummary } from '../time/summary.ts';
 import { type Moment, secondsOf } from '../time/times.ts';
 import type { TimedRow } from './interleaving.ts';

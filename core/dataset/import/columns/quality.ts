@@ -20,8 +20,7 @@ import {
 import { titleWithoutUnit } from '../../units/titles.ts';
 import { columnNamed } from '../layout/layout.ts';
 import type { ImportOptions } from '../options.ts';
-import type { Layout, Plan, QualityColumn } from '../plan.ts';
-import { timeColumnsOf } from '../plan.ts';
+import { type Layout, type Plan, type QualityColumn, timeColumnsOf } from '../plan.ts';
 import { classOf, isMissingMark } from './cell-class.ts';
 import { sum } from './numbers.ts';
 import { isValueName } from './series.ts';

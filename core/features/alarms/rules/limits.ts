@@ -1,7 +1,6 @@
 /** Finds the limits in force for a machine: its own, otherwise its fleet's, otherwise the template's ranges (docs/spec/alarms.md). */
 import { z } from 'zod';
-import type { Template, TemplateColumn } from '../../feeds/rules/template.ts';
-import { measurementOf } from '../../feeds/rules/template.ts';
+import { measurementOf, type Template, type TemplateColumn } from '../../feeds/rules/template.ts';
 
 export const chosenLimitSchema = z.object({ column: z.string(), low: z.number().nullable(), high: z.number().nullable() });
 export type ChosenLimit = z.infer<typeof chosenLimitSchema>;

@@ -12,8 +12,7 @@ import { unitForPeople } from '../../../dataset/units/for-people.ts';
 import { type PeriodRange, periodRange } from '../../periods/rules/periods.ts';
 import { deliveryBound, tooManyRows } from '../../periods/rules/size-bound.ts';
 import { neededValues, rowTimes } from './coverage.ts';
-import type { Template, TemplateColumn } from './template.ts';
-import { rangeOf } from './template.ts';
+import { rangeOf, type Template, type TemplateColumn } from './template.ts';
 
 /** The first expectation that a period violates. We store the figures and not a message, so that the wording can change later. */
 export const missSchema = z.discriminatedUnion('kind', [

@@ -18,8 +18,7 @@ import { datasetDocument } from '../../../trade/rules/datasets/dataset-record.ts
 import { periodOfSalt } from '../rules/period-salt.ts';
 import { type ClosedPeriods, deletePeriodDataset, periodName } from './closed-periods.ts';
 import type { FetchDataset } from './ports.ts';
-import type { ClosedPeriod, StoredFeed } from './records.ts';
-import { revisionDatasets } from './records.ts';
+import { type ClosedPeriod, revisionDatasets, type StoredFeed } from './records.ts';
 
 interface AdoptionContext {
   readonly member: MemberContext;

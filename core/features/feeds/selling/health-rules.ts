@@ -17,8 +17,7 @@ import type { ConnectionPartView } from '../../../platform/operations/connection
 import type { ErrorView } from '../../../platform/operations/shapes.ts';
 import { isOffAt } from '../../periods/rules/calendar.ts';
 import { isSilent } from '../../periods/rules/silence.ts';
-import type { Demand } from '../../sources/health-rules.ts';
-import { flowFinding, isFirstOverdue, isOffDuty, isSwitchedOff, type SourceReport } from '../../sources/health-rules.ts';
+import { type Demand, flowFinding, isFirstOverdue, isOffDuty, isSwitchedOff, type SourceReport } from '../../sources/health-rules.ts';
 import type { FeedView } from '../operations/feeds.ts';
 
 /** A feed has stopped when this many periods in a row are not for sale. */

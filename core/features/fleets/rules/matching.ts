@@ -3,8 +3,7 @@
  * This file suggests these series, from the customer's choices for earlier machines and from similar names.
  * A suggestion alone never causes data to be sent (docs/spec/invited-fleets.md).
  */
-import type { Template, TemplateColumn } from '../../feeds/rules/template.ts';
-import { extremesOf, isExtreme, measurementOf } from '../../feeds/rules/template.ts';
+import { extremesOf, isExtreme, measurementOf, type Template, type TemplateColumn } from '../../feeds/rules/template.ts';
 import { type SeriesAnswers, seriesFit, seriesLike, suggestedSeries } from '../../feeds/rules/template-series.ts';
 import { nameKey } from './invitation.ts';
 

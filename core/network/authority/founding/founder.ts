@@ -22,8 +22,7 @@ import { type ChangeResponse, isSignedPiece, type Piece, signPiece, termsId, ter
 import { FOUNDING_BODY_BYTES_MAX, type FoundingProposal, planInvalid } from '../../rules/founding-file.ts';
 import { nodeFingerprint } from '../../rules/nodes/card.ts';
 import { founderRequestSchema } from '../../rules/nodes/founding.ts';
-import type { Approvals } from '../approvals.ts';
-import { otherApproverNames } from '../approvals.ts';
+import { type Approvals, otherApproverNames } from '../approvals.ts';
 import { expectedOutcome } from '../changes/handler.ts';
 import type { AuthorityBase } from '../context.ts';
 import { forgetFirstFile } from '../first-file.ts';

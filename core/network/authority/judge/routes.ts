@@ -18,8 +18,7 @@ import {
   judgementRequestSchema,
   tradeMessagesVersion,
 } from '../../../platform/rules/market/messages.ts';
-import type { JudgePolicy } from '../../../trade/judge/judge.ts';
-import { Judge } from '../../../trade/judge/judge.ts';
+import { Judge, type JudgePolicy } from '../../../trade/judge/judge.ts';
 import type { AuthorityContext } from '../context.ts';
 import { JudgeAccess } from '../judge-access.ts';
 import type { Signatures } from '../signatures.ts';

@@ -30,8 +30,7 @@ import { loadPublishedRequest } from '../../../trade/market/requests/published-r
 import type { Reach } from '../../../trade/operations/datasets.ts';
 import { sales } from '../../../trade/owner/offers.ts';
 import { notedRecipients } from '../../../trade/owner/recipients.ts';
-import type { Lineage } from '../../../trade/rules/datasets/dataset-record.ts';
-import { type DatasetWork, datasetDocument, isReadableByOperator } from '../../../trade/rules/datasets/dataset-record.ts';
+import { type DatasetWork, datasetDocument, isReadableByOperator, type Lineage } from '../../../trade/rules/datasets/dataset-record.ts';
 import { statedIn } from '../../../trade/rules/offer-description.ts';
 import { isDraft, type SaleWork } from '../../../trade/rules/sale-record.ts';
 import { isFromSource } from '../../../trade/rules/same-readings.ts';
