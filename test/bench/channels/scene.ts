@@ -1,7 +1,9 @@
 /** Starts one company's node, a maker, and two customers. One customer's fleet records each hour as a sale, and the other's uses channels. */
+
 import assert from 'node:assert/strict';
 import { createQueue } from '../../../core/base/task-queue.ts';
 import { templateText } from '../../../core/features/feeds/rules/template.ts';
+import { agreeToRecords } from '../../kit/feeds/recorded-periods.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
 import { switchAddress } from '../../kit/nodes/network-namespaces.ts';
 import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
@@ -74,6 +76,7 @@ export async function startCustomer(programs: Programs, maker: Run, name: string
       const { machines } = await programs.run(name, 'fleet', 'supply', name, ...choice, '--past', '--yes');
       await run.call('feed.change', { name: machines.at(-1).listingId, ...closingRules });
       await maker.call('customer.refresh', { name });
+      if (name === 'sales') await agreeToRecords(run, name, machine);
     },
   };
 }

@@ -2,6 +2,7 @@
  * Compares the `run` of a maker whose many invited machines have all delivered with that of a maker of one. They run side by side.
  * One home plays all customers but the one that delivers during the measurement. The maker has a mailbox for each of them.
  */
+
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,6 +10,7 @@ import { join } from 'node:path';
 import { type Template, templateText } from '../../../core/features/feeds/rules/template.ts';
 import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
 import { HOUR_MS } from '../../kit/feeds/feed-scene.ts';
+import { agreeToRecords } from '../../kit/feeds/recorded-periods.ts';
 import { createStoryNetwork, freePortsInARow } from '../../kit/networks/story-network.ts';
 import { enableQuickProofs } from '../../kit/runner/quick-proofs.ts';
 import { lock, Programs } from '../age/programs.ts';
@@ -110,4 +112,5 @@ async function supply(programs: Programs, maker: Run, owner: Run, customer: stri
     await owner.call('feed.change', { name: added.listingId, ...closingRules });
   }
   await maker.call('customer.refresh', { name: FLEET });
+  for (const machine of machines) await agreeToRecords(owner, supplyId, `m${machine}`);
 }

@@ -31,8 +31,15 @@ beforeAll(async () => {
 });
 afterAll(() => fleet.scene.end());
 
-test('lists an hour that was sold beside one that was sent, and counts each once', async () => {
+test('a first request for recorded hours gets no offer before the customer agrees', async () => {
   await fleet.supply();
+  await expect.poll(fleet.machine, patiently).toMatchObject({ asksForRecords: true, unconfirmed: 1 });
+  expect(await fleet.customer.cli('offer', 'list')).toEqual([]);
+  expect(await fleet.rows()).toEqual([]);
+});
+
+test('lists an hour that was sold beside one that was sent, and counts each once', async () => {
+  await supplied('allow-records', '--yes');
   await expect.poll(fleet.rows, patiently).toEqual([[0, 20]]);
   await fleet.maker.cli('fleet', 'change', 'presses', '--no-record-periods');
   await expect.poll(() => fleet.maker.cli('purchase', 'list'), patiently).toMatchObject([{ outcome: 'paid' }, { outcome: 'paid' }]);

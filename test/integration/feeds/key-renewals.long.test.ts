@@ -1,4 +1,5 @@
 /** An invited machine keeps sending through restores of each party, and through the renewal of its key. The tests build on each other. */
+
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -7,6 +8,7 @@ import { templateText } from '../../../core/features/feeds/rules/template.ts';
 import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
 import { deliveryIn } from '../../../core/platform/rules/market/delivery-claim.ts';
 import { presses } from '../../kit/feeds/channel-fleet.ts';
+import { agreeToRecords } from '../../kit/feeds/recorded-periods.ts';
 import { type RestorableNetwork, type RunningMember, startRestorableNetwork } from '../../kit/networks/restorable-network.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
 import { type InfluxSource, sendLines } from '../../kit/sources/line-protocol.ts';
@@ -52,6 +54,7 @@ beforeAll(async () => {
 afterAll(() => network.end());
 
 test('a key trade that a restored network has lost is repeated, and no hour is sold meanwhile', async () => {
+  await agreeToRecords(customer, 'presses', 'press1');
   await expect.poll(hours, patiently).toEqual([0]);
   await expect.poll(trades, patiently).toEqual(['hour paid']);
   await network.backUp();

@@ -28,6 +28,8 @@ beforeAll(async () => {
 afterAll(() => fleet.scene.end());
 
 test('an hour that was sold before the switch gets its late reading', async () => {
+  await expect.poll(fleet.machine, patiently).toMatchObject({ asksForRecords: true });
+  await fleet.customer.cli('fleet', 'supplied', 'allow-records', 'presses', '--yes');
   await expect.poll(() => heatIn(0), patiently).toEqual([20]);
   await fleet.maker.cli('fleet', 'change', 'presses', '--no-record-periods');
   await send(0, 't=50', 1);

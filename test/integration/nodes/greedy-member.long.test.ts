@@ -5,6 +5,7 @@
  *
  * The storage nodes' total quota stands in for a small disk. The fleet records each period, so every delivery needs the chain too.
  */
+
 import { globSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,6 +23,7 @@ import { type MemberProgram, openProgram } from '../../../core/program/member/pr
 import { usageOf } from '../../bench/feeds/usage.ts';
 import { type CliMember, jsonCli, memberAt } from '../../kit/commands/cli-member.ts';
 import { begin, type Service, serve, vouchsafe } from '../../kit/commands/command-line.ts';
+import { agreeToRecords } from '../../kit/feeds/recorded-periods.ts';
 import { GreedyMember, GreedyStranger } from '../../kit/nodes/greedy-clients.ts';
 import { foundTestNode, nodePassphrase as passphrase } from '../../kit/nodes/nodes.ts';
 import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
@@ -106,6 +108,8 @@ async function startHonestCustomer(name: string): Promise<() => Promise<void>> {
   const { machines } = await cli('fleet', 'supply', 'presses', '--source', 'hall', ...machine, '--past', '--yes');
   await cli('feed', 'change', machines[0].feed, '--grace', '1s');
   await maker.cli('fleet', 'customers', 'presses');
+  await expect.poll(() => cli('fleet', 'supplied', 'list'), patiently).toMatchObject([{ machines: [{ asksForRecords: true }] }]);
+  await cli('fleet', 'supplied', 'allow-records', 'presses', '--yes');
   let hours = 0;
   return async () => {
     if (hours > 0) await sendHour(source, hours);
@@ -179,6 +183,7 @@ test('the maker refuses an hour with 200,000 rows', async () => {
   const { machines } = await greedyProgram.call('supply.add', { supply: 'presses', machine: 'press', source: 'hall', columns, fromMs: 0 });
   await greedyProgram.call('feed.change', { name: machines[0]?.listingId ?? '', graceSeconds: 1 });
   await maker.cli('fleet', 'customers', 'presses');
+  await agreeToRecords(greedyProgram, 'presses', 'press');
   const firstMachine = async () => (await maker.cli('fleet', 'show', 'presses')).machines[0];
   await expect.poll(firstMachine, patiently).toMatchObject({ name: 'Greedy/press', health: { cause: 'failed-check' } });
   await expectNextDelivery();

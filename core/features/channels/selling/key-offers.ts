@@ -15,7 +15,6 @@ import { addFeedDataset, deletePeriodDataset } from '../../feeds/selling/closed-
 import type { SuppliedMachines } from '../../feeds/selling/ports.ts';
 import { hasChannel, newestListing, type StoredListing } from '../../listings/listing-records.ts';
 import { buildKeyTable, isKeySalt, type KeyRequest, keySalt } from '../../listings/rules/seals/key-trade.ts';
-import type { BookState } from '../../listings/selling/book.ts';
 import type { Buyer } from '../../listings/selling/buyers.ts';
 import { saltOf, storeChannel } from '../../listings/selling/own-listings.ts';
 import type { KeyStock, StockItem } from '../../listings/selling/ports.ts';
@@ -43,15 +42,16 @@ export class KeyOffers implements KeyStock {
     this.#suppliedMachines = suppliedMachines;
   }
 
-  async reconcile(stored: StoredListing, book: BookState, buyer: Buyer): Promise<boolean> {
+  async reconcile(stored: StoredListing, buyer: Buyer): Promise<boolean> {
     const { openHome, changed } = this.#member;
-    const { listingId } = newestListing(stored);
+    const listing = newestListing(stored);
+    const { listingId } = listing;
     const shareId = buyer.claimed?.share.shareId;
     if (shareId === undefined) return false;
     if (hasChannel(stored, shareId)) return true;
-    // A restored backup can be older than the share's first key trade.
-    const isForgotten = stored.channels?.[shareId] === undefined && book.listings.get(listingId)?.keyed.has(shareId);
-    if (!isForgotten && !(asksForKey(buyer) && (await this.#isSupplied(listingId, shareId)))) return false;
+    // Every machine begins with a channel, so even a first request for periods, which may be forged, needs the customer's consent.
+    const isDue = stored.channels?.[shareId] === undefined ? fitsChannel(listing) : asksForKey(buyer);
+    if (!isDue || !(await this.#isSupplied(listingId, shareId))) return false;
     await storeChannel(openHome, listingId, shareId, 'on');
     changed('shares');
     return true;

@@ -88,8 +88,6 @@ interface ListingState {
   readonly shared: Map<Hex, Set<number | Hex>>;
   /** The periods sold under each share that may not be saved to disk yet. */
   readonly unrecorded: Map<Hex, PeriodSet>;
-  /** The shares under which a channel's key was bought. */
-  readonly keyed: Set<Hex>;
 }
 
 export interface BookState {
@@ -186,7 +184,7 @@ export class Book {
 }
 
 function emptyBook(listingIds: readonly Hex[], offered: BookState['offered']): BookState {
-  const emptyListing = (): ListingState => ({ accounts: new Map(), shared: new Map(), unrecorded: new Map(), keyed: new Set() });
+  const emptyListing = (): ListingState => ({ accounts: new Map(), shared: new Map(), unrecorded: new Map() });
   const listings = new Map(listingIds.map((listingId) => [listingId, emptyListing()]));
   return { listings, offered, running: new Map(), highestPaid: new Map(), unsold: new Map(), hasExclusive: false };
 }
@@ -248,7 +246,7 @@ function noteSales(book: BookState, { request, state, periods: claimed }: SaleGr
   const { listing: listingId, share, subscription } = orderIn(request.words) ?? {};
   const account = listingId && ensureAccount(book, listingId, buyer);
   if (!listingId || !account) return;
-  const { shared, unrecorded, keyed } = book.listings.get(listingId) as ListingState;
+  const { shared, unrecorded } = book.listings.get(listingId) as ListingState;
   const offered = share && book.offered.get(share.id);
   const periods = claimed.filter((period) => period === null || offered?.has(period) !== false);
   // An entry without periods stands for a delivered dataset, so a key trade must not make one.
@@ -258,8 +256,7 @@ function noteSales(book: BookState, { request, state, periods: claimed }: SaleGr
   }
   for (const item of periods.map((period) => period ?? requestId)) {
     const isKeyTrade = share !== undefined && subscription !== undefined && item === requestId;
-    if (isKeyTrade) keyed.add(share.id);
-    else if (share) shared.getOrInsertComputed(share.id, () => new Set()).add(item);
+    if (share && !isKeyTrade) shared.getOrInsertComputed(share.id, () => new Set()).add(item);
     account.bought.add(item);
     if (state !== 'paid' || account.paidFor.has(item)) continue;
     account.paidFor.add(item);

@@ -28,7 +28,7 @@ export interface ListingChannels {
 
 export interface KeyStock {
   /** Switches an admitted buyer's share to a channel if that is due, and returns whether the share uses one. */
-  reconcile(stored: StoredListing, book: BookState, buyer: Buyer): Promise<boolean>;
+  reconcile(stored: StoredListing, buyer: Buyer): Promise<boolean>;
   /** Returns the key's dataset, unless the buyer's request has bought one. Throws if the request asks for periods instead. */
   dueItems(stored: StoredListing, buyer: Buyer): Promise<StockItem[]>;
   /** Deletes the datasets of old keys. */

@@ -171,7 +171,7 @@ export class Responder {
     const isAutomatic = (offer: RunningOffer) => partnersOnly || isAutomaticIn(round, offer);
     const open = () => [...round.running.values()].filter((offer) => offer.buyer === buyer.buyer && !offer.isSold);
     const listingOffers = () => open().filter((offer) => offer.listingId === listingId);
-    const usesChannel = asks !== undefined && (await this.#channels.keys.reconcile(stored, round.book, buyer));
+    const usesChannel = asks !== undefined && (await this.#channels.keys.reconcile(stored, buyer));
     const automatic = listingOffers().filter(isAutomatic);
     const unwantedPeriods = automatic.filter(({ period }) => usesChannel && period !== null);
     const stale = [...new Set([...staleOffers(automatic, asks?.request.requestId), ...unwantedPeriods])];
