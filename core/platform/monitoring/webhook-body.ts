@@ -23,6 +23,14 @@ export const postedChange = z.object({
 });
 export type PostedChange = z.infer<typeof postedChange>;
 
+/** Removes the readings and limits from a change. Its text can name them too, so it is replaced. */
+export function withoutValues(change: PostedChange): PostedChange {
+  if (!change.alarms?.some((alarm) => 'value' in alarm)) return change;
+  const alarms = change.alarms.map(({ value: _value, limit: _limit, unit: _unit, ...fields }) => fields);
+  const subjects = alarms.map(({ displayName, column }) => (column ? `${displayName} ("${column}")` : displayName));
+  return { ...change, why: `This concerns the alarms of ${[...new Set(subjects)].join(', ')}.`, alarms };
+}
+
 export function webhookBody(url: string, sender: string, changes: readonly PostedChange[]): object {
   const lines = [
     `Vouchsafe, ${sanitize(sender, SENDER_LENGTH_MAX)}`,

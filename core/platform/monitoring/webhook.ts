@@ -14,7 +14,7 @@ import type { WebhookChange, WebhookView } from '../operations/webhook.ts';
 import { type Documents, singleDocument } from '../rules/documents/documents.ts';
 import type { Scheduler } from '../scheduler/scheduler.ts';
 import type { NextRun, Task } from '../scheduler/task.ts';
-import { CHANGES_PER_POST, lineOf, type PostedChange, postedChange, webhookBody } from './webhook-body.ts';
+import { CHANGES_PER_POST, lineOf, type PostedChange, postedChange, webhookBody, withoutValues } from './webhook-body.ts';
 
 export const WAITING_MAX = 100;
 /** The pause between two posts. Chat services accept about one message a second. */
@@ -66,7 +66,7 @@ export class Webhook {
     return stored?.withValues ? { ...view, withValues: true } : view;
   }
 
-  /** Chooses whether later messages about alarms contain readings. @throws AppError `WEBHOOK_MISSING` */
+  /** Chooses whether messages about alarms contain readings. @throws AppError `WEBHOOK_MISSING` */
   async allowValues(withValues: boolean): Promise<WebhookView> {
     await this.#load();
     await this.#mutex(async () => {
@@ -141,7 +141,9 @@ export class Webhook {
   }
 
   #send(url: string, changes: readonly PostedChange[], signal?: AbortSignal): Promise<void> {
-    return postToWebhook(url, webhookBody(url, this.#ports.sender(), changes), signal);
+    // A change may have been queued while readings were allowed, perhaps for another URL.
+    const allowed = this.#stored?.withValues ? changes : changes.map(withoutValues);
+    return postToWebhook(url, webhookBody(url, this.#ports.sender(), allowed), signal);
   }
 
   #note(cause: string, why: string): PostedChange {

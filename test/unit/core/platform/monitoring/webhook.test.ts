@@ -60,6 +60,22 @@ test.for([
   expect(hook.changes()).toMatchObject([{ name: 'a' }]);
 });
 
+test.for(['stay allowed', 'are turned off', 'were allowed for another URL'])('posts a waiting alarm whose readings %s', async (what) => {
+  const { hook, webhook, retry } = await connected();
+  const alarm = { displayName: 'press1', column: 'heat' };
+  await webhook.allowValues(true);
+  hook.status = 503;
+  await webhook.post([{ ...changeOf('a'), why: 'It reached 149.5.', alarms: [{ ...alarm, value: 149.5, limit: 110, unit: 'Cel' }] }]);
+  await retry();
+  const recipient = what === 'were allowed for another URL' ? await startWebhookServer() : hook;
+  if (recipient !== hook) await webhook.change({ action: 'set', url: recipient.url });
+  if (what === 'are turned off') await webhook.allowValues(false);
+  hook.status = 200;
+  await retry();
+  expect(recipient.changes().at(-1)).toMatchObject({ name: 'a', alarms: [alarm] });
+  expect(/149\.5|"limit"/.test(JSON.stringify(recipient.posts))).toBe(what === 'stay allowed');
+});
+
 test('a new change does not shorten the pause that the service asks for, but a new URL does', async () => {
   const { hook, webhook, pass } = await connected();
   Object.assign(hook, { status: 503, headers: { 'retry-after': '300' }, requests: 0 });
