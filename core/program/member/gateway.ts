@@ -9,6 +9,9 @@ import { say } from '../../base/sentence.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { createDelegateHome, type DelegateGrant, grantOf } from '../../features/delegates/grant.ts';
 import type { DelegateView } from '../../features/delegates/operations/delegates.ts';
+import { invitationIdOf, readFleetInvitation } from '../../features/fleets/rules/invitation.ts';
+import { newSupplyRecord, supplyDocument } from '../../features/fleets/supplies/record.ts';
+import { homeDocuments } from '../../platform/home/home-documents.ts';
 import { HomeStore } from '../../platform/home/home-store.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
@@ -23,11 +26,16 @@ interface MemberAccess {
   withDocuments(work: (documents: Documents) => Promise<DelegateGrant>): Promise<DelegateGrant>;
 }
 
+interface HomeConfig {
+  readonly home: string;
+  readonly lock: DocumentLock;
+}
+
 /** Reserves a delegate, creates its home, and then enrols and funds it. In this order, a wrong folder costs nothing. Safe to repeat. */
 export async function createGateway(
   member: MemberAccess,
   wanted: RequestOf<'delegate.add'>,
-  homeConfig: { readonly home: string; readonly lock: DocumentLock },
+  homeConfig: HomeConfig,
 ): Promise<DelegateView> {
   const reserved = await member.call('delegate.add', wanted);
   const { number, name, state, workingBalance, payout } = reserved;
@@ -41,4 +49,12 @@ export async function createGateway(
     });
   await createDelegateHome(homeConfig, await member.withDocuments((documents) => grantOf({ home: member.home, documents }, number)));
   return state === 'starting' ? member.call('delegate.change', { number, workingBalance }) : reserved;
+}
+
+/** Stores a fleet's signed invitation in a gateway's home, where its secret is encrypted while the folder travels. Safe to repeat. */
+export async function storeGatewayInvitation({ home, lock }: HomeConfig, invitation: string, nowMs: number): Promise<void> {
+  await using store = await HomeStore.open(home, lock);
+  const documents = homeDocuments(store);
+  const document = supplyDocument(invitationIdOf(readFleetInvitation(invitation).fleet));
+  if ((await documents.load(document)) === undefined) await documents.save(document, newSupplyRecord(invitation, nowMs));
 }

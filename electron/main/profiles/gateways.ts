@@ -8,11 +8,9 @@ import { join } from 'node:path';
 import { app } from 'electron';
 import { utf8 } from '../../../core/base/bytes.ts';
 import { type LocalizedText, say } from '../../../core/base/sentence.ts';
-import type { DelegateView } from '../../../core/features/delegates/operations/delegates.ts';
-import { GATEWAY_INVITATION, gatewaySteps } from '../../../core/features/delegates/operations/gateway-steps.ts';
+import { gatewaySteps } from '../../../core/features/delegates/operations/gateway-steps.ts';
 import { writeFileAtomically } from '../../../core/platform/system/atomic-file.ts';
 import type { RequestOf, ResponseOf } from '../../ipc-contract.ts';
-import type { Invitations } from '../links/invitations.ts';
 import type { Lock } from '../lock/lock.ts';
 import { askUntilValid, passphraseProblem } from '../lock/phrase-checks.ts';
 import { viewOfNetworkFile } from '../networks/network-files.ts';
@@ -23,8 +21,7 @@ import type { Profiles } from './profiles.ts';
 
 export interface GatewayPorts {
   readonly services: Pick<Services, 'call'>;
-  readonly profiles: Pick<Profiles, 'activeId' | 'vault'>;
-  readonly invitations: Pick<Invitations, 'signedForGateway'>;
+  readonly profiles: Pick<Profiles, 'vault'>;
   readonly dialogs: Pick<Dialogs, 'askWhereToSave'>;
   readonly lock: Pick<Lock, 'isPassphrase'>;
   readonly askSecret: SecretWindow['ask'];
@@ -32,24 +29,18 @@ export interface GatewayPorts {
 }
 
 /**
- * Asks for a folder and a passphrase, and creates the gateway's home there, with a README. For a fleet, it adds the signed invitation.
+ * Asks for a folder and a passphrase, and creates the gateway's home there, with a README. For a fleet, the home gets the invitation.
  * Returns null if the user cancels. Safe to repeat with the same folder and passphrase.
  */
 export async function addGateway(ports: GatewayPorts, request: RequestOf<'profile.addGateway'>): Promise<ResponseOf<'profile.addGateway'>> {
-  const { services, profiles, invitations, dialogs, translate } = ports;
-  const { supply, ...wanted } = request;
-  const profile = profiles.activeId();
+  const { services, profiles, dialogs, translate } = ports;
   const vault = await profiles.vault();
   const home = await dialogs.askWhereToSave(request.name.replaceAll(/[^\p{L}\p{N}_-]/gu, '-'));
   if (home === null) return null;
   const passphrase = await newPassphrase(ports);
   if (passphrase === null) return null;
-  const { address } = await services.call<DelegateView>(vault, 'addGateway', { ...wanted, home, passphrase });
-  if (supply !== undefined) {
-    const invitation = await invitations.signedForGateway(profile, { supply, delegate: address });
-    await writeFileAtomically(join(home, GATEWAY_INVITATION), utf8(invitation));
-  }
-  const steps = gatewaySteps(app.getVersion(), supply !== undefined);
+  await services.call(vault, 'addGateway', { ...request, home, passphrase });
+  const steps = gatewaySteps(app.getVersion(), request.supply);
   const paragraphs = steps.map(({ text, commands }) => [translate(text), ...commands].join('\n    '));
   await writeFileAtomically(join(home, 'README.txt'), utf8(`${paragraphs.join('\n\n')}\n`));
   const { reach } = await viewOfNetworkFile(await readFile(join(home, 'network.json'), 'utf8'));

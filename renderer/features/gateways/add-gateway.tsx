@@ -92,7 +92,7 @@ function NextSteps({ saved: { path, isLocalNetwork }, supply, onClose }: Gateway
   return (
     <Dialog isOpen onClose={onClose} title={t('saved')} size="large" footer={footer}>
       {isLocalNetwork && <Notice kind="warning">{t('saved.local')}</Notice>}
-      {gatewaySteps(version, supply !== undefined).map(({ text, commands }) => (
+      {gatewaySteps(version, supply).map(({ text, commands }) => (
         <Stack key={localize(text)} gap={2}>
           <p>{localize(text)}</p>
           {commands.map((command) => (

@@ -3,6 +3,7 @@ import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { toHex } from '../../../core/base/bytes.ts';
+import { english } from '../../../core/base/sentence.ts';
 import { templateText } from '../../../core/features/feeds/rules/template.ts';
 import { mailboxOf } from '../../../core/features/fleets/fleet-letters.ts';
 import { mailboxId, sendLetter } from '../../../core/features/fleets/mailboxes.ts';
@@ -21,6 +22,8 @@ import type { Call } from '../../../core/platform/member/work/member-context.ts'
 import type { IndexedRequest } from '../../../core/platform/rules/chain/chain-index.ts';
 import { unlockMemberHome } from '../../../core/program/home/home-opening.ts';
 import { withCommandProgram } from '../../../core/program/member/command-program.ts';
+import { openProgram } from '../../../core/program/member/program.ts';
+import { addGateway } from '../../../electron/processes/vault/gateway.ts';
 import { forgeEvents, readChain } from '../../kit/feeds/forging-operator.ts';
 import { lock, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
@@ -161,6 +164,23 @@ test('a gateway that was refused as a second use of an invitation continues once
   const [{ address }] = (await gateway.cli('identity', 'show')).pseudonyms;
   expect(secondUses).toContain(address);
   expect((await customer('Eve')).secondUses).toEqual(secondUses.filter((other: string) => other !== address));
+});
+
+test("the app stores a gateway's invitation only in encrypted form", async () => {
+  const passphrase = 'the passphrase of a gateway';
+  const gateway = scene.personAt('hall', passphrase);
+  await invite('Hall');
+  const { supplyId } = await eve.cli('fleet', 'supply', fileOf('Hall'), '--code', code);
+  const host = { notify: vi.fn(), log: vi.fn(), logHealth: vi.fn(), translate: english };
+  const program = await openProgram(await unlockMemberHome({ home: eve.home, lock }), host);
+  const request = { name: 'hall', workingBalance: String(10n ** 18n), home: gateway.home, passphrase, supply: supplyId };
+  await addGateway(program, request).finally(() => program.close());
+  const files = globSync('**', { cwd: gateway.home, withFileTypes: true }).filter((entry) => entry.isFile());
+  expect(files.filter(({ parentPath, name }) => readFileSync(`${parentPath}/${name}`).includes(fleetIn('Hall').key.slice(2)))).toEqual([]);
+  await makeOpeningCheap(gateway.home, passphrase);
+  await gateway.cli('fleet', 'supply', supplyId);
+  expect(await customer('Hall')).toMatchObject({ state: 'bound', secondUses: [] });
+  expect(await gateway.cli('fleet', 'supply', supplyId)).toMatchObject({ state: 'bound' });
 });
 
 test('machines from a withdrawn invitation do not count towards the limit of the next invitation', async () => {

@@ -1,18 +1,16 @@
 /** The steps that start a gateway from the folder that the app has saved. The window and the folder's README.txt both show them. */
 import { type Sentence, say } from '../../../base/sentence.ts';
 
-/** The signed invitation in the folder of a gateway that supplies a fleet. */
-export const GATEWAY_INVITATION = 'fleet.vouchsafe-invitation';
-
 interface GatewayStep {
   readonly text: Sentence;
   readonly commands: readonly string[];
 }
 
-export function gatewaySteps(version: string, suppliesFleet: boolean): GatewayStep[] {
+/** `supplyId` names the fleet's invitation, if the gateway's home has one. */
+export function gatewaySteps(version: string, supplyId: string | undefined): GatewayStep[] {
   const addMachines = {
     text: say`Once readings arrive, add the machines to the fleet. If the app already sends a machine, first end it in the app, and then use the same name here:`,
-    commands: [`vouchsafe fleet supply ${GATEWAY_INVITATION} --source hall --home .`],
+    commands: [`vouchsafe fleet supply ${supplyId} --source hall --home .`],
   };
   return [
     {
@@ -23,7 +21,7 @@ export function gatewaySteps(version: string, suppliesFleet: boolean): GatewaySt
       text: say`Connect your machines. This example receives their readings from Telegraf:`,
       commands: ['vouchsafe source add hall influx://127.0.0.1:8086 --home .'],
     },
-    suppliesFleet ? addMachines : { text: say`Then add feeds. "On a gateway" in the manual shows how.`, commands: [] },
+    supplyId !== undefined ? addMachines : { text: say`Then add feeds. "On a gateway" in the manual shows how.`, commands: [] },
     { text: say`Open and unlock the app at least every two months, so it can renew the gateway's membership.`, commands: [] },
   ];
 }

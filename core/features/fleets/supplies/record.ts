@@ -8,6 +8,7 @@ import { hexOfLength } from '../../../base/hex-shapes.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
 import { sentSchema } from '../fleet-letters.ts';
+import { fleetInvitationText, readFleetInvitation } from '../rules/invitation.ts';
 import { makerLetterSchema } from '../rules/letters.ts';
 
 /**
@@ -52,6 +53,24 @@ const supplySchema = z.strictObject({
 export type SupplyRecord = z.infer<typeof supplySchema>;
 
 export const supplyDocument = documentFamily('supply-', supplySchema);
+
+/** Returns the record of an invitation that has just been accepted. */
+export function newSupplyRecord(invitation: string, acceptedAtMs: number): SupplyRecord {
+  const { template, ...file } = readFleetInvitation(invitation);
+  const { machinesMax } = file.fleet;
+  return {
+    version: 1,
+    invitation: fleetInvitationText({ ...file, admission: undefined }),
+    acceptedAtMs,
+    viaDelegate: false,
+    signerIndex: null,
+    letter: { version: 1, bound: null, secondUses: [], isWithdrawn: false, template, machinesMax, decisions: [] },
+    serial: 0,
+    opening: null,
+    sent: null,
+    machines: [],
+  };
+}
 
 /** Lists the machines of all accepted invitations. */
 export async function suppliedMachines(openHome: LocalHome): Promise<SuppliedMachine[]> {

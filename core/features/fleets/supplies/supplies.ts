@@ -31,7 +31,7 @@ import { StatusReporter } from '../status/reporting/reporter.ts';
 import { type EarlierMachine, earlierMachines } from './consents.ts';
 import { correctMachine, planCorrection } from './corrections.ts';
 import { addMachine, answerColumns, planMachine, requireMachine } from './machines.ts';
-import { type SuppliedMachine, type SupplyRecord, supplyDocument } from './record.ts';
+import { newSupplyRecord, type SuppliedMachine, type SupplyRecord, supplyDocument } from './record.ts';
 import { chooseMachines, exportSent, listSent } from './sent-periods.ts';
 import { Supply, type SupplyContext } from './supply.ts';
 import { describeSupplies, describeSupply, readMachineState } from './views.ts';
@@ -188,23 +188,12 @@ export class Supplies implements Feature<'supply.'> {
   /** Parses an invitation, and checks that it fits this home. If `isTrusted` is true, the user need not enter the maker's code. */
   async #read(text: string): Promise<{ readonly supply: Supply; readonly isTrusted: boolean }> {
     const { openHome } = this.#context.member;
-    const { template, ...file } = readFleetInvitation(text);
-    const { maker, machinesMax } = file.fleet;
+    const file = readFleetInvitation(text);
+    const { maker } = file.fleet;
     requireSameNetwork(openHome, file.network);
     if (openHome.pseudonyms.some(({ address }) => address === maker))
       throw shareError('INVITATION_OWN', say`This is your own invitation.`, say`Send the file to your customer.`);
-    const supply = new Supply(this.#context, {
-      version: 1,
-      invitation: fleetInvitationText({ ...file, admission: undefined }),
-      acceptedAtMs: openHome.clock.nowMs(),
-      viaDelegate: false,
-      signerIndex: null,
-      letter: { version: 1, bound: null, secondUses: [], isWithdrawn: false, template, machinesMax, decisions: [] },
-      serial: 0,
-      opening: null,
-      sent: null,
-      machines: [],
-    });
+    const supply = new Supply(this.#context, newSupplyRecord(text, openHome.clock.nowMs()));
     if (file.mandate !== undefined) await this.#requireOwnMandate(supply, file.mandate.delegate);
     // A known maker is trusted only under the name that it used before. Otherwise that maker could swap another maker's invitation for its
     // own, under the other's name, and nobody would be asked for the code.
