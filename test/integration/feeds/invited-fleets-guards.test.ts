@@ -258,6 +258,27 @@ test('a machine that is removed after its invitation was withdrawn stays removed
   expect((await customer('Again')).machines).toMatchObject([{ state: 'removed' }]);
 });
 
+test("another pseudonym does not continue an earlier invitation's machine, unless the maker readmits it", async () => {
+  await invite('Robbed');
+  await supplyAs('Robbed', 'crane');
+  await customer('Robbed');
+  // An unused invitation in between must not free the name.
+  await invite('Robbed', '--again');
+  await invite('Robbed', '--again');
+  await inHome(eve, async (home) => {
+    const hex = (length: number) => toHex(home.random.bytes(length));
+    const share = { shareId: hex(8), key: hex(32), listingId: hex(32), secret: hex(32), fromMs: null };
+    const machines: OfferedMachine[] = [{ name: 'crane', state: 'running', share, answered: 1, declined: [] }];
+    const box = await sealCustomerLetter(home.random, fleetIn('Robbed'), home.keysOf(0).account.address, { version: 1, machines });
+    await sendLetter(home, 0, mailboxOf(fleetIn('Robbed')), box);
+  });
+  expect((await customer('Robbed')).machines).toMatchObject([{ refusal: expect.stringContaining('Another machine has this name') }]);
+  await maker.cli('fleet', 'remove', 'presses', 'Robbed/crane');
+  await maker.tries('fleet', 'readmit', 'presses', 'Robbed/crane');
+  // The name is free, so the maker gets as far as the invented listing.
+  expect((await customer('Robbed')).machines).toMatchObject([{ refusal: expect.stringContaining('cannot be read') }]);
+});
+
 test('replayed mailbox letters do not restore an ended machine, an earlier limit or a withdrawn invitation', async () => {
   await invite('Replay');
   const { supplyId } = await supplyAs('Replay', 'oven');

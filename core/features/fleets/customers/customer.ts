@@ -274,6 +274,8 @@ export class Customer {
   async #join(fleet: FleetRecord, offered: Offered, caller: CallContext): Promise<RefusalCause | null> {
     const { listingId, shareId } = offered.share;
     const known = this.placeOf(offered.name);
+    // The rows under this name may be a thief's, and would silently keep the true rows of the same periods out of the table.
+    if (known?.state === 'earlier' && (known.earlierCustomer ?? this.record.bound) !== this.record.bound) return 'name-taken';
     const slot = known?.state === 'earlier' ? undefined : known;
     const isHeld = slot !== undefined && (await this.#isHeld(slot, caller));
     const slots = this.record.places

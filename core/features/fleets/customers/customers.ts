@@ -32,7 +32,7 @@ import { changedMailboxes } from '../mailboxes.ts';
 import { firstKeyOf, fleetInvitationText, nameKey, signInvitation } from '../rules/invitation.ts';
 import { Customer } from './customer.ts';
 import { type CustomerContext, type Offered, offeredMachines } from './joining.ts';
-import { type CustomerRecord, customerDocument } from './record.ts';
+import { type CustomerRecord, customerDocument, type MachineSlot } from './record.ts';
 import { describeCustomer } from './views.ts';
 
 const POLL_MS = 20_000;
@@ -228,7 +228,7 @@ export class Customers implements Feature<'customer.'> {
       bound: null,
       secondUses: [],
       letters: [],
-      places: earlier?.places.map((slot) => (slot.state === 'removed' ? slot : { ...slot, state: 'earlier' as const })) ?? [],
+      places: earlier?.places.map((slot) => carryOver(slot, earlier)) ?? [],
       refusals: {},
       mailboxState: null,
       sent: null,
@@ -265,4 +265,10 @@ export class Customers implements Feature<'customer.'> {
     if (admission !== undefined) await customer.save({ admissionId: admissionIdOf(admissionKeyOf(admission)) });
     await writing(path, () => writeFileAtomically(path, utf8(text)));
   }
+}
+
+/** Returns a machine's slot for the next invitation of its customer. */
+function carryOver(slot: MachineSlot, { bound }: CustomerRecord): MachineSlot {
+  if (slot.state === 'removed' || slot.state === 'earlier') return slot;
+  return { ...slot, state: 'earlier', ...(bound !== null && { earlierCustomer: bound }) };
 }

@@ -22,6 +22,8 @@ const machineSlotSchema = z.strictObject({
    * `earlier`: the machine joined only under a withdrawn, perhaps stolen, invitation, and does not count towards the limit.
    */
   state: z.enum(['joined', 'free', 'removed', 'earlier']),
+  /** For `earlier`, the pseudonym to which that invitation was bound. */
+  earlierCustomer: hexOfLength(20).optional(),
 });
 export type MachineSlot = z.infer<typeof machineSlotSchema>;
 
