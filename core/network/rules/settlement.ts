@@ -6,8 +6,8 @@
  */
 import type { Hex } from '../../base/bytes.ts';
 import { roundedWei } from '../../base/coins.ts';
-import { isZeroMoney, negatedMoney, type Rates, rateAt, sumOfMoney, worthOfAll } from '../../platform/rules/accounting/rates.ts';
-import type { TradePayment } from '../../platform/rules/chain/chain-index.ts';
+import { isZeroMoney, negatedMoney, type Rates, rateAt, sumOfMoney, worthOfEach } from '../../platform/rules/accounting/rates.ts';
+import type { IndexedPayment, TradePayment } from '../../platform/rules/chain/chain-index.ts';
 
 /** A calendar month in UTC, such as 2026-03. */
 export const monthPattern = /^\d{4}-(?:0[1-9]|1[0-2])$/;
@@ -30,6 +30,8 @@ export interface PaidMark {
   readonly money?: { readonly amount: string; readonly currency: string } | undefined;
   readonly note: string;
   readonly atMs: number;
+  /** Whether the month's amounts carried the remainders of rounding. The marks of 0.7.0 and earlier lack this field. */
+  readonly carries?: boolean | undefined;
 }
 
 /** A payment as seen by the pseudonym (a member's account) `own`. `wei` and `money` are negative for the payer. */
@@ -90,7 +92,7 @@ export function monthlyStatements<Payment extends TradePayment>(
       holders.set(address, { applicationId: address.slice(0, 34) as Hex, name: address, contact: '', addresses: [address] });
   return [...Map.groupBy(payments, ({ atSeconds }) => monthOf(atSeconds * 1000))]
     .map(([month, ofMonth]) => {
-      const entries = ofMonth.flatMap((payment) => entriesOf(payment, rates));
+      const entries = entriesOf(ofMonth, rates, carriesRemainders(month, marks)).flat();
       const markOf = (member: SettledMember) => marks.find((mark) => mark.month === month && mark.applicationId === member.applicationId);
       const lines = [...Map.groupBy(entries, ({ own }) => holders.get(own) as SettledMember)]
         .map(([member, own]) => lineOf(member, own, rates, markOf(member)))
@@ -100,16 +102,41 @@ export function monthlyStatements<Payment extends TradePayment>(
     .sort((one, other) => other.month.localeCompare(one.month));
 }
 
-/** Returns a payment as the payer's entry and the payee's entry. Both have the same rounded amount, so money adds up to zero too. */
-export function entriesOf<Payment extends TradePayment>(payment: Payment, rates: Rates | undefined): Entry<Payment>[] {
-  const { kind, from, to, atSeconds, count = 1 } = payment;
-  const wei = BigInt(count) * payment.wei;
-  const rate = rateAt(rates, atSeconds)?.value ?? null;
-  const money = rates ? worthOfAll(rates, [{ wei: payment.wei, atSeconds, count }]) : null;
-  return [
-    { payment, kind: kind === 'price' ? 'bought' : 'deposit-lost', own: from, other: to, wei: -wei, rate, money: negatedMoney(money) },
-    { payment, kind: kind === 'price' ? 'sold' : 'deposit-received', own: to, other: from, wei, rate, money },
-  ];
+/** Returns false for a finished month that was marked as paid with each trade rounded on its own, so that month keeps its figures. */
+export function carriesRemainders(month: string, marks: readonly PaidMark[]): boolean {
+  return !marks.some((mark) => mark.month === month && !mark.carries && monthOf(mark.atMs) > month);
+}
+
+/**
+ * Returns each payment as the payer's entry and the payee's entry. Both have the same rounded amount, so money adds up to zero too.
+ * The remainders of rounding stay within a month and a pair of pseudonyms, because both members and the operator see all those payments.
+ */
+export function entriesOf<Payment extends TradePayment>(
+  payments: readonly Payment[],
+  rates: Rates | undefined,
+  carries = true,
+): Entry<Payment>[][] {
+  const amounts = new Map<Payment, string | null>();
+  const groups = Map.groupBy(payments, ({ kind, from, to, atSeconds }) => [kind, from, to, monthOf(atSeconds * 1000)].join());
+  for (const group of groups.values()) {
+    const prices = group.sort(byRequest).map(({ wei, atSeconds, count = 1 }) => ({ wei, atSeconds, count }));
+    for (const [index, money] of worthOfEach(rates, prices, carries).entries()) amounts.set(group[index] as Payment, money);
+  }
+  return payments.map((payment) => {
+    const { kind, from, to, atSeconds, count = 1 } = payment;
+    const wei = BigInt(count) * payment.wei;
+    const rate = rateAt(rates, atSeconds)?.value ?? null;
+    const money = amounts.get(payment) ?? null;
+    return [
+      { payment, kind: kind === 'price' ? 'bought' : 'deposit-lost', own: from, other: to, wei: -wei, rate, money: negatedMoney(money) },
+      { payment, kind: kind === 'price' ? 'sold' : 'deposit-received', own: to, other: from, wei, rate, money },
+    ];
+  });
+}
+
+/** Gives all programs the same order. It keeps a request's trades together, so one feed's remainders do not pile up on another feed. */
+function byRequest(one: Partial<IndexedPayment>, other: Partial<IndexedPayment>): number {
+  return Number(BigInt(one.requestId ?? 0) - BigInt(other.requestId ?? 0)) || Number((one.offerId ?? 0n) - (other.offerId ?? 0n));
 }
 
 /** Adds up one member's entries, in wei and in money. */

@@ -152,7 +152,9 @@ function notesOf({ network, currency, entries }: Pick<OwnStatement, 'network' | 
   const [rate, ...otherRates] = new Set(entries.flatMap((entry) => entry.rate ?? []));
   const notes = [say`Network: ${network}`, say`A trade counts on the day on which it ended, in UTC.`];
   if (currency !== null) {
-    notes.push(say`Each trade is converted at the rate of its day, and rounded once. Totals add up the rounded amounts.`);
+    notes.push(
+      say`Each trade is converted at the rate of its day, and rounded. From 2027 on, the remainder is carried to another trade of the same parties, so equal prices can differ in the last digit.`,
+    );
     if (rate !== undefined && otherRates.length === 0) notes.push(say`Rate: 1 coin = ${{ decimal: rate }} ${currency}`);
     if (entries.some(({ money }) => money === null))
       notes.push(

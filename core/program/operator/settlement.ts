@@ -20,6 +20,7 @@ import {
   type SettlementView,
 } from '../../network/operations/statements.ts';
 import {
+  carriesRemainders,
   type Entry,
   type MonthlyStatement,
   type MonthSpan,
@@ -44,6 +45,7 @@ const mark = z.strictObject({
   money: z.strictObject({ amount: moneyText, currency: currencyCode }).optional(),
   note: z.string().max(noteLengthMax),
   atMs: z.int(),
+  carries: z.boolean().optional(),
 });
 const marksDocument = singleDocument('settlement', z.strictObject({ version: z.literal(1), marks: z.array(mark) }));
 const letterheadDocument = singleDocument('letterhead', z.strictObject({ version: z.literal(1), letterhead: letterheadView }));
@@ -165,8 +167,10 @@ export class Settlement<Payment extends TradePayment> {
     return this.#mutex(async () => {
       const lines = (await this.statements(month))[0]?.lines ?? [];
       if (!lines.some((line) => line.applicationId === applicationId)) throw lineUnknown(month);
-      const marks = (await this.#marks()).filter((known) => known.month !== month || known.applicationId !== applicationId);
-      if (outside !== null) marks.push({ month, applicationId, ...outside, atMs: clock.nowMs() });
+      const stored = await this.#marks();
+      const marks = stored.filter((known) => known.month !== month || known.applicationId !== applicationId);
+      if (outside !== null)
+        marks.push({ month, applicationId, ...outside, atMs: clock.nowMs(), carries: carriesRemainders(month, stored) });
       await documents.save(marksDocument, { version: 1, marks });
     });
   }

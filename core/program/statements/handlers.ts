@@ -68,7 +68,7 @@ async function ownEntries<Payment extends TradePayment>(
 ): Promise<Entry<Payment>[]> {
   const own = await ownAddresses(openHome);
   const side = async (filter: 'from' | 'to', position: number) =>
-    (await payments({ [filter]: own })).flatMap((payment) => entriesOf(payment, rates)[position] ?? []);
+    entriesOf(await payments({ [filter]: own }), rates).flatMap((pair) => pair[position] ?? []);
   const entries = [...(await side('from', 0)), ...(await side('to', 1))];
   return entries.sort((one, other) => one.payment.atSeconds - other.payment.atSeconds);
 }

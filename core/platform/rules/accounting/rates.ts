@@ -1,7 +1,7 @@
 /**
  * Members pay each other in the network's coins, and settle in real money. An exchange rate says what one coin is worth in a currency from
  * a given day on. The rates are part of the signed network file. This module edits them, and converts amounts.
- * Invariant: money is exact decimal text. Only {@link worthOf} rounds, and sums add up amounts that are already rounded.
+ * Invariant: money is exact decimal text. Only {@link worthOfEach} rounds, and sums add up amounts that are already rounded.
  */
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
@@ -12,6 +12,8 @@ import { type Sentence, say } from '../../../base/sentence.ts';
 const RATES_MAX = 1000;
 /** A price in wei (10^-18 of a coin) and a rate each have 18 decimal places, so their product has 36. */
 const PRODUCT_DIGITS = 36;
+/** Earlier months were billed with each payment rounded on its own, and their statements must not change. */
+const CARRY_SINCE_SECONDS = Date.UTC(2027, 0, 1) / 1000;
 
 /** A calendar day in UTC, such as 2026-03-01. */
 export const dayText = z.iso.date();
@@ -53,12 +55,8 @@ export function rateAt(rates: Rates | null | undefined, seconds: number): Rate |
 
 /** Converts wei to money at the rate of that time, and rounds half away from zero. Returns null if there is no rate. */
 export function worthOf(rates: Rates | null | undefined, wei: bigint, seconds: number): string | null {
-  const found = rateAt(rates, seconds);
-  if (!rates || found === null) return null;
-  const product = (wei < 0n ? -wei : wei) * (parseCoins(found.value) as bigint);
-  const unit = 10n ** BigInt(PRODUCT_DIGITS - rates.digits);
-  const units = (product + unit / 2n) / unit;
-  return moneyOf(wei < 0n ? -units : units, rates.digits);
+  const [money = null] = worthOfEach(rates, [{ wei: wei < 0n ? -wei : wei, atSeconds: seconds, count: 1 }]);
+  return wei < 0n ? negatedMoney(money) : money;
 }
 
 /** `count` payments of the same price on the day of `atSeconds`. */
@@ -68,15 +66,27 @@ export interface PaidPrices {
   readonly count: number;
 }
 
-/** Converts and rounds each payment, and adds them up. Returns null if one has no rate. */
+/**
+ * Converts each payment, and carries the remainder of its rounding to the next one. The amounts thus add up to the exact total, rounded
+ * once, in any order. Without `carries`, each payment is rounded on its own. A payment without a rate gets null.
+ */
+export function worthOfEach(rates: Rates | null | undefined, prices: readonly PaidPrices[], carries = true): (string | null)[] {
+  let total = 0n;
+  return prices.map(({ wei, atSeconds, count }) => {
+    const found = rateAt(rates, atSeconds);
+    if (!rates || found === null) return null;
+    const unit = 10n ** BigInt(PRODUCT_DIGITS - rates.digits);
+    const unitsOf = (product: bigint) => (product + unit / 2n) / unit;
+    const exact = wei * (parseCoins(found.value) as bigint);
+    const before = unitsOf(total);
+    total += BigInt(count) * (carries && atSeconds >= CARRY_SINCE_SECONDS ? exact : unitsOf(exact) * unit);
+    return moneyOf(unitsOf(total) - before, rates.digits);
+  });
+}
+
+/** Converts the payments, and adds them up. Returns null if one has no rate. */
 export function worthOfAll(rates: Rates, prices: readonly PaidPrices[]): string | null {
-  let units = 0n;
-  for (const { wei, atSeconds, count } of prices) {
-    const money = worthOf(rates, wei, atSeconds);
-    if (money === null) return null;
-    units += BigInt(count) * BigInt(money.replace('.', ''));
-  }
-  return moneyOf(units, rates.digits);
+  return sumOfMoney(worthOfEach(rates, prices), rates.digits);
 }
 
 /** Adds amounts of a currency with `digits` decimal places. The sum is unknown (null) if one amount is. */

@@ -5,6 +5,7 @@
 import { expect, it } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { english } from '../../../../../core/base/sentence.ts';
+import { entriesOf, monthlyStatements, type PaidMark, sumsOf } from '../../../../../core/network/rules/settlement.ts';
 import type { Rates } from '../../../../../core/platform/rules/accounting/rates.ts';
 import type { TradePayment } from '../../../../../core/platform/rules/chain/chain-index.ts';
 import { statementCsv, statementView } from '../../../../../core/program/operations/statement-file.ts';
@@ -110,6 +111,39 @@ it('converts each trade at the rate of its day, and adds up the rounded amounts'
     { owed: 0n, isSettled: false, money: { bought: '4.00', sold: '0.68', deposits: '0.00', owed: '-3.32', open: '-3.32' } },
     { owed: 0n, isSettled: false, money: { owed: '3.32' } },
   ]);
+});
+
+const atPar = euros({ '2026-01-01': '1' });
+const monthOfFeed = (wei: bigint, day: string) => Array.from({ length: 2880 }, () => price('c', 'a', wei, day));
+
+it.each([
+  [4n, '2027-01-01', '11.52'],
+  [5n, '2027-01-01', '14.40'],
+  [4n, '2026-12-31', '0.00'],
+  [5n, '2026-12-31', '28.80'],
+])('bills 2,880 deliveries of %i thousandths on %s as %s', async (thousandths, day, sold) => {
+  const lines = await linesOf(booksOf(monthOfFeed((thousandths * COIN) / 1000n, day), true, atPar));
+  expect(lines).toMatchObject([{ money: { sold } }, { money: { bought: sold } }]);
+});
+
+it('gives each trade the same amount in any order, and each request its own total', () => {
+  const payments = monthOfFeed(COIN / 200n, '2027-01-05').map((payment, index) => ({
+    ...payment,
+    offerId: BigInt(index),
+    requestId: hex(String(index % 2), 32),
+  }));
+  const entries = entriesOf(payments, atPar);
+  expect(entriesOf(payments.toReversed(), atPar).reverse()).toEqual(entries);
+  const ofOneRequest = entries.flat().filter(({ payment }) => payment.requestId === hex('1', 32));
+  expect(sumsOf(ofOneRequest, atPar).money.sold).toBe('7.20');
+});
+
+it('keeps the figures of a finished month that 0.7.0 has marked as paid', () => {
+  const mark = { month: '2027-01', applicationId: carl.applicationId, paid: '0', note: '', atMs: Date.parse('2027-02-02') };
+  const payments = monthOfFeed(COIN / 200n, '2027-01-05');
+  const soldWith = (marked: PaidMark) => monthlyStatements(payments, [ada, carl], [marked], 0, atPar)[0]?.lines[0]?.money.sold;
+  const marks = [mark, { ...mark, carries: true }, { ...mark, atMs: Date.parse('2027-01-20') }];
+  expect(marks.map(soldWith)).toEqual(['28.80', '14.40', '14.40']);
 });
 
 it('gives no total in money if a trade ended before the first rate', async () => {
