@@ -7,9 +7,11 @@
 import { z } from 'zod';
 import { assert } from '../../../base/assert.ts';
 import { COLUMNS_MAX } from '../../../dataset/table/constants.ts';
+import { hasManyDigits } from '../../../dataset/table/export-limits.ts';
 import { type BlockTable, blocksOf, emptyCells } from '../../../dataset/table/exported.ts';
+import { decimalText } from '../../../dataset/table/facts.ts';
 import { floorDivide, powerOfTen } from '../../../dataset/table/integers.ts';
-import type { Column, Table } from '../../../dataset/table/table.ts';
+import { type Column, EMPTY, type Table } from '../../../dataset/table/table.ts';
 import { isColumnEmpty } from '../../listings/rules/delivery.ts';
 import { tooManyColumns } from './refusals.ts';
 import { type GrowingTarget, type ListedSeries, requiredColumns, type Series, seriesShape, type WrittenCheck } from './shapes.ts';
@@ -17,8 +19,9 @@ import { type GrowingTarget, type ListedSeries, requiredColumns, type Series, se
 /**
  * A column of the growing table, other than the time.
  * `position` is its index in a delivery, or 0 for a label that the buyer's program adds, such as the machine.
+ * A column with `exactOf` repeats the numbers of the column with that title as text.
  */
-export const heldColumn = seriesShape.extend({ position: z.int().min(0) });
+export const heldColumn = seriesShape.extend({ position: z.int().min(0), exactOf: z.string().optional() });
 export type HeldColumn = z.infer<typeof heldColumn>;
 
 export const TIME_NAME = 'time';
@@ -38,7 +41,10 @@ interface Listed {
   readonly columns: readonly ListedSeries[];
 }
 
-const keyOf = ({ position, title, unit, kind }: HeldColumn) => JSON.stringify([position, title, unit, kind]);
+const keyOf = ({ position, title, unit, kind, exactOf }: HeldColumn) => JSON.stringify([position, title, unit, kind, exactOf]);
+/** Returns the delivery's column from which a column takes its values. */
+const sourceOf = (column: HeldColumn): HeldColumn =>
+  column.exactOf === undefined ? column : { position: column.position, title: column.exactOf, unit: column.unit, kind: 'number' };
 const withPositions = (series: readonly Series[]) =>
   series.filter(({ kind }) => kind !== 'time').map(({ title, unit, kind }, index) => ({ title, unit, kind, position: index + 1 }));
 
@@ -52,6 +58,30 @@ export async function widenColumns(existing: readonly HeldColumn[], listed: read
     if (!columns.has(keyOf(column)) && !(await isColumnEmpty(table, column.position))) columns.set(keyOf(column), column);
   if (columns.size >= COLUMNS_MAX) throw tooManyColumns();
   return [...columns.values()];
+}
+
+/** Returns the `existing` columns, plus a text column for each of them in which a double would round one of the delivery's numbers. */
+export async function withExactColumns(existing: readonly HeldColumn[], table: Table): Promise<HeldColumn[]> {
+  const columns = new Map(existing.map((column) => [keyOf(column), column]));
+  for (const column of withPositions(table.columns)) {
+    const exact: HeldColumn = { ...column, title: `${column.title.slice(0, 200)} exact`, kind: 'text', exactOf: column.title };
+    if (column.kind !== 'number' || !columns.has(keyOf(column)) || columns.has(keyOf(exact))) continue;
+    for await (const cells of table.integers(column.position))
+      if (cells.some((cell) => isRoundedAsDouble(cell, table.columns[column.position]?.decimals ?? 0))) columns.set(keyOf(exact), exact);
+  }
+  if (columns.size > existing.length && columns.size >= COLUMNS_MAX) throw tooManyColumns();
+  return [...columns.values()];
+}
+
+/** Counting digits is not enough, because a sensor's own double, such as 21.299999237060547, has 17 digits and loses none. */
+function isRoundedAsDouble(cell: bigint, decimals: number): boolean {
+  if (cell === EMPTY || !hasManyDigits(cell)) return false;
+  const digits = String(cell).replaceAll(/^-|0+$/g, '');
+  const double = Math.abs(Number(decimalText(cell, decimals)));
+  return !double
+    .toExponential(digits.length - 1)
+    .replace('.', '')
+    .startsWith(digits);
 }
 
 /**
@@ -72,7 +102,7 @@ export async function misfitColumn(listed: readonly ListedSeries[], table: Table
 
 /**
  * Returns the `existing` columns, plus the fleet's columns that are missing from them.
- * In a fleet's table, the columns do not depend on the deliveries.
+ * A delivery adds no column to a fleet's table, except through {@link withExactColumns}.
  */
 export function fleetColumns(existing: readonly HeldColumn[], fleet: Pick<GrowingTarget, 'checkColumns'> & Listed): HeldColumn[] {
   const neededColumns = [MACHINE_COLUMN, ...withPositions(fleet.columns), ...(fleet.checkColumns ? [RESULT_COLUMN, REASON_COLUMN] : [])];
@@ -92,21 +122,30 @@ export async function assertFits({ columns }: Listed, machine: string | undefine
 export function fitToColumns(table: Table, columns: readonly HeldColumn[], { machine, check }: Labels = {}): BlockTable {
   const labels = { [MACHINE_COLUMN.title]: machine, [RESULT_COLUMN.title]: check?.result, [REASON_COLUMN.title]: check?.reason };
   const delivered = new Set(withPositions(table.columns).map(keyOf));
-  const sources = columns.map((column) => (delivered.has(keyOf(column)) ? column.position : -1));
+  const sources = columns.map((column) => (delivered.has(keyOf(sourceOf(column))) ? column.position : -1));
   const second = powerOfTen(table.columns[0]?.decimals ?? 0);
   const micros = powerOfTen(MICROSECONDS);
   return {
     rows: table.rows,
     columns: [
       TIME_COLUMN,
-      ...columns.map((column, index) => table.columns[sources[index] ?? -1] ?? { ...column, decimals: 0, rounded: false }),
+      ...columns.map((column, index) => {
+        const source = column.exactOf === undefined ? table.columns[sources[index] ?? -1] : undefined;
+        return source ?? { ...column, decimals: 0, rounded: false };
+      }),
     ],
     async *blocks() {
       for await (const block of blocksOf(table)) {
         const times = (block[0] as BigInt64Array).map((cell) => floorDivide(cell * micros, second));
         const filler = ({ kind, position, title }: HeldColumn) =>
           position === MACHINE_COLUMN.position ? new Array<string>(times.length).fill(labels[title] ?? '') : emptyCells(kind, times.length);
-        yield [times, ...columns.map((column, index) => block[sources[index] ?? -1] ?? filler(column))];
+        const cellsOf = (column: HeldColumn, index: number) => {
+          const cells = block[sources[index] ?? -1];
+          if (cells === undefined || column.exactOf === undefined) return cells ?? filler(column);
+          const { decimals } = table.columns[column.position] as Column;
+          return Array.from(cells as BigInt64Array, (cell) => (cell === EMPTY ? '' : decimalText(cell, decimals)));
+        };
+        yield [times, ...columns.map(cellsOf)];
       }
     },
   };

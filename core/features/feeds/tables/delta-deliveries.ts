@@ -4,7 +4,7 @@
  */
 import type { Table } from '../../../dataset/table/table.ts';
 import { valuesOf } from '../../../platform/tables/export/parquet.ts';
-import { assertFits, fitToColumns, fleetColumns, type HeldColumn, widenColumns } from './columns.ts';
+import { assertFits, fitToColumns, fleetColumns, type HeldColumn, widenColumns, withExactColumns } from './columns.ts';
 import type { DataFile } from './data-files.ts';
 import { DeltaHoldings } from './delta-holdings.ts';
 import { isAppendOnly } from './delta-properties.ts';
@@ -94,6 +94,7 @@ async function writeFile(writer: DeltaWriter, { target, key, period, revision, c
   const machine = target.fleet?.machine ?? undefined;
   if (target.fleet) await assertFits(target, machine, table);
   else setColumns(writer, await widenColumns(state.columns, target.columns, table));
+  setColumns(writer, await withExactColumns(state.columns, table));
   // Save the note before the data file, because a lost log is rebuilt with the help of the note.
   if (writer.isNoteOutdated) await writer.saveNote();
   const blocks = valuesOf({ ...fitToColumns(table, state.columns, { machine, check }), long: [] }, { doubles: true });

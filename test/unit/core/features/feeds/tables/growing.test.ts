@@ -7,7 +7,17 @@ import { parquetReadObjects } from 'hyparquet';
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import { commitPath } from '../../../../../../core/features/feeds/tables/delta-log.ts';
 import { chooseTable, deliveriesHeld } from '../../../../../../core/features/feeds/tables/growing-table.ts';
-import { deliver, deliverChanging, FIRST, hourOf, id, targetAt } from '../../../../../kit/tables/delivered-tables.ts';
+import {
+  deliver,
+  deliverChanging,
+  FIRST,
+  hourOf,
+  id,
+  machineOf,
+  numbers,
+  rowsInTable,
+  targetAt,
+} from '../../../../../kit/tables/delivered-tables.ts';
 import { exportedCells } from '../../../../../kit/tables/exported-cells.ts';
 
 vi.mock('node:fs/promises', { spy: true });
@@ -96,6 +106,20 @@ describe('a Delta table', () => {
       await deliver(target, hours);
       expect([0, 1, 2].map((each) => actionsOf(target.path, each).commitInfo.period)).toEqual(hours);
     }
+  });
+
+  test.each([null, 'press'])('repeats a column as text once a double would round it (machine: %s)', async (machine) => {
+    const plain = fresh('table');
+    const further = ['count', 'level'].map((title) => ({ kind: 'number', title, unit: '' }) as const);
+    const feed = { ...plain, columns: [...plain.columns, ...further] };
+    const counts = [1n, 2n ** 53n + 1n, -5n];
+    const level = numbers('level', '', 15, 21_299_999_237_060_547n, null);
+    const tableAt = (period: number) => hourOf(period, numbers('count', '', 0, counts[period - FIRST] ?? null, null), level);
+    await deliver(machine === null ? feed : machineOf(feed, machine), hours, tableAt);
+    const rows = await rowsInTable(feed.path);
+    expect(rows.map((row) => row.count_exact ?? null)).toEqual([null, null, '9007199254740993', null, '-5', null]);
+    expect(rows[4]).toMatchObject({ count: -5, level: 21.299999237060547 });
+    expect(rows[4]).not.toHaveProperty('level_exact');
   });
 
   test('stops after another program has changed rows', async () => {
