@@ -78,7 +78,7 @@ async function asFiles({ delimiter, firstRows }: Plant, files: readonly (readonl
     Object.fromEntries(files.map(([name, rows]) => [name, rows.slice(from, to).map(lineOf).join('')]));
   await folder.add(part(0, 1 + firstRows));
   let read = await folder.add(part(1 + firstRows));
-  if (read.open.some(({ code }) => code === 'same-stretch')) read = await folder.answer('split');
+  if (read.open.some(({ code }) => code === 'same-stretch' || code === 'other-name')) read = await folder.answer('split');
   if (read.error !== null) expect(read.error).toMatchObject({ code: 'IMPORT_NEEDS_OWNER' });
   return { read, isAsked: read.error !== null || read.open.length > 0 };
 }

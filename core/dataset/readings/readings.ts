@@ -180,7 +180,7 @@ export function textOfReading(value: ReadingValue): string {
 
 /** Returns whether a problem with this code delays a file's import until the owner answers. The file's readings are not lost. */
 export function holdsFileBack(code: string): boolean {
-  return code === 'same-stretch' || code === 'unclear-column' || code === 'changed-file';
+  return ['same-stretch', 'other-name', 'unclear-column', 'changed-file'].includes(code);
 }
 
 /** Returns whether a reading that is stored with this problem may be wrong, so feeds and imports wait for the owner's answer. */

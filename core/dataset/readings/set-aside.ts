@@ -155,6 +155,11 @@ const table = {
     step: say`Say whether the files hold different sensors, or whether this file is a correction.`,
     action: 'answer',
   },
+  'other-name': {
+    why: say`This file has the same columns as earlier files, but another name. It may be from another machine.`,
+    step: say`If the file is from another machine, split the series. If it is from the same machine, keep the series.`,
+    action: 'answer',
+  },
   'unclear-column': {
     why: say`The files may mix several machines or sensors. One column seems to say which of them each row belongs to.`,
     step: say`If the column names machines or sensors, split the series into one for each. If the column is ordinary data, keep the series.`,

@@ -66,7 +66,7 @@ function AnswerDialog({ source, kind, problem: { code, series, isStored }, onClo
   const t = useTexts('repairs');
   const [isForAll, setForAll] = useState(false);
   const isFile = code === 'same-stretch';
-  const title = isFile && kind === 'split' ? 'splitFiles' : kind;
+  const title = (isFile || code === 'other-name') && kind === 'split' ? 'splitFiles' : kind;
   const kept = keepTextOf(code, isStored);
   const hasOthers =
     title !== 'splitFiles' && source.problems.some((other) => other.isOpen && other.code === code && other.series !== series);
@@ -88,6 +88,7 @@ function AnswerDialog({ source, kind, problem: { code, series, isStored }, onClo
 function keepTextOf(code: string, isStored: boolean): string {
   if (['stored-bad', 'stored-dates', 'changed-row'].includes(code)) return 'keep.past';
   if (code === 'changed-file') return 'keep.changed';
+  if (code === 'other-name') return 'keep.name';
   if (isStored) return 'keep.stored';
   if (code === 'unclear-column') return 'keep.column';
   return code === 'same-stretch' ? 'keep.file' : 'keep.setAside';

@@ -47,8 +47,8 @@ async function expectMaker(state: State, counts: { working: number; troubled: nu
 beforeAll(async () => {
   fleet = await startChannelFleet();
   mkdirSync(fleet.scene.at('exports'));
-  writeReadings('past.csv', 20.5, [hourStart(0), hourStart(1)]);
-  writeReadings('now.csv', 20.5, [new Date(Date.now() - 6000), new Date(Date.now() - 5000)]);
+  writeReadings('log1.csv', 20.5, [hourStart(0), hourStart(1)]);
+  writeReadings('log2.csv', 20.5, [new Date(Date.now() - 6000), new Date(Date.now() - 5000)]);
   await fleet.customer.cli('source', 'add', 'files', fleet.scene.at('exports'));
 });
 afterAll(() => fleet.scene.end());
@@ -76,7 +76,7 @@ test('a machine that has sent all its hours works, although it had no readings f
 });
 
 test('a value out of range shows only to the maker, whose limit it is', async () => {
-  writeReadings('hot.csv', 150.5, [new Date(Date.now() - 2000), new Date(Date.now() - 1000)]);
+  writeReadings('log3.csv', 150.5, [new Date(Date.now() - 2000), new Date(Date.now() - 1000)]);
   await expectMaker('out-of-range', { working: 0, troubled: 1 });
   await expectCustomer('working');
 });
@@ -93,7 +93,7 @@ test('a machine needs consent to recorded periods, and the history tells its key
   await fleet.maker.cli('fleet', 'change', 'presses', '--record-periods');
   await expectCustomer('needs-consent');
   await supplied('allow-records', 'presses', '--yes');
-  writeReadings('late.csv', 21.5, [hourStart(2), hourStart(3)]);
+  writeReadings('log4.csv', 21.5, [hourStart(2), hourStart(3)]);
   const history = () => fleet.customer.cli('history', 'list', '--search', 'Ended.paid');
   const paid = (fields: object) => expect.objectContaining({ machine: 'press1', ...fields });
   const periodFrom = expect.stringContaining(hourStart(2).toISOString().slice(0, 16));

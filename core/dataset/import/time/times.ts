@@ -53,6 +53,9 @@ const months = new Map(monthNames.flatMap((names, index) => names.split(' ').map
 const englishDays = 'mon monday tue tues tuesday wed wednesday thu thur thurs thursday fri friday sat saturday sun sunday';
 const weekdays = new Set(`${englishDays} mo di mi do fr sa so montag dienstag mittwoch donnerstag freitag samstag sonntag`.split(' '));
 
+/** Whether a word in lower case can be part of a date or time, such as `march`, `fri` or `pm`. */
+export const isDateWord = (word: string) => months.has(word) || weekdays.has(word) || /^(?:[ap]m|st|[nr]d|th)$/.test(word);
+
 /** Maps the Chinese, Japanese and Korean suffixes for year, month, day, hour, minute and second to the usual separators. */
 const eastern = new Map(
   Object.entries({ 年月년월: MINUS, 日秒일초: SPACE, 時时点分시분: COLON }).flatMap(([suffixes, sign]) =>

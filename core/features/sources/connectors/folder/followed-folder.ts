@@ -16,6 +16,7 @@ import type { SourceContext } from '../source-kind.ts';
 import { Claims } from './claims.ts';
 import { ingestFile, type Refusal, refuseFile } from './file.ts';
 import { type Folder, hasFixedKind } from './history.ts';
+import { fileNameQuestions } from './inspection.ts';
 import { hasWaitingRow, isFinished } from './last-row.ts';
 import { dataFilesIn } from './listing.ts';
 import { Marks } from './marks.ts';
@@ -130,7 +131,7 @@ export class FollowedFolder {
     for (const notes of [this.#changedMs, this.#cutOff]) for (const name of notes.keys()) if (!this.#seen.has(name)) notes.delete(name);
     for (const [file, { refusals }] of this.#refused) {
       if (this.#seen.has(file)) continue;
-      for (const { name } of refusals) batch.resolve('same-stretch', name);
+      for (const { name } of refusals) for (const code of fileNameQuestions) batch.resolve(code, name);
       this.#refused.delete(file);
       this.#hasNews = true;
     }

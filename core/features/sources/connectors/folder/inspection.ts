@@ -34,6 +34,9 @@ export interface FileQuestion extends About {
   readonly code: SetAside;
 }
 
+/** The questions about a whole file. The answer `split` gives each file name its own series. */
+export const fileNameQuestions = ['same-stretch', 'other-name'] as const;
+
 export interface Inspection {
   readonly reading: Reading;
   readonly preset: Preset | undefined;
@@ -93,7 +96,7 @@ export async function inspect(context: SourceContext, file: InputFile, claims: C
     preset,
     labels,
     assumptions: assumptionsOf(doubts, recipe),
-    isByFile: options.overlap === 'sensors' || splits.some(({ code }) => code === 'same-stretch'),
+    isByFile: options.overlap === 'sensors' || splits.some(({ code }) => fileNameQuestions.some((each) => each === code)),
     isChosen,
     questions: isChosen ? [] : columnQuestions(doubtfulKeys(reading, accepted), labels, register),
     settled: [...keysOf(recipe.plan), ...labels.cleared].map((series) => ({ code: 'unclear-column', series })),

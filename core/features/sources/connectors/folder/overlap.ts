@@ -6,7 +6,9 @@
 
 import { fallBackTo } from '../../../../base/app-error.ts';
 import { firstWhere } from '../../../../base/first-where.ts';
+import { splitKeyWords } from '../../../../dataset/fields/keys.ts';
 import type { Recipe } from '../../../../dataset/import/recipe.ts';
+import { isDateWord } from '../../../../dataset/import/time/times.ts';
 import { isSameValue, type ReadingValue, type SeriesReadings } from '../../../../dataset/readings/readings.ts';
 import { type Column, eachValue } from './columns.ts';
 import type { Folder } from './history.ts';
@@ -18,11 +20,22 @@ import type { Stretch } from './marks.ts';
  */
 const OVERLAP_INTERVAL_FRACTION = 0.9;
 const ASSUMED_STEP_MS = 60_000;
+export const MACHINE_WORD = /machine|maschine|anlage|device|station|line|linie|presse?|pumpe?|oven|ofen|motor|robot|tank/i;
+/** The number in `press2` names a machine. Other numbers, as in `LOG2`, `press_2` or `press002`, may count files. */
+const NUMBERED_MACHINE = new RegExp(`(?:${MACHINE_WORD.source})\\d\\d?(?!\\d)`, 'g');
+const HEX_SERIAL = /(?<![a-z\d])[\da-f]{8}[\da-f-]*(?![a-z\d])/gi;
 
 export interface Compared {
   readonly recipe: Recipe;
   readonly columns: readonly Column[];
   readonly stretch: Stretch;
+}
+
+/** Returns what the subjects of one machine's rolling logs share, which is all but their dates, times and running numbers. */
+export function logNameOf(subject: string): string {
+  const words = splitKeyWords(subject.replace(HEX_SERIAL, '')).filter((word) => !/^\d/.test(word) && !isDateWord(word));
+  const machines = subject.toLowerCase().match(NUMBERED_MACHINE) ?? [];
+  return [...words, ...machines].join('');
 }
 
 export function overlaps(own: Stretch, other: Stretch): boolean {

@@ -15,11 +15,11 @@ import { Claims } from './claims.ts';
 import { type Column, eachValue, matchStoredUnit, msOf } from './columns.ts';
 import { differenceFromEarlierFiles, differenceInStoredRows } from './continuity.ts';
 import { countBad, earlierNotation, type Folder, hasFixedKind, otherMachineIn, requireSameFactors, requireSameKinds } from './history.ts';
-import { type FileQuestion, type Inspection, inspect } from './inspection.ts';
+import { type FileQuestion, fileNameQuestions, type Inspection, inspect } from './inspection.ts';
 import { stepsIn } from './labels.ts';
 import type { FileMark, Stretch } from './marks.ts';
 import { isOtherNotation, isOtherOrder, notationOf, requireNotation } from './notation.ts';
-import { compare, overlaps } from './overlap.ts';
+import { compare, logNameOf, MACHINE_WORD, overlaps } from './overlap.ts';
 
 const BATCH_BYTES = 1 << 18;
 /** A question lists the series that it affects: all that are being sold, and at most this many others. */
@@ -58,6 +58,8 @@ export async function ingestTable(folder: Folder, table: Table): Promise<boolean
     questions.push(...(await otherMachineIn({ ...inspection, columns }, claims, folder)));
   if (outcome === 'differs' && answerAbout(journal, name) !== 'replace')
     questions.push({ code: 'same-stretch', series: name, example: rival && `${name} ≠ ${rival}` });
+  // A file that fits into the rows of an overlapping file has shown that it is from the same machine.
+  if (questions.length === 0 && rival === undefined) questions.push(...otherNameIn(folder, name, inspection, stretch));
   const difference = questions.length === 0 ? await differenceOf(folder, table, { ...inspection, columns }, stretch) : undefined;
   if (difference !== undefined) questions.push({ code: 'changed-file', ...difference });
   await recordQuestions(journal, table, { ...inspection, columns }, questions);
@@ -76,6 +78,19 @@ export async function ingestTable(folder: Folder, table: Table): Promise<boolean
     });
   marks.set(name, { ...after, line, stretch, assumptions });
   return true;
+}
+
+/** Returns a question if a new file would continue the series of files with other names, and no column names its machine. */
+function otherNameIn({ context, marks }: Folder, name: string, { labels, isByFile }: Inspection, stretch: Stretch): FileQuestion[] {
+  if (isByFile || marks.get(name)?.line || labels.keys.some((key) => MACHINE_WORD.test(key))) return [];
+  const own = new Set(stretch.series);
+  const logName = logNameOf(stretch.subject);
+  const earlier = marks.filesWith(({ series }) => series.some((each) => own.has(each)));
+  const last = earlier.at(-1);
+  if (last === undefined || earlier.some(({ subject }) => logNameOf(subject) === logName)) return [];
+  const kept = context.journal.series.answers.filter(({ code, answer }) => code === 'other-name' && answer === 'keep');
+  if (kept.some(({ series }) => series === null || logNameOf(subjectOf(series)) === logName || series === name)) return [];
+  return [{ code: 'other-name', series: name, example: `${last.name} → ${name}` }];
 }
 
 /** Whether another release has read the table's stored rows, and the owner has not asked for other series since. */
@@ -161,7 +176,7 @@ async function recordQuestions(journal: JournalWriter, table: Table, inspection:
   const batch = journal.batch();
   const affects = affectedBy(journal, inspection);
   for (const { code, series } of settled) batch.resolve(code, series);
-  batch.resolve('same-stretch', table.name);
+  for (const code of fileNameQuestions) batch.resolve(code, table.name);
   if (table.before?.difference) batch.resolve('changed-file', table.before.difference.series);
   if (questions.length > 0) {
     let count = 0;

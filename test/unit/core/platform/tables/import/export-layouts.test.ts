@@ -226,9 +226,9 @@ describe('a folder source', () => {
     await source.readEarlier('a.csv', divided(0), [['a', claim('a'), ms(0), 350]]);
     expect(await source.add({ 'a.csv': timed('§,351', 1) })).toMatchObject({ count: 1, ...refusal('factor') });
     await source.savePreset({ ...dividing, answers: { factors: 'ignore' } });
-    expect(await source.add({ 'b.csv': divided(2) })).toMatchObject({ ...quiet, values: { a: [350, 351, 350] } });
+    expect(await source.add({ 'a2.csv': divided(2) })).toMatchObject({ ...quiet, values: { a: [350, 351, 350] } });
     await source.savePreset(dividing);
-    expect(await source.add({ 'c.csv': divided(3) })).toMatchObject({ count: 3, ...refusal('another scale') });
+    expect(await source.add({ 'a3.csv': divided(3) })).toMatchObject({ count: 3, ...refusal('another scale') });
     const { error, values } = await source.reset('a');
     expect([error, values.a?.at(-1), values.a?.includes(350)]).toEqual([null, 35, false]);
   });

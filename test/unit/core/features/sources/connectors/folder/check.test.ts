@@ -67,7 +67,7 @@ describe('a last row without a line break', () => {
   test('waits while its file is new, and is stored once when a later file continues it', async () => {
     const folder = folderJournal();
     expect(await folder.addNow({ 'a.csv': log('72.5,308') })).toMatchObject({ count: 4, facts: [expect.stringContaining('It waits')] });
-    const read = await folder.add({ 'b.csv': `time,heat,flow\n${rows(3, '73.5,309')}\n` });
+    const read = await folder.add({ 'a2.csv': `time,heat,flow\n${rows(3, '73.5,309')}\n` });
     expect(read).toMatchObject({ ...quiet, count: 8, values: { flow: [306, 307, 308, 309] }, facts: [] });
   });
 

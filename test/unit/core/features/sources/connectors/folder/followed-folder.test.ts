@@ -75,7 +75,7 @@ describe('machines in one file', () => {
     let read = await folder.add({ 'a.csv': rows(2, 'north,72') + rows(2 + offset, 'south,21') });
     if (offset > 0 && read.open.length > 0) read = await folder.answer('split');
     expect(read).toMatchObject({ ...quiet, facts: ['These series belong to "north": heat'] });
-    const { values } = await folder.add({ 'b.csv': table(`${column},heat`, 9, 'south,22') });
+    const { values } = await folder.add({ 'a2.csv': table(`${column},heat`, 9, 'south,22') });
     expect([values.heat, values['south heat'] ?? values.south]).toEqual([
       [70, 71, 72],
       [20, 21, 22],
@@ -141,6 +141,41 @@ describe('files for the same time', () => {
     await folder.add({ 'LOG1.csv': table('heat', 0, 1, 2), 'LOG2.csv': table('heat', 2, 3), 'export.csv': table('heat', 1, 2, 3, 4) });
     folder.remove('export.csv');
     expect(await folder.add({ 'export.csv': table('heat', 1, 2, 3, 5) })).toMatchObject({ ...quiet, values: { heat: [1, 2, 3, 5] } });
+  });
+});
+
+describe('files for different times', () => {
+  const twoFiles = (first: string, second: string) => ({ [first]: table('heat', 0, 70, 71), [second]: table('heat', 1440, 20) });
+
+  test.each([
+    ['press1.csv', 'press2.csv'],
+    ['north_2025-03-16.csv', 'south_2025-03-17.csv'],
+    ['Line1_0007.csv', 'Line2_0008.csv'],
+  ])('%s is not continued by %s without an answer', async (first, second) => {
+    const { values, open } = await folderJournal().add(twoFiles(first, second));
+    expect([values, open]).toMatchObject([{ heat: [70, 71] }, [{ code: 'other-name', example: `${first} → ${second}` }]]);
+  });
+
+  test.each([
+    ['split', { heat: [70, 71], 'press2 heat': [20, 21] }],
+    ['keep', { heat: [70, 71, 20, 21] }],
+  ] as const)('the answer %s also covers the later files of that name', async (answer, expected) => {
+    const folder = folderJournal();
+    await folder.add(twoFiles('press1.csv', 'press2.csv'));
+    await folder.answer(answer);
+    const { values, open } = await folder.add({ 'press2_2025-03-18.csv': table('heat', 2880, 21) });
+    expect([values, open]).toEqual([expected, []]);
+  });
+
+  test.each([
+    ['press1_250316_0800.csv', 'press1_250317_0800.csv'],
+    ['press_9.csv', 'press_10.csv'],
+    ['press001.csv', 'press002.csv'],
+    ['log.csv', 'log.1.csv'],
+    ['Sun 16th March 8AM.csv', 'Mon 17th March 1PM.csv'],
+    ['run-0a1b2c3d-beef-4abc.csv', 'run-f9e8d7c6-12ab-4def.csv'],
+  ])('%s is continued by %s without a question', async (first, second) => {
+    expect(await folderJournal().add(twoFiles(first, second))).toMatchObject({ ...quiet, values: { heat: [70, 71, 20] } });
   });
 });
 

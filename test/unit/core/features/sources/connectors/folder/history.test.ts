@@ -34,7 +34,7 @@ describe('the decimal mark', () => {
   ])('3,125 after %s waits for the preset', async (_, earlier, later, words) => {
     const folder = folderJournal();
     await folder.add({ 'a.csv': table('flow;heat', 0, earlier) });
-    expect(await folder.add({ 'b.csv': table('flow;heat', 9, later) })).toMatchObject({ count: 2, error: waits(words) });
+    expect(await folder.add({ 'a2.csv': table('flow;heat', 9, later) })).toMatchObject({ count: 2, error: waits(words) });
     const read = await folder.savePreset(preset('flow;heat', { decimalMark: ',' }));
     expect(read).toMatchObject({ ...quiet, values: { flow: [expect.any(Number), 3.125] } });
   });
@@ -47,7 +47,7 @@ describe('the decimal mark', () => {
   });
 
   test('a different decimal mark raises no question if no number is ambiguous', async () => {
-    const read = await folderJournal().add({ 'a.csv': table('flow', 0, '3.5'), 'b.csv': table('flow', 9, '4,5') });
+    const read = await folderJournal().add({ 'a.csv': table('flow', 0, '3.5'), 'a2.csv': table('flow', 9, '4,5') });
     expect(read).toMatchObject({ ...quiet, values: { flow: [3.5, 4.5] } });
   });
 });
@@ -59,7 +59,7 @@ describe('the order of dates', () => {
   test('a file that suggests the other order of day and month waits until the preset decides', async () => {
     const folder = folderJournal([preset('heat', {})]);
     await folder.add({ 'a.csv': `time;heat\n${days('27/02')}` });
-    expect(await folder.add({ 'b.csv': `time;heat\n${days('04/03', '04/04')}` })).toMatchObject({
+    expect(await folder.add({ 'a2.csv': `time;heat\n${days('04/03', '04/04')}` })).toMatchObject({
       count: 1,
       error: waits('month first or the day first'),
     });
@@ -70,7 +70,7 @@ describe('the order of dates', () => {
   test('a file that shows the other order of day and month waits', async () => {
     const folder = folderJournal([preset('heat', {})]);
     await folder.add({ 'a.csv': `time;heat\n${days('27/02')}` });
-    const added = await folder.add({ 'b.csv': `time;heat\n${days('03/12', '03/13')}` });
+    const added = await folder.add({ 'a2.csv': `time;heat\n${days('03/12', '03/13')}` });
     expect(added).toMatchObject({ count: 1, error: waits('a different order') });
   });
 
@@ -108,19 +108,19 @@ describe('type and unit', () => {
   ])('%s after °C waits for a reset', async (cell, words, value) => {
     const folder = folderJournal();
     await folder.add({ 'a.csv': table('heat;kw', 0, '20 °C;10') });
-    expect(await folder.add({ 'b.csv': table('heat;kw', 9, `${cell};11`) })).toMatchObject({ count: 2, error: waits(words) });
+    expect(await folder.add({ 'a2.csv': table('heat;kw', 9, `${cell};11`) })).toMatchObject({ count: 2, error: waits(words) });
     expect(await folder.reset('heat')).toMatchObject({ ...quiet, values: { heat: [value], kw: [10, 11] } });
   });
 
   test('a preset can give the unit that a file has lost', async () => {
     const folder = folderJournal();
-    await folder.add({ 'a.csv': table('heat', 0, '20 °C'), 'b.csv': table('heat', 9, 21) });
+    await folder.add({ 'a.csv': table('heat', 0, '20 °C'), 'a2.csv': table('heat', 9, 21) });
     const read = await folder.savePreset(preset('heat', { units: { heat: { unit: '°C', insteadOf: '' } } }));
     expect(read).toMatchObject({ ...quiet, values: { heat: [20, 21] } });
   });
 
   test('an empty column contradicts nothing', async () => {
-    const read = await folderJournal().add({ 'a.csv': table('heat;kw', 0, '20 °C;1'), 'b.csv': table('heat;kw', 9, ';2') });
+    const read = await folderJournal().add({ 'a.csv': table('heat;kw', 0, '20 °C;1'), 'a2.csv': table('heat;kw', 9, ';2') });
     expect(read).toMatchObject({ ...quiet, values: { kw: [1, 2] } });
   });
 });
@@ -152,7 +152,7 @@ describe('a second machine under any name', () => {
     expect(asked).toMatchObject({ values: { heat: [180.5, 181.5] }, open: [{ code: 'unclear-column', series: column }] });
     await folder.add({ 'a.csv': rows(3, `180.5;${first}`, `7.5;${second}`, `181.5;${first}`) });
     await folder.answer('split');
-    const read = await folder.add({ 'b.csv': table(`heat;${column}`, 9, `8.5;${second}`, `182.5;${first}`) });
+    const read = await folder.add({ 'a2.csv': table(`heat;${column}`, 9, `8.5;${second}`, `182.5;${first}`) });
     const other = Object.keys(read.values).find((name) => name.endsWith(`${second} heat`)) ?? '';
     expect(read).toMatchObject({ ...quiet, values: { heat: [180.5, 181.5, 180.5, 181.5, 182.5], [other]: [6.5, 7.5, 8.5] } });
   });
@@ -160,7 +160,7 @@ describe('a second machine under any name', () => {
   test("waits for the owner's answer if it appears in a separate file", async () => {
     const folder = folderJournal();
     await folder.add({ 'a.csv': table('heat;Gruppe', 0, '180.5;oven', '181.5;oven') });
-    expect((await folder.add({ 'b.csv': table('heat;Gruppe', 9, '6.5;chiller') })).open).toMatchObject([{ example: 'oven → chiller' }]);
+    expect((await folder.add({ 'a2.csv': table('heat;Gruppe', 9, '6.5;chiller') })).open).toMatchObject([{ example: 'oven → chiller' }]);
     expect(await folder.answer('split')).toMatchObject({ ...quiet, values: { heat: [180.5, 181.5], 'chiller heat': [6.5] } });
   });
 
@@ -168,7 +168,7 @@ describe('a second machine under any name', () => {
     const folder = folderJournal();
     await folder.add({ 'a.csv': table('heat;Schritt', 0, '180.5;bake', '181.5;bake', '60.5;rinse') });
     await folder.add({ 'a.csv': rows(3, '61.5;rinse', '60.5;rinse', '61.5;rinse', '60.5;rinse') });
-    const read = await folder.add({ 'b.csv': table('heat;Schritt', 9, '62.5;dry') });
+    const read = await folder.add({ 'a2.csv': table('heat;Schritt', 9, '62.5;dry') });
     expect([read.open, read.values.heat?.length]).toEqual([[], 8]);
   });
 });
@@ -210,7 +210,7 @@ describe('a source that another release has begun', () => {
       ['heat', claim, ms(0), 1.5, 'bar'],
       ['heat', claim, ms(1), 2.5, 'bar'],
     ]);
-    expect(await folder.add({ 'b.csv': titled(2) })).toMatchObject({ count: 2, error: waits('numbers in bar') });
+    expect(await folder.add({ 'a2.csv': titled(2) })).toMatchObject({ count: 2, error: waits('numbers in bar') });
     const read = await folder.savePreset(preset('heat', { units: { heat: { unit: 'bar', insteadOf: '' } } }));
     expect(read).toMatchObject({ ...quiet, values: { heat: [1.5, 2.5, 1.5, 2.5] } });
   });
