@@ -21,7 +21,7 @@ import type { Pin } from './connectors/pins.ts';
 import { addressInvalid, choiceInvalid, type KeyPair, type SourceAddress } from './connectors/source-kind.ts';
 import { mergeAccessForAddress } from './machine-access.ts';
 import { type ConnectionView, certificateView, type machineOperations, type RuleView } from './operations/machines.ts';
-import { keyPair, requireSource, type StoredAccess, type StoredSource } from './stored-sources.ts';
+import { keyPair, requireSource, type StoredAccess, type StoredSource, storedSources } from './stored-sources.ts';
 
 const IDLE_MS = 10 * 60_000;
 /** Each connection is a process, so their number is limited. Opening one more ends the least recently used. */
@@ -156,8 +156,9 @@ export class Connections {
     const { kind, address, access, timeField, rules, child } = connection;
     const pair = await this.certificateFor(kind, child);
     const own = pair === undefined ? null : ownCertificateView(pair);
+    const isClientIdInUse = (await storedSources(this.#documents)).some((source) => isSameClient(source, connection));
     try {
-      const { isEncrypted } = await child.ask('open', kind, { address, ...access, timeField, rules, own: pair });
+      const { isEncrypted } = await child.ask('open', kind, { address, ...access, timeField, rules, own: pair, isClientIdInUse });
       return { failure: null, toConfirm: null, isEncrypted, own };
     } catch (failure) {
       const step = failedStep(failure);

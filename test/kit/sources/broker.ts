@@ -10,6 +10,8 @@ export interface BrokerOptions {
   /** The only user who may log in. Without it, everybody may. */
   readonly login?: { readonly user: string; readonly password: string };
   readonly tls?: TlsOptions;
+  /** The only client id that the broker accepts. */
+  readonly onlyClientId?: string;
   /** The broker refuses a subscription to this topic. */
   readonly forbidden?: string;
   /** The broker closes the connection at a subscription to this topic. */
@@ -20,7 +22,7 @@ export interface BrokerOptions {
 const versionRefusal = Buffer.from([0x20, 2, 0, 1]);
 const packetNames: Record<number, string> = { 1: 'connect', 3: 'publish', 4: 'puback', 8: 'subscribe', 12: 'pingreq', 14: 'disconnect' };
 
-export async function startBroker({ port = 0, login, tls, forbidden, fatal }: BrokerOptions = {}) {
+export async function startBroker({ port = 0, login, tls, onlyClientId, forbidden, fatal }: BrokerOptions = {}) {
   /** The type of each packet that a client has sent. */
   const packets: string[] = [];
   const logins: { clientId: string; isClean: boolean; hasWill: boolean }[] = [];
@@ -31,7 +33,10 @@ export async function startBroker({ port = 0, login, tls, forbidden, fatal }: Br
       logins.push({ clientId, isClean: clean === true, hasWill: will !== undefined });
       done(null, true);
     },
-    authenticate: (_, user, password, done) => done(null, !login || (user === login.user && String(password) === login.password)),
+    authenticate({ id }, user, password, done) {
+      const isKnownUser = !login || (user === login.user && String(password) === login.password);
+      done(null, isKnownUser && id === (onlyClientId ?? id));
+    },
     authorizeSubscribe: (_, subscription, done) =>
       done(subscription.topic === fatal ? new Error('not allowed') : null, subscription.topic === forbidden ? null : subscription),
   });

@@ -35,6 +35,8 @@ export interface MachineTarget extends Readonly<MachineAccess> {
   readonly rules?: readonly Rule[] | undefined;
   /** Our own client certificate, if the kind has {@link SourceKind.makeOwnCertificate}. */
   readonly own?: KeyPair | undefined;
+  /** Whether a source has a session with this `clientId`, which browsing must not end. */
+  readonly isClientIdInUse?: boolean;
 }
 
 /** A change to these settings restarts the source's process. */

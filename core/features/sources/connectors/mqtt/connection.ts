@@ -37,6 +37,8 @@ export interface Client {
   readonly id: string;
   /** Whether the session is persistent. It then uses QoS 1, and the broker queues messages while the client is offline. */
   readonly isLasting: boolean;
+  /** If set, no message is acknowledged, so the broker keeps them all for the session's next connection. */
+  readonly leavesMessages?: boolean;
   readonly backlog?: SlowBacklog;
   readonly dateWait?: DateWait;
 }
@@ -71,7 +73,7 @@ export function clientIdOf(hex: string): string {
 export async function subscribe(
   target: MachineTarget,
   receiver: Receiver,
-  { id, isLasting, backlog, dateWait }: Client,
+  { id, isLasting, leavesMessages, backlog, dateWait }: Client,
 ): Promise<Connection> {
   const address = brokerAddressOf(target.address);
   let protocolVersion: 4 | 5 = 5;
@@ -87,6 +89,7 @@ export async function subscribe(
     };
     const socket = await openSocket(address, target, isLasting ? RECONNECT_TIMEOUT_MS : undefined);
     const attempt = new Attempt(socket, { ...address, certificates }, options, receiver, new Freshness(backlog, dateWait));
+    if (leavesMessages) attempt.stopAcknowledging();
     const failure = await Promise.race([attempt.subscribed, attempt.ended]);
     if (failure === undefined) return attempt;
     if (failure === noCertificates) certificates = [];
@@ -150,6 +153,11 @@ class Attempt implements Connection {
         this.#end(error);
       }
     });
+  }
+
+  stopAcknowledging(): void {
+    // The library sends no acknowledgement if this hook reports an error, and continues with the next packet.
+    this.#client.handleMessage = (_packet, done) => done(new Error('not stored'));
   }
 
   fetchBirths(): void {

@@ -1,6 +1,6 @@
 /**
  * Lets the user browse the topics and live values of an MQTT broker, and preview how decoding rules would read its messages.
- * It uses a clean (non-persistent) MQTT session, and stores no readings.
+ * It stores no readings, and leaves no new session at the broker.
  */
 import { randomBytes } from 'node:crypto';
 import { previewOf } from '../../../../dataset/readings/messages/preview.ts';
@@ -59,9 +59,10 @@ export async function explore(target: MachineTarget): Promise<Explorer> {
 /**
  * Subscribes without disturbing a source that records from the same broker. A clean session would end the source's persistent session if
  * both had the same client id. We therefore add a suffix, and use the configured id itself only if the broker refuses that.
+ * If a source has that id, we then resume its session, and leave the queued messages to the source.
  */
 async function subscribeBesideSource(target: MachineTarget, receiver: Receiver): Promise<Connection> {
-  const { clientId } = target;
+  const { clientId, isClientIdInUse = false } = target;
   const random = randomBytes(7).toString('hex');
   const subscribeAs = (id: string) => subscribe(target, receiver, { id, isLasting: false });
   if (!clientId) return subscribeAs(clientIdOf(random));
@@ -70,6 +71,6 @@ async function subscribeBesideSource(target: MachineTarget, receiver: Receiver):
   } catch (error) {
     // Some brokers refuse an id by closing the connection.
     if (!['port', 'password', 'permission'].includes(failedStep(error) ?? '')) throw error;
-    return subscribeAs(clientId);
+    return subscribe(target, receiver, { id: clientId, isLasting: isClientIdInUse, leavesMessages: isClientIdInUse });
   }
 }

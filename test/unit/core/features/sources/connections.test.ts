@@ -44,6 +44,22 @@ test("a source reuses a connection's login only after the connection test passes
   await scene.call('source.remove', { name: 'plant' });
 }, 120_000);
 
+test("browsing a broker that accepts only the source's client id leaves the messages to the source", async () => {
+  const broker = await startBroker({ onlyClientId: 'only' });
+  onTestFinished(() => broker.close());
+  const name = 'cloud';
+  await Promise.all([broker.subscribed(), scene.call('source.add', { name, url: `${broker.url}/#`, access: { clientId: 'only' } })]);
+  const { connectionId, failure } = await scene.call('source.connect', { to: { source: name }, access: {} });
+  expect(failure).toBeNull();
+  for (const topic of ['oven', 'press']) await broker.publish(topic, JSON.stringify({ heat: 70, time: 1700000000 }));
+  await expect.poll(async () => (await scene.call('source.browse', { connectionId, parent: null })).total).toBe(2);
+
+  await scene.call('source.disconnect', { connectionId });
+  await scene.restart();
+  await expect.poll(async () => (await scene.call('source.get', { name })).readings).toBe(2);
+  await scene.call('source.remove', { name });
+}, 120_000);
+
 test.each([
   [{ url: 'opc.tcp://127.0.0.1:1' }, /No value/],
   [{ url: 'opc.tcp://127.0.0.1:1', picks: ['i=1'], timeField: 'at' }, /sends the time/],
