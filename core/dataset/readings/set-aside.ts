@@ -46,6 +46,10 @@ const table = {
     step: say`Check the machine's clock, and the precision of its timestamps, for example seconds or nanoseconds.`,
     action: 'rule',
   },
+  'wrong-date': {
+    why: say`The computer started without the date, and its clock was set only later. The readings that it stamped meanwhile are too early.`,
+    step: say`Give the computer a clock battery, or a time server that answers soon after the start.`,
+  },
   'no-value': { why: say`The value is not a finite number.`, step: checkSensor, isQuiet: true },
   'long-text': { why: say`The text has more than ${TEXT_LENGTH_MAX} characters.`, step: say`Let the machine send a shorter text.` },
   name: {

@@ -84,12 +84,15 @@ function answerTo({ answers = [], repairs = [] }: StoredSource, { code, series, 
   const answerFor = (name: string | null) => answers.find((each) => each.code === code && each.series === name);
   if ((answerFor(series) ?? answerFor(null))?.answer === 'keep') return 'kept';
   if (code === 'same-stretch' && isStored && answerFor(series) !== undefined) return 'kept';
+  // The step of the clock has removed the cause.
+  if (code === 'wrong-date') return 'repaired';
   return repairs.some((repair) => (repair.series === null || repair.series === series) && repair.atMs >= lastMs) ? 'repaired' : null;
 }
 
 /** A repair confirms a doubt, and does not change the readings that were stored before it. */
 function isLeftOut(source: StoredSource, problem: Problem): boolean {
-  return problem.isStored && !problem.isResolved && mayBeWrong(problem.code) && answerTo(source, problem) === 'repaired';
+  const isDoubt = mayBeWrong(problem.code) || problem.code === 'wrong-date';
+  return problem.isStored && !problem.isResolved && isDoubt && answerTo(source, problem) === 'repaired';
 }
 
 type Remedy = Pick<ProblemView, 'step' | 'action'>;
@@ -145,10 +148,14 @@ export type SettledJournal = Pick<Journal, 'series' | 'arrivals' | 'read' | 'old
 export function settledJournal(source: StoredSource, journal: Journal, contents: JournalContents, nowMs: number): SettledJournal {
   const affected = ({ series, affects }: Problem) => affects ?? [series];
   const leftOut = contents.problems.filter((problem) => isLeftOut(source, problem));
-  // A quality code marks each reading. The other doubts are noticed only after the first wrong readings.
-  const startOf = ({ code, firstMs = 0 }: Problem) => (code === 'unclear-quality' ? firstMs : 0);
-  const isWrong = (name: string, arrivalMs: number) =>
-    leftOut.some((problem) => affected(problem).includes(name) && arrivalMs >= startOf(problem) && arrivalMs <= problem.lastMs);
+  // A quality code marks each reading, and a wrong date begins with the boot. Other doubts are noticed only after the first wrong readings.
+  const startOf = ({ code, firstMs = 0 }: Problem) => (code === 'unclear-quality' || code === 'wrong-date' ? firstMs : 0);
+  const isWrong = (name: string, arrivalMs: number, ms: number) =>
+    leftOut.some((problem) => {
+      if (arrivalMs < startOf(problem) || arrivalMs > problem.lastMs) return false;
+      // A machine with the right time is ahead of the wrong clock, so its readings stay.
+      return problem.code === 'wrong-date' ? ms >= startOf(problem) && ms <= arrivalMs : affected(problem).includes(name);
+    });
   return {
     series: (...query) => journal.series(...query),
     arrivals: (...query) => journal.arrivals(...query),

@@ -7,6 +7,8 @@ import { DATE_WAIT_MS, UPTIME_ERROR_MS } from '../../../base/clock-jump.ts';
 import { type Clock, steadyMs } from '../../../base/ports.ts';
 
 export const HELD_BYTES_MAX = 32 * 2 ** 20;
+/** A running computer's clock may differ this much from the network's too. */
+const HARMLESS_STEP_MS = 5 * 60_000;
 
 export class DateWait {
   readonly bootId: string;
@@ -59,6 +61,12 @@ export class DateWait {
     const isBeforeStep = ms >= this.bootMs && ms <= this.#endMs + UPTIME_ERROR_MS / 2;
     // If the clock is set back later, such times occur again, and must not move into the future.
     return isBeforeStep && ms + this.stepMs <= this.#clock.nowMs() + UPTIME_ERROR_MS ? ms + this.stepMs : ms;
+  }
+
+  /** Returns the times that the clock has shown since the boot, if a step after the wait has proved them too early. */
+  wrongTimes(): { readonly fromMs: number; readonly toMs: number } | undefined {
+    if (this.stepMs > 0 || this.#measureStep() <= HARMLESS_STEP_MS) return undefined;
+    return { fromMs: Math.floor(this.bootMs), toMs: Math.ceil(this.bootMs + steadyMs(this.#clock)) + 1 };
   }
 
   #measureStep(): number {

@@ -16,6 +16,7 @@ import { ClockWatch } from '../../../platform/system/clock-watch.ts';
 import { retry } from '../../../platform/system/polling.ts';
 import { releaseGarbage } from '../../../platform/system/small-heap.ts';
 import { systemClock } from '../../../platform/system/system-clock.ts';
+import { Journal } from '../journal/journal-reader.ts';
 import { JournalWriter, type Retention } from '../journal/journal-writer.ts';
 import type { JournalLocation } from '../journal/segment.ts';
 import type { SeriesSettings } from '../journal/series-register.ts';
@@ -96,6 +97,7 @@ function watchDate(watch: ClockWatch, journal: JournalWriter): DateWait {
     if (!journal.isDateUnset) {
       wait.end();
       if (notes.date.length > 0) inform('date', []);
+      noteWrongDate(wait, journal).catch((error: unknown) => report('journal', error));
       return;
     }
     const texts = wait.isWaiting() ? waiting : unset;
@@ -108,6 +110,18 @@ function watchDate(watch: ClockWatch, journal: JournalWriter): DateWait {
   });
   poll();
   return wait;
+}
+
+/** Marks the readings that a wrong clock has stamped, so that feeds and imports leave them out. A folder's files bring their own times. */
+async function noteWrongDate(wait: DateWait, journal: JournalWriter): Promise<void> {
+  const wrong = wait.wrongTimes();
+  if (wrong === undefined || journal.series.isFolder) return;
+  const { minutes } = await new Journal(order.location).arrivals([...journal.series.origins().keys()], 0, wrong.fromMs, wrong.toMs);
+  const count = minutes.reduce((sum, minute) => sum + minute.count, 0);
+  if (count === 0) return;
+  const batch = journal.batch();
+  batch.noteWrongDate(wrong.fromMs, wrong.toMs, count);
+  await journal.store(batch);
 }
 
 /** Returns a function that sends the message at once, but not more often than every {@link NOTIFY_INTERVAL_MS}. */

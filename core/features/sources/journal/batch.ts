@@ -98,6 +98,12 @@ export class Batch implements HoldSink {
     this.#note(reason, about.series, true, () => about.example);
   }
 
+  /** Records that the readings which were stamped between these times of a wrong clock are too early. */
+  noteWrongDate(firstMs: number, lastMs: number, count: number): void {
+    const series = [firstMs, lastMs].map((ms) => new Date(ms).toISOString()).join('/');
+    this.#problems.merge([{ code: 'wrong-date', series, example: null, count, firstMs, lastMs, isStored: true, isResolved: false }]);
+  }
+
   /** Reports a reading that waits in a kept message. It does not count as set aside. */
   keepBack(reason: SetAside, about: About): void {
     this.#note(reason, about.series, false, () => about.example);
@@ -210,7 +216,9 @@ export class Batch implements HoldSink {
   headAt(arrivalMs: number): FrameHead {
     const problems = [
       ...[...this.#resolved].map((problem) => ({ ...problem, count: 0, isResolved: true })),
-      ...this.#problems.list().map((problem) => ({ ...problem, firstMs: arrivalMs, lastMs: arrivalMs })),
+      ...this.#problems
+        .list()
+        .map((problem) => ({ ...problem, firstMs: problem.firstMs ?? arrivalMs, lastMs: problem.lastMs || arrivalMs })),
     ];
     return {
       arrivalMs,

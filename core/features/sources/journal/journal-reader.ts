@@ -191,9 +191,9 @@ export class Journal implements JournalReader {
     });
   }
 
-  async arrivals(series: readonly string[], since: Cursor, fromMs = 0): ReturnType<JournalReader['arrivals']> {
+  async arrivals(series: readonly string[], since: Cursor, fromMs = 0, toMs = Infinity): ReturnType<JournalReader['arrivals']> {
     const minutes = new Map<number, { -readonly [Field in keyof MinuteArrivals]: MinuteArrivals[Field] }>();
-    const cursor = await this.#visit({ series, fromMs, toMs: Infinity, since, until: Infinity }, (frame, isWanted, firstCursor) => {
+    const cursor = await this.#visit({ series, fromMs, toMs, since, until: Infinity }, (frame, isWanted, firstCursor) => {
       const minuteAt = (ms: number, isRepeated = false) => {
         const index = Math.floor(ms / MINUTE_MS);
         const minute = minutes.getOrInsertComputed(index, () => ({ minuteMs: index * MINUTE_MS, count: 0, lastArrivalMs: 0, firstCursor }));
@@ -202,7 +202,7 @@ export class Journal implements JournalReader {
       };
       frame.each(
         (seriesIndex, ms, at) => {
-          if (isWanted[seriesIndex] && ms >= fromMs) minuteAt(ms, frame.isRepeatedAt(at)).count++;
+          if (isWanted[seriesIndex] && ms >= fromMs && ms < toMs) minuteAt(ms, frame.isRepeatedAt(at)).count++;
         },
         (seriesIndex, held, isWithdrawn) => {
           if (!isWanted[seriesIndex] || isWithdrawn) return;
@@ -220,18 +220,19 @@ export class Journal implements JournalReader {
     toMs: number,
     until: Cursor = Infinity,
     since: Cursor = 0,
-    isWrong?: (name: string, arrivalMs: number) => boolean,
+    isWrong?: (name: string, arrivalMs: number, ms: number) => boolean,
   ): Promise<readonly SeriesReadings[]> {
     const found = new Map(series.map((name) => [name, { ms: [], ns: [], values: [], held: [], leftOut: 0 } as Unsorted]));
     let count = 0;
     await this.#visit({ series, fromMs, toMs, since, until }, (frame, isWanted) => {
       const targets = frame.head.series.map(({ name }, seriesIndex) => (isWanted[seriesIndex] ? found.get(name) : undefined));
-      const wrong = frame.head.series.map(({ name }) => isWrong?.(name, frame.head.arrivalMs));
+      const isWrongAt = (seriesIndex: number, ms: number) =>
+        isWrong?.(frame.head.series[seriesIndex]?.name ?? '', frame.head.arrivalMs, ms);
       frame.each(
         (seriesIndex, ms, at) => {
           const target = targets[seriesIndex];
           if (target === undefined || ms < fromMs || ms >= toMs) return;
-          if (wrong[seriesIndex]) return void target.leftOut++;
+          if (isWrongAt(seriesIndex, ms)) return void target.leftOut++;
           if (++count > READINGS_MAX) throw tooLarge();
           target.ms.push(ms);
           target.ns.push(frame.nsAt(at));
@@ -239,9 +240,9 @@ export class Journal implements JournalReader {
         },
         (seriesIndex, held, isWithdrawn) => {
           const target = targets[seriesIndex];
-          if (target === undefined || (wrong[seriesIndex] && !isWithdrawn)) return;
+          if (target === undefined) return;
           const [firstMs, lastMs] = millisecondsOf(held);
-          if (lastMs < fromMs || firstMs >= toMs) return;
+          if (lastMs < fromMs || firstMs >= toMs || (isWrongAt(seriesIndex, firstMs) && !isWithdrawn)) return;
           if (++count > READINGS_MAX) throw tooLarge();
           const fromNs = firstMs < fromMs ? BigInt(Math.ceil(fromMs)) * NS_PER_MS : held.fromNs;
           const toNs = lastMs >= toMs ? BigInt(Math.ceil(toMs)) * NS_PER_MS : held.toNs;

@@ -60,6 +60,25 @@ test("without NTP, a source keeps collecting, and asks about a machine's time th
   await expect.poll(async () => JSON.stringify(await view())).toContain('may get wrong times');
 });
 
+test('feeds and imports leave out what was stamped before a late step of the clock, unless the owner keeps it', async () => {
+  const { scene, computer, view, readings } = await boot();
+  const { write } = await scene.listener('press');
+  const settled = async () => (await scene.sources().settledJournalOf('press')).read(['stamped.v', 'timed.v'], 0, computer.trueMs() + 1);
+  await write(`stamped v=1\ntimed v=7 ${computer.trueMs()}`, {}, '/write?precision=ms');
+  computer.pass(DATE_WAIT_MS);
+  await write('stamped v=2');
+  await readings('stamped.v').toHaveLength(2);
+  await scene.restart();
+
+  computer.setDate();
+  await write('stamped v=3');
+  const wrongDate = async () => (await view()).problems.find(({ code }) => code === 'wrong-date');
+  await expect.poll(wrongDate).toMatchObject({ count: 2, isOpen: false, isLeftOut: true });
+  expect(await settled()).toMatchObject([{ values: [3], leftOut: 2 }, { values: [7] }]);
+  await scene.call('source.answer', { name: 'press', series: (await wrongDate())?.series ?? '', answer: 'keep' });
+  expect(await settled()).toMatchObject([{ values: [1, 2, 3] }, { values: [7] }]);
+});
+
 test('an MQTT source acknowledges during the wait, and keeps the times of arrival across a kill', async () => {
   const broker = await startBroker();
   onTestFinished(() => broker.close());
