@@ -12,7 +12,7 @@ import type { ApplicationView } from '../../network/operations/operator-views.ts
 import { chainAt, createValidator } from '../../network/validator/creation.ts';
 import { readServiceDescription } from '../../platform/hosting/service-description.ts';
 import type { ServiceLog } from '../../platform/http/server/http-service.ts';
-import { INVITED_PSEUDONYMS_MAX, PSEUDONYMS_MAX } from '../../platform/rules/membership/pseudonym-limit.ts';
+import { NEWCOMER_PSEUDONYMS_MAX, PSEUDONYMS_MAX } from '../../platform/rules/membership/pseudonym-limit.ts';
 import { applicationUnknown } from '../../platform/rules/messages/pkg-messages.ts';
 import { ServiceScheduler } from '../../platform/scheduler/service-scheduler.ts';
 import { type Running, startService } from '../../program/launch/service-home.ts';
@@ -297,7 +297,7 @@ export async function decideRole(
 export async function limit(text: string, options: OperatorOptions & { readonly pseudonyms?: string }): Promise<void> {
   const applicationId = hexArgument(text, 16, 'the id of an application');
   const { pseudonyms } = options;
-  const pseudonymsMax = pseudonyms === undefined ? null : wholeNumber(pseudonyms, '--pseudonyms', INVITED_PSEUDONYMS_MAX, PSEUDONYMS_MAX);
+  const pseudonymsMax = pseudonyms === undefined ? null : wholeNumber(pseudonyms, '--pseudonyms', NEWCOMER_PSEUDONYMS_MAX, PSEUDONYMS_MAX);
   const view = await withNetworkHome(options, (call) =>
     pseudonymsMax === null
       ? call('ownNetwork.pseudonymLimit', { applicationId })

@@ -1,6 +1,6 @@
 /** The form in which an operator changes how many pseudonyms a member may have. */
 import { useState } from 'react';
-import { INVITED_PSEUDONYMS_MAX, PSEUDONYMS_MAX } from '../../../core/platform/rules/membership/pseudonym-limit.ts';
+import { NEWCOMER_PSEUDONYMS_MAX, PSEUDONYMS_MAX } from '../../../core/platform/rules/membership/pseudonym-limit.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { ErrorPanel, NumberField, Text, toast } from '../../ui/index.ts';
@@ -31,7 +31,7 @@ export function PseudonymLimitDialog({ networkId, applicationId, name, onClose }
         <NumberField
           key={current}
           label={t('limit')}
-          min={INVITED_PSEUDONYMS_MAX}
+          min={NEWCOMER_PSEUDONYMS_MAX}
           max={PSEUDONYMS_MAX}
           initial={current}
           onChange={setTyped}

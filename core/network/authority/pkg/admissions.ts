@@ -22,7 +22,7 @@ import {
   newAdmissionSchema,
 } from '../../../platform/rules/membership/admission-messages.ts';
 import { type AdmissionProof, admissionIdOf, isAdmissionProved } from '../../../platform/rules/membership/admission-proof.ts';
-import { INVITED_PSEUDONYMS_MAX } from '../../../platform/rules/membership/pseudonym-limit.ts';
+import { NEWCOMER_PSEUDONYMS_MAX } from '../../../platform/rules/membership/pseudonym-limit.ts';
 import type { Applicant } from '../../../platform/rules/messages/pkg-messages.ts';
 import type { AuthorityContext } from '../context.ts';
 import { type AdmissionRecord, type AdmissionStore, admissionAsOf } from './admission-store.ts';
@@ -137,7 +137,7 @@ export function addAdmissionRoutes(app: FastifyInstance, context: AuthorityConte
       return refusal;
     }
     if (!isRepeat) await store.save({ ...record, state: 'used', usedBy: use });
-    await applications.save(admitApplication(withFirstLimit(application, INVITED_PSEUDONYMS_MAX), record));
+    await applications.save(admitApplication(withFirstLimit(application, NEWCOMER_PSEUDONYMS_MAX), record));
     log({ event: 'admission-used', data: { admissionId, applicationId } });
     return 'admitted';
   }

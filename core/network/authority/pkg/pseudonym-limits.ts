@@ -7,7 +7,7 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import {
-  INVITED_PSEUDONYMS_MAX,
+  NEWCOMER_PSEUDONYMS_MAX,
   PSEUDONYMS_MAX,
   pseudonymLimitSchema,
   pseudonymLimitsSchema,
@@ -52,29 +52,25 @@ export async function limitsAtPeers(context: AuthorityContext) {
     const timeout = responseTimeout(PEER_WAIT_MS);
     const stopped = AbortSignal.any([context.stopped, timeout]);
     try {
-      return await askPeers({ ...context, stopped }, request, pseudonymLimitsSchema, [peer]);
+      return (await askPeers({ ...context, stopped }, request, pseudonymLimitsSchema, [peer])).responses;
     } catch (error) {
       if (!timeout.aborted) throw error;
-      return { responses: [], hasFailures: true };
+      return [];
     }
   });
-  const results = await Promise.all(asked);
+  const responses = (await Promise.all(asked)).flat();
   return {
-    hasFailures: results.some(({ hasFailures }) => hasFailures),
     lowest(applicationId: Hex): number | undefined {
-      const limits = results.flatMap(({ responses }) => responses.flatMap(({ response }) => response.limits[applicationId] ?? []));
+      const limits = responses.flatMap(({ response }) => response.limits[applicationId] ?? []);
       return limits.length === 0 ? undefined : Math.min(...limits);
     },
   };
 }
 
-/**
- * Returns the limit for a newcomer whom the operator approves. Only the inviting company knows of an invitation, and a majority without
- * that company could enrol any number of pseudonyms. So we adopt its limit, and assume that a silent company has invited the newcomer.
- */
-export async function limitForApproval(context: AuthorityContext, applicationId: Hex): Promise<number | undefined> {
-  const { lowest, hasFailures } = await limitsAtPeers(context);
-  return lowest(applicationId) ?? (hasFailures ? INVITED_PSEUDONYMS_MAX : undefined);
+/** Returns the limit for a newcomer whom the operator approves. Another company may have approved it before, and raised its limit. */
+export async function limitForApproval(context: AuthorityContext, applicationId: Hex): Promise<number> {
+  const { lowest } = await limitsAtPeers(context);
+  return lowest(applicationId) ?? NEWCOMER_PSEUDONYMS_MAX;
 }
 
 /** What the chain says about the pseudonyms of a member who is at its limit. */

@@ -2,10 +2,10 @@
 import { z } from 'zod';
 
 export const PSEUDONYMS_MAX = 1024;
-/** The limit with which an invited member starts. No member has a lower one. */
-export const INVITED_PSEUDONYMS_MAX = 16;
+/** The limit with which a new member starts. No member has a lower one. */
+export const NEWCOMER_PSEUDONYMS_MAX = 16;
 
-export const pseudonymLimit = z.int().min(INVITED_PSEUDONYMS_MAX).max(PSEUDONYMS_MAX);
+export const pseudonymLimit = z.int().min(NEWCOMER_PSEUDONYMS_MAX).max(PSEUDONYMS_MAX);
 
 /** The request and the response of `POST /v3/pseudonym-limits/ID`, and the response of its `GET`. */
 export const pseudonymLimitSchema = z.object({ version: z.literal(3), pseudonymsMax: pseudonymLimit });

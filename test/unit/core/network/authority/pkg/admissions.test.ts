@@ -2,6 +2,8 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type Hex, toHex } from '../../../../../../core/base/bytes.ts';
 import { AdmissionStore } from '../../../../../../core/network/authority/pkg/admission-store.ts';
+import { withFirstLimit } from '../../../../../../core/network/authority/pkg/pseudonym-limits.ts';
+import type { Application } from '../../../../../../core/network/authority/pkg/state.ts';
 import { AuthorityOperatorClient } from '../../../../../../core/platform/clients/authority.ts';
 import type { PkgClient } from '../../../../../../core/platform/clients/pkg.ts';
 import type { RequestSigner } from '../../../../../../core/platform/http/request-signature.ts';
@@ -175,10 +177,19 @@ test('a revoked pseudonym frees its place once its enrolment has expired', async
   expect(await codeOf(enrol())).toBe('PKG_PSEUDONYMS_FULL');
 });
 
-test('a member who uses an invitation keeps its limit', async () => {
+test('a member who is approved by hand starts with 16 pseudonyms, and keeps a raised limit when it uses an invitation', async () => {
   const applicant = freshKeySigner();
   const { applicationId } = await client.apply(applicant, person('Acme Ltd'));
   await client.decide(world.operator, applicationId, { outcome: 'approve', roles: 3, reason: '' });
+  expect(await codeOf(client.enrol(applicant, applicationId, freshPseudonyms(17)))).toBe('PKG_PSEUDONYMS_FULL');
+  await pseudonymLimitAt(operator, applicationId, 1024);
   await use(await admit(), applicant);
   expect(await pseudonymLimitAt(operator, applicationId)).toMatchObject({ pseudonymsMax: 1024 });
+});
+
+test.each([
+  { state: 'approved', enrolments: [] },
+  { state: 'refused', enrolments: [{}] },
+])('a member that an earlier release admitted without a limit gets none: $state', (stored) => {
+  expect(withFirstLimit(stored as Application, 16)).not.toHaveProperty('pseudonymsMax');
 });
