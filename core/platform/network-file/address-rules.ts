@@ -34,13 +34,13 @@ const QUESTIONS_MAX = 16;
 
 const addressOf = (url: string) => hostAndPort(endpointOf(url));
 
-/** A home without a record keeps the addresses of its present file. A damaged record allows nothing private. */
+/** A home without a record counts its present file as the first. A damaged record allows nothing private. */
 export async function loadAddressRecord(
   documents: Documents,
   network: Network,
   onUnreadable?: (error: AppError) => void,
 ): Promise<AddressRecord> {
-  const present = firstRecord(network, { needsCertificate: false });
+  const present = firstRecord(network);
   try {
     return (await documents.load(addressesDocument)) ?? present;
   } catch (error) {
@@ -53,7 +53,7 @@ export async function loadAddressRecord(
 /** Add the rules to `addressGuards` to apply them to connections. */
 export class AddressRules implements AddressGuard {
   readonly #network: Network;
-  readonly #limits = new Map<string, AddressLimit | undefined>();
+  readonly #limits = new Map<string, AddressLimit>();
   readonly #refused = new Map<string, Endpoint>();
   readonly #saving = createQueue();
   #documents: Documents | undefined;
@@ -124,7 +124,7 @@ export class AddressRules implements AddressGuard {
   /** Call this before the home stores `next`. Without a stored record, the next start would take `next` for the first file. */
   async beforeStoring(next: Network): Promise<void> {
     if (this.#isPrivate) {
-      const { firstUrls, serviceHosts } = firstRecord(next, this.#record);
+      const { firstUrls, serviceHosts } = firstRecord(next);
       // The present URLs stay, because a crash may leave either file in the home.
       const urls = [...new Set([...firstUrls, ...urlsOf(this.#network)])];
       const later = urls.filter((url) => !this.#record.firstUrls.includes(url) || this.isNew(endpointOf(url)));
@@ -170,11 +170,11 @@ export class AddressRules implements AddressGuard {
   }
 
   #watch(network: Network): void {
-    const { firstUrls, needsCertificate } = this.#record;
+    const { firstUrls } = this.#record;
     for (const url of urlsOf(network)) {
       const address = addressOf(url);
       if (!firstUrls.includes(url)) this.#limits.set(address, 'public');
-      else if (!this.#limits.has(address)) this.#limits.set(address, needsCertificate ? 'certified' : undefined);
+      else if (!this.#limits.has(address)) this.#limits.set(address, 'certified');
     }
   }
 

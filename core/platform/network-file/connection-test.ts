@@ -70,7 +70,7 @@ export function testAsMember(network: Network): Promise<ConnectionTestView> {
 /** Runs `work` under a new home's rules for addresses, although no home is open. */
 export async function withAddressRules<Result>(network: Network, work: () => Promise<Result>): Promise<Result> {
   const key = Symbol('no open home');
-  addressGuards.set(key, new AddressRules(network, firstRecord(network, { needsCertificate: true })));
+  addressGuards.set(key, new AddressRules(network, firstRecord(network)));
   return work().finally(() => addressGuards.delete(key));
 }
 

@@ -58,7 +58,7 @@ test("a delegate inherits its member's rules for addresses", async () => {
   await createDelegateHome({ home, lock: net.lock }, await grantDelegate(member as never, { name: 'Gateway', coins: 10n ** 17n }));
   const store = await HomeStore.open(home, net.lock);
   onTestFinished(() => store.close());
-  expect(await homeDocuments(store).load(addressesDocument)).toMatchObject({ needsCertificate: true, allowed: ['storage.test:443'] });
+  expect(await homeDocuments(store).load(addressesDocument)).toMatchObject({ allowed: ['storage.test:443'] });
 });
 
 test("the source of the app's delegate stays connected", async () => {

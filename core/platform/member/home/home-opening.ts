@@ -78,7 +78,7 @@ export async function createMemberHome(
   try {
     const identity: Identity = { version: HOME_FORMAT, phrase, networkSigner: signer, applicationId: null, roles: 0, pseudonyms: [] };
     await initializeHome(store, config.networkFile, identity);
-    if (network !== undefined) await homeDocuments(store).save(addressesDocument, firstRecord(network, { needsCertificate: true }));
+    if (network !== undefined) await homeDocuments(store).save(addressesDocument, firstRecord(network));
     return { openHome: await buildOpenHome(additions, config, store, { isJoining: true }), phrase };
   } catch (error) {
     await store.close();
@@ -97,7 +97,7 @@ export async function attachNetwork({ home, documents }: Pick<OpenHome, 'home' |
   const identity = await documents.load(identityDocument);
   if (identity?.networkSigner !== null) throw homeExists(home);
   await writeFileAtomically(join(home, networkFileName), utf8(networkFile));
-  await documents.save(addressesDocument, firstRecord(network, { needsCertificate: true }));
+  await documents.save(addressesDocument, firstRecord(network));
   await documents.save(identityDocument, { ...identity, networkSigner: signer });
 }
 

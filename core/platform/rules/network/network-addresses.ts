@@ -8,8 +8,6 @@ export const addressRecordSchema = z.object({
   version: z.literal(1),
   /** The URLs of the home's first file. While the network is private, each later file takes its place. */
   firstUrls: z.array(z.string()),
-  /** Whether these URLs may be private only if the server's certificate is checked. */
-  needsCertificate: z.boolean(),
   /** The addresses, as `host:port`, that later files have added to `firstUrls`. */
   laterAddresses: z.array(z.string()).optional(),
   /** The hosts of that file's authorities and storage nodes. */
@@ -22,9 +20,9 @@ export const addressRecordSchema = z.object({
 export type AddressRecord = z.infer<typeof addressRecordSchema>;
 export const addressesDocument = singleDocument('network-addresses', addressRecordSchema);
 
-export function firstRecord(network: Network, { needsCertificate }: Pick<AddressRecord, 'needsCertificate'>): AddressRecord {
+export function firstRecord(network: Network): AddressRecord {
   const serviceHosts = [...new Set(servicesOf(network).map(({ url }) => endpointOf(url).host))];
-  return { version: 1, firstUrls: urlsOf(network), needsCertificate, serviceHosts, internalHosts: [], allowed: [] };
+  return { version: 1, firstUrls: urlsOf(network), serviceHosts, internalHosts: [], allowed: [] };
 }
 
 /** Returns the services from which a member fetches later network files. */

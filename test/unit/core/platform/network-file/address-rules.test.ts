@@ -7,10 +7,11 @@ import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { ChainNode } from '../../../../../core/platform/chain/connection/chain-node.ts';
 import { addressGuards } from '../../../../../core/platform/http/connection/address-guard.ts';
 import { type Destination, send } from '../../../../../core/platform/http/connection/outgoing.ts';
-import { AddressRules } from '../../../../../core/platform/network-file/address-rules.ts';
+import { AddressRules, loadAddressRecord } from '../../../../../core/platform/network-file/address-rules.ts';
 import { testAsMember } from '../../../../../core/platform/network-file/connection-test.ts';
+import type { Documents } from '../../../../../core/platform/rules/documents/documents.ts';
 import { isPrivateHost } from '../../../../../core/platform/rules/network/address-warning.ts';
-import { firstRecord } from '../../../../../core/platform/rules/network/network-addresses.ts';
+import { addressRecordSchema, firstRecord } from '../../../../../core/platform/rules/network/network-addresses.ts';
 import type { Network } from '../../../../../core/platform/rules/network/network-file.ts';
 import { loopbackNames, recordingServer } from '../../../../kit/networks/name-lookup.ts';
 import { paperNetwork, repeated } from '../../../../kit/networks/network-file.ts';
@@ -26,8 +27,8 @@ function networkAt({ url, authority }: Destination, chainUrl = url): Network {
   return { ...paperNetwork, ...addresses, authority, serial: 1, firstBlock: 0, markets: [] };
 }
 
-function rulesFor(network: Network, needsCertificate = true): AddressRules {
-  const rules = new AddressRules(network, firstRecord(network, { needsCertificate }));
+function rulesFor(network: Network): AddressRules {
+  const rules = new AddressRules(network, firstRecord(network));
   addressGuards.set('home', rules);
   return rules;
 }
@@ -91,10 +92,21 @@ test.each(['at a public address', 'through a web proxy'])('a network stops being
 test('a host cannot make its network private by pointing its name at a device', async () => {
   const device = await recordingServer('device.test');
   const url = `https://inside.test:${device.port}`;
-  const rules = rulesFor(networkAt({ url, authority: { ...device.authority, host: 'inside.test' } }), false);
+  const rules = rulesFor(networkAt({ url, authority: { ...device.authority, host: 'inside.test' } }));
+  await expect(rules.admit(networkAt({ url: `${url}/stop` }))).rejects.toMatchObject(needsConsent);
+  await rules.allow([`inside.test:${device.port}`]);
   await getUnchecked({ url });
   await expect(rules.admit(networkAt(device))).rejects.toMatchObject(needsConsent);
-  await expect(rules.admit(networkAt({ url: `${url}/stop` }))).rejects.toMatchObject(needsConsent);
+});
+
+test.each(['no record', 'the record of 0.7.0'])('an old home with %s makes no unchecked connection to a device', async (kind) => {
+  const device = await recordingServer('device.test');
+  const network = networkAt({ url: device.url });
+  const stored = kind === 'no record' ? undefined : addressRecordSchema.parse({ ...firstRecord(network), needsCertificate: false });
+  const documents = { load: async () => stored } as unknown as Documents;
+  addressGuards.set('home', new AddressRules(network, await loadAddressRecord(documents, network)));
+  await expect(getUnchecked({ url: device.url })).rejects.toMatchObject(needsConsent);
+  expect(device.seen.connections).toBe(0);
 });
 
 test('consent covers one port, and does not make the network private', async () => {
