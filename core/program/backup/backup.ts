@@ -67,7 +67,7 @@ import {
 } from './content.ts';
 import { isJournalPath, markRestoredJournals } from './journals.ts';
 import { FileWriter, flushesAtOnce, hashSources, separateLinks } from './many-files.ts';
-import { ledgerKeepers, linkLedgers } from './restored-ledgers.ts';
+import { homesWithCopy, linkLedgers } from './restored-ledgers.ts';
 
 /** Progress, measured in bytes. To save a backup, this module reads each file twice: once to hash it, and once to write it. */
 interface BackupProgress {
@@ -284,7 +284,7 @@ export async function restoreBackup(
   };
   try {
     const manifest = await readBackup(file, passphrase, sink, verifyOptions(options));
-    await linkLedgers(partial, manifest, writer);
+    await linkLedgers(partial, manifest);
     await writer.flushed();
     for (const [path, target] of linksOf(manifest)) await linkOrCopy(join(partial, target), join(partial, path));
     await markRestoredJournals(partial);
@@ -446,7 +446,7 @@ function restorePathsOf({ path }: BackupEntry, manifest: BackupManifest): string
   const document = documentAt(path);
   if (document !== null) return [join(document.home, documentFile(document.name))];
   if (manifest.version !== 3 || !path.startsWith('ledger/')) return [path];
-  return ledgerKeepers(manifest).map((home) => join(home, path));
+  return homesWithCopy(manifest, path).map((home) => join(home, path));
 }
 
 /** Lists the folders of the restored home. */

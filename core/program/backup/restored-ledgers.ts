@@ -1,60 +1,43 @@
 /**
  * A network's backup contains only one copy of the ledger, the validators' database of blocks. During a restore, this module decides which
- * validators' homes get a full copy, and links the files into the other homes that need them (docs/spec/ledger.md#the-shared-ledger).
+ * validators' homes get a copy of each file, and links the rest into the other homes that need them (docs/spec/ledger.md#the-shared-ledger).
  */
-import { createReadStream } from 'node:fs';
-import { link, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { groupParity } from '../../network/validator/ledger-sharing.ts';
 import { type BackupManifest, isValidatorHome } from '../../platform/home/backup-manifest.ts';
-import { flushFolder, writing } from '../../platform/system/atomic-file.ts';
-import type { FileWriter } from './many-files.ts';
+import { linkOrCopy } from '../../platform/tables/segments.ts';
 
 const groupsCache = new WeakMap<BackupManifest, string[][]>();
 
-/** Groups the validators' homes by the ledger that they share. Omits validators that have never run. */
+/**
+ * Groups the validators' homes that get a ledger, by the ledger that they share. A node needs it in only one home.
+ * Each of a sole operator's validators needs it, because each may be started on its own. Omits validators that have never run.
+ */
 function sharingHomes(manifest: BackupManifest): string[][] {
-  const hasRun = (home: string) => isValidatorHome(home) && manifest.files.some(({ path }) => path === `${home}/genesis.json`);
-  const homes = manifest.version === 3 ? Object.keys(manifest.homes) : [];
-  return groupsCache.getOrInsertComputed(manifest, () => [...Map.groupBy(homes.filter(hasRun), groupParity).values()]);
+  return groupsCache.getOrInsertComputed(manifest, () => {
+    const hasRun = (home: string) => isValidatorHome(home) && manifest.files.some(({ path }) => path === `${home}/genesis.json`);
+    const homes = manifest.version === 3 ? Object.keys(manifest.homes) : [];
+    const groups = Map.groupBy(homes.filter(hasRun), groupParity);
+    return [...groups].map(([parity, group]) => (parity === undefined ? group.slice(0, 1) : group));
+  });
 }
 
 /**
- * Returns the homes that get a full copy of the ledger: one among a node's validators, and two among the validators of an operator who runs
- * the network alone.
- */
-export function ledgerKeepers(manifest: BackupManifest): string[] {
-  return sharingHomes(manifest).flatMap((homes) => homes.slice(0, 1));
-}
-
-/**
- * Gives a sole operator's remaining validators a ledger too, because each may be started on its own.
- * The database's table files never change, so they are hard links where possible.
- */
-export async function linkLedgers(folder: string, manifest: BackupManifest, writer: FileWriter): Promise<void> {
-  const files = manifest.files.filter(({ path }) => path.startsWith('ledger/'));
-  for (const [keeper = '', ...others] of sharingHomes(manifest)) {
-    if (groupParity(keeper) === undefined) continue;
-    for (const home of others) {
-      const ledger = join(folder, home, 'ledger');
-      await writing(ledger, () => mkdir(ledger, { recursive: true, mode: 0o700 }));
-      for (const { path } of files) {
-        const [from, to] = [join(folder, keeper, path), join(folder, home, path)];
-        if (!path.endsWith('.ldb') || !(await tryHardLink(from, to))) await writer.write([to], 0o600, createReadStream(from));
-      }
-      await flushFolder(ledger);
-    }
-  }
-}
-
-/**
- * Tries to create a hard link, and returns whether that succeeded. Some file systems have no links.
+ * The database's table files never change, so the homes of one group share them through hard links.
  * Windows is skipped, because it may refuse to delete a link while another ledger has the file open.
  */
-async function tryHardLink(from: string, to: string): Promise<boolean> {
-  if (process.platform === 'win32') return false;
-  return link(from, to).then(
-    () => true,
-    () => false,
-  );
+function isShared(path: string): boolean {
+  return path.startsWith('ledger/') && path.endsWith('.ldb') && process.platform !== 'win32';
+}
+
+/** Returns the homes that get their own copy of the ledger's file `path`. */
+export function homesWithCopy(manifest: BackupManifest, path: string): string[] {
+  return sharingHomes(manifest).flatMap((homes) => (isShared(path) ? homes.slice(0, 1) : homes));
+}
+
+/** Gives the remaining homes the ledger's shared files. */
+export async function linkLedgers(folder: string, manifest: BackupManifest): Promise<void> {
+  const shared = manifest.files.filter(({ path }) => isShared(path));
+  for (const [keeper = '', ...others] of sharingHomes(manifest))
+    for (const home of others) for (const { path } of shared) await linkOrCopy(join(folder, keeper, path), join(folder, home, path));
 }

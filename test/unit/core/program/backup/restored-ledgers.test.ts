@@ -2,8 +2,7 @@ import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { BackupManifest } from '../../../../../core/platform/home/backup-manifest.ts';
-import { FileWriter } from '../../../../../core/program/backup/many-files.ts';
-import { ledgerKeepers, linkLedgers } from '../../../../../core/program/backup/restored-ledgers.ts';
+import { homesWithCopy, linkLedgers } from '../../../../../core/program/backup/restored-ledgers.ts';
 import { withFolder } from '../../../../kit/ledger/ledger-network.ts';
 
 test("stores a sole operator's tables twice and a node's once, and shares no file that changes", () =>
@@ -13,14 +12,17 @@ test("stores a sole operator's tables twice and a node's once, and shares no fil
     const [table, journal] = ['ledger/000005.ldb', 'ledger/000006.log'];
     const files = [...homes.map((home) => `${home}/genesis.json`), table, journal].map((path) => ({ path }));
     const manifest = { version: 3, homes: Object.fromEntries(homes.map((home) => [home, '0x'])), files } as unknown as BackupManifest;
-    expect(ledgerKeepers(manifest)).toEqual(['validator-1-1', 'validator-2-1', 'validators/validator-1']);
-    for (const home of ledgerKeepers(manifest)) {
-      mkdirSync(join(folder, home, 'ledger'), { recursive: true });
-      for (const path of [table, journal]) writeFileSync(join(folder, home, path), path);
-    }
-    const writer = new FileWriter();
-    await linkLedgers(folder, manifest, writer);
-    await writer.flushed();
+    // The check of free space counts these copies.
+    const everyHome = [...sole, 'validators/validator-1'];
+    const keepers = process.platform === 'win32' ? everyHome : ['validator-1-1', 'validator-2-1', 'validators/validator-1'];
+    expect(new Set(homesWithCopy(manifest, table))).toEqual(new Set(keepers));
+    expect(new Set(homesWithCopy(manifest, journal))).toEqual(new Set(everyHome));
+    for (const path of [table, journal])
+      for (const home of homesWithCopy(manifest, path)) {
+        mkdirSync(join(folder, home, 'ledger'), { recursive: true });
+        writeFileSync(join(folder, home, path), path);
+      }
+    await linkLedgers(folder, manifest);
     for (const home of sole) for (const path of [table, journal]) expect(readFileSync(join(folder, home, path), 'utf8')).toBe(path);
     const copiesOf = (path: string) => new Set(sole.map((home) => statSync(join(folder, home, path), { bigint: true }).ino)).size;
     expect([copiesOf(table), copiesOf(journal)]).toEqual([process.platform === 'win32' ? 12 : 2, 12]);
