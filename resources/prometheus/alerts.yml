@@ -82,7 +82,7 @@ groups:
         expr: vouchsafe_finding{code=~"backup-missing|backup-outdated"} == 1
         for: 1h
         annotations:
-          summary: "No backup holds your present key share. Run `vouchsafe backup save`."
+          summary: "Your backup is missing or outdated. Run `vouchsafe backup save`."
       - alert: VouchsafeStateUnknown
         expr: vouchsafe_finding{code="unknown"} == 1
         for: 1d

@@ -86,16 +86,15 @@ export function writeRecord(home: string, record: BackupRecord): Promise<void> {
 
 /**
  * Returns the time of the next backup. If the last attempt is dated in the future, the clock was set back, so a backup is due now.
- * `hasOldShare` means that the key service has received a new share of the network's secret since the last backup, which also makes a
- * backup due.
+ * A backup is also due if the last one is outdated (backup-notes.ts).
  */
-export function dueAtMs({ everyHours, revision }: Schedule, { last, failure }: BackupRecord, nowMs: number, hasOldShare = false): number {
+export function dueAtMs({ everyHours, revision }: Schedule, { last, failure }: BackupRecord, nowMs: number, isOutdated = false): number {
   const latest = failure ?? last;
   if (latest === null || latest.revision !== revision || latest.atMs > nowMs) return nowMs;
   // Retry early only if the backup itself failed.
   // If only the removal of old backups failed, more backups would just fill the folder sooner.
   if (latest.atMs !== last?.atMs) return latest.atMs + retryMs;
-  return hasOldShare ? nowMs : latest.atMs + everyHours * hourMs;
+  return isOutdated ? nowMs : latest.atMs + everyHours * hourMs;
 }
 
 /** Returns the schedule and its status for display, or null if there is no schedule. The home need not be unlocked. */
@@ -111,7 +110,7 @@ export async function scheduleView(home: string, nowMs: number): Promise<Schedul
     keep,
     lastAtMs,
     kept: record.made.length,
-    nextAtMs: dueAtMs(schedule, record, nowMs, (await lastBackup(home, 'scheduled')).hasOldShare),
+    nextAtMs: dueAtMs(schedule, record, nowMs, (await lastBackup(home, 'scheduled')).isOutdated),
     isOverdue: nowMs > (lastAtMs === null ? sinceMs : lastAtMs + everyHours * hourMs) + graceMs,
     failure: record.failure?.revision === schedule.revision ? record.failure.error : null,
   };

@@ -6,6 +6,7 @@
 import { type LocalizedText, type Sentence, say } from '../../base/sentence.ts';
 import { unwritableRemedy } from '../../ledger/vote-blockers.ts';
 import type { ServiceBlocker } from '../../platform/rules/messages/readiness.ts';
+import { BACKUP_DAYS } from '../company/backup-state.ts';
 import type { Finding } from '../operations/network-health.ts';
 
 export type Problem = Pick<Finding, 'code' | 'what' | 'remedy'>;
@@ -156,7 +157,8 @@ export const problems = {
   ),
   backup: {
     missing: problem('backup-missing', say`This computer knows of no backup of your keys.`, backUp),
-    outdated: problem('backup-outdated', say`Your last backup lacks your present key share.`, backUp),
+    outdated: problem('backup-outdated', say`Your last backup lacks your present key share, or may be from before the network was closed.`, backUp),
+    old: problem('backup-outdated', say`Your last backup is more than ${BACKUP_DAYS} days old.`, backUp),
     overdue: problem(
       'backup-overdue',
       say`A scheduled backup is overdue.`,

@@ -19,7 +19,7 @@ import { listingDocument, noteRestoredFeeds } from '../../features/listings/list
 import { cancelOpenAdmissions } from '../../network/authority/pkg/admission-store.ts';
 import { type KnownBackup, noteBackup } from '../../network/authority/pkg/backups.ts';
 import { removeAuditors } from '../../network/authority/pkg/reader-store.ts';
-import { noteLastBackup, shareIn } from '../../network/company/backup-notes.ts';
+import { contentToNote, noteLastBackup } from '../../network/company/backup-notes.ts';
 import { isNode } from '../../network/company/node-folder.ts';
 import { canReplaceValidators, renewValidators } from '../../network/node/restore.ts';
 import { resetVoteLog } from '../../network/validator/state.ts';
@@ -141,9 +141,8 @@ export async function saveBackup(
   requireAcceptablePassphrase(passphrase);
   const { signal, ciphertexts = true, readings = true, delegateFile, cost } = options;
   const createdAtMs = systemClock.nowMs();
-  // An authority holds a share of the network's secret, and we record which share the backup contains.
-  // Read the share's number first, so that a new share that arrives during the backup does not count as saved.
-  const share = await shareIn(opened.folder);
+  // Read this first, so that a change during the backup, such as a new key share, does not count as saved.
+  const content = await contentToNote(opened.folder);
   const staging = new Staging(opened.folder, dirname(await behindLinks(resolve(path))));
   try {
     const { owner, documents, sources: found, isStandalone } = await contentOf(opened, staging, readings);
@@ -170,7 +169,7 @@ export async function saveBackup(
     });
     await notePkgBackup(kind, opened.folder, { path: options.knownAs ?? path, savedAtMs: createdAtMs });
     if (options.knownAs === undefined && (kind === 'pkg' || kind === 'network'))
-      await noteLastBackup(opened.folder, 'manual', { savedAtMs: createdAtMs, share });
+      await noteLastBackup(opened.folder, 'manual', { savedAtMs: createdAtMs, ...content });
     return { bytes, summary: summaryOf(kind, { ...metadata, files: inputs }) };
   } catch (error) {
     const hasChanged = isAppError(error) && (error.code === 'BACKUP_SOURCE_CHANGED' || error.code === 'FILE_NOT_READABLE');

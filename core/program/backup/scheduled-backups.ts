@@ -1,6 +1,6 @@
 /**
  * Makes automatic backups at regular intervals, and removes the oldest ones. A backup covers a whole network, or one home, the folder with
- * a service's or member's keys and data. A backup is also due when the key service has received a new share of the network's secret.
+ * a service's or member's keys and data. A backup is also due after a new share of the network's secret, or the network's closing.
  * Invariants: a new file gets its final name only after it was verified, and old backups are removed only after that.
  * A file is removed only if this schedule recorded it, and it is still the file that was recorded.
  */
@@ -14,7 +14,7 @@ import { utf8 } from '../../base/bytes.ts';
 import type { Clock } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
 import { openDocument, type PassphraseCost, requireAcceptablePassphrase, sealDocument } from '../../crypto/sealed-document.ts';
-import { lastBackup, noteLastBackup, shareIn } from '../../network/company/backup-notes.ts';
+import { contentToNote, lastBackup, noteLastBackup } from '../../network/company/backup-notes.ts';
 import {
   dueAtMs,
   type MadeBackup,
@@ -105,8 +105,8 @@ export async function backUpIfDue(work: ScheduledWork): Promise<void> {
   if (schedule === null) return;
   using _lock = lockHome(home, 'backup-schedule.lock');
   const atMs = clock.nowMs();
-  const { hasOldShare } = await lastBackup(home, 'scheduled');
-  if (dueAtMs(schedule, await readRecord(home, schedule), atMs, hasOldShare) > atMs) return;
+  const { isOutdated } = await lastBackup(home, 'scheduled');
+  if (dueAtMs(schedule, await readRecord(home, schedule), atMs, isOutdated) > atMs) return;
   await backUp(work, schedule, atMs).catch(async (error: unknown) => {
     const failure = { atMs, revision: schedule.revision, error: viewOfError(error) };
     if (!work.signal.aborted) await writeRecord(home, { ...(await readRecord(home, schedule)), failure });
@@ -128,7 +128,7 @@ async function backUp(work: ScheduledWork, schedule: Schedule, atMs: number): Pr
   const label = 'homes' in opened ? 'network' : homeName.slice(0, 60);
   const time = new Date(atMs).toISOString().replaceAll(/:|\.\d+/g, '');
   const name = `${label}-${time}-${randomBytes(4).toString('hex')}.vouchsafe-backup`;
-  const share = await shareIn(home);
+  const content = await contentToNote(home);
   let record = await readRecord(home, schedule);
   // Write the record first, to fail early if the disk is full.
   // A failure that cannot be recorded is retried at once, and each retry must not cost a whole backup.
@@ -143,7 +143,7 @@ async function backUp(work: ScheduledWork, schedule: Schedule, atMs: number): Pr
   } finally {
     await writing(unverified, () => rm(unverified, { force: true }));
   }
-  await noteLastBackup(home, 'scheduled', { savedAtMs: atMs, share });
+  await noteLastBackup(home, 'scheduled', { savedAtMs: atMs, ...content });
   record = { ...record, last: { atMs, revision }, failure: null };
   await writeRecord(home, record);
   log({ event: 'backup-saved', data: { file: join(folder, name), savedAtMs: atMs } });

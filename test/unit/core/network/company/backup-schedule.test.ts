@@ -3,7 +3,7 @@ import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rename
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { noteShare } from '../../../../../core/network/company/backup-notes.ts';
+import { noteLastBackup, noteShare } from '../../../../../core/network/company/backup-notes.ts';
 import { endSchedule, scheduleView } from '../../../../../core/network/company/backup-schedule.ts';
 import { backupState } from '../../../../../core/network/company/backup-state.ts';
 import { HomeStore } from '../../../../../core/platform/home/home-store.ts';
@@ -12,6 +12,7 @@ import { systemClock } from '../../../../../core/platform/system/system-clock.ts
 import * as backups from '../../../../../core/program/backup/backup.ts';
 import { backUpIfDue, setSchedule } from '../../../../../core/program/backup/scheduled-backups.ts';
 import { operatorKey, paperNetwork } from '../../../../kit/networks/network-file.ts';
+import { foundedState, paperCompany, withContent } from '../../../../kit/nodes/plan-scene.ts';
 import { cheapCost } from '../../../../kit/runner/cheap-passphrase.ts';
 
 const passphrase = 'correct horse battery';
@@ -76,6 +77,22 @@ test('makes one backup at once after a new key share, and calls the last one out
   expect(await backupState(home.folder, nowMs)).toEqual({ state: 'current', lastAtMs: nowMs - hourMs });
   nowMs += 25 * hourMs;
   expect(await state()).toBe('overdue');
+});
+
+test('makes one backup at once after the network is closed, and calls the last one outdated until then', async () => {
+  const { file } = withContent(foundedState([paperCompany('Alder'), paperCompany('Birch')]), { closed: true });
+  writeFileSync(join(home.folder, 'network.json'), file);
+  expect(await backupState(home.folder, nowMs)).toMatchObject({ state: 'outdated' });
+  await after(0.5);
+  await after(1);
+  expect(await backupState(home.folder, nowMs)).toEqual({ state: 'current', lastAtMs: nowMs - hourMs });
+});
+
+test('calls a backup old after 30 days, if there is no schedule', async () => {
+  await endSchedule(home.folder);
+  await noteLastBackup(home.folder, 'manual', { savedAtMs: nowMs, share: 1, isClosed: false });
+  expect(await backupState(home.folder, nowMs + 30 * 24 * hourMs)).toMatchObject({ state: 'current' });
+  expect(await backupState(home.folder, nowMs + 31 * 24 * hourMs)).toMatchObject({ state: 'old' });
 });
 
 test('removes nothing if the new backup fails its verification, warns, and tries again', async () => {
