@@ -1,7 +1,7 @@
 /**
  * Stores the backup schedule of a network's folder or of a single service's data folder (both are called `home` here), and says when a
  * backup is due (docs/operate/back-up.md). The settings and the record of backups are separate files, so a command can change the settings
- * while a backup runs. Backups include neither file. A restored copy therefore never removes the backups of its original.
+ * while a backup runs. No backup includes the record, so a restored copy never removes the backups of its original.
  */
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
+import { scheduleName } from '../../platform/home/backup-manifest.ts';
 import { errorView, path } from '../../platform/operations/shapes.ts';
 import { backupRhythm, type ScheduleView } from '../../platform/operations/unattended.ts';
 import { flushFolder, writeJsonAtomically, writing } from '../../platform/system/atomic-file.ts';
@@ -51,7 +52,7 @@ const recordShape = z.strictObject({
 });
 export type BackupRecord = z.infer<typeof recordShape>;
 
-const scheduleFile = (home: string) => join(home, 'backup-schedule.json');
+const scheduleFile = (home: string) => join(home, scheduleName);
 const recordFile = (home: string) => join(home, 'backup-record.json');
 
 export function hasSchedule(home: string): boolean {

@@ -23,7 +23,9 @@ export const manifestVersionMax = 3;
 const sealedDocumentBytesMax = documentBytesMax + 1024;
 const tarBlockBytes = 512;
 
-const documentPath = 'network\\.json|documents/[a-z0-9][a-z0-9-]{0,99}';
+/** The settings of a home's scheduled backups. Only a scheduled backup includes them, because they hold that backup's passphrase. */
+export const scheduleName = 'backup-schedule.json';
+const documentPath = 'network\\.json|backup-schedule\\.json|documents/[a-z0-9][a-z0-9-]{0,99}';
 /**
  * Matches the files in the folder of a version 1 dataset or of a table.
  * A backup omits a table's commitment and proofs, because they can be recomputed.
@@ -74,7 +76,7 @@ const homeKinds = {
   },
   network: {
     paths: matchAnyOf(
-      ...['network\\.json', 'genesis\\.json', artifactPath, ledgerPath],
+      ...['network\\.json', 'backup-schedule\\.json', 'genesis\\.json', artifactPath, ledgerPath],
       ...['node\\.json', 'validators/chain-state\\.json'],
       `${homeName}/(?:${documentPath}|genesis\\.json|service\\.json|(?:pkg|proxy)\\.sqlite|${ciphertextPath})`,
     ),

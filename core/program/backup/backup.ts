@@ -39,6 +39,7 @@ import {
   keyOfDocuments,
   kindOfBackup,
   linksOf,
+  scheduleName,
 } from '../../platform/home/backup-manifest.ts';
 import { Staging } from '../../platform/home/backup-staging.ts';
 import { homeDocuments } from '../../platform/home/home-documents.ts';
@@ -64,6 +65,7 @@ import {
   networkFile,
   networkFiles,
   type OpenNetwork,
+  pinFiles,
 } from './content.ts';
 import { isJournalPath, markRestoredJournals } from './journals.ts';
 import { FileWriter, flushesAtOnce, hashSources, separateLinks } from './many-files.ts';
@@ -133,13 +135,13 @@ export async function saveBackup(
     readonly cost?: PassphraseCost;
     /** Whether the user agreed to overwrite any file at `path`. */
     readonly replaces?: boolean;
-    /** Where the backup will be kept, if `path` is temporary. */
-    readonly knownAs?: string;
+    /** Set for a scheduled backup: the folder in which it will be kept, because `path` is temporary. */
+    readonly scheduleFolder?: string;
   } = {},
   attemptsLeft = 2,
 ): Promise<{ bytes: number; summary: BackupSummary }> {
   requireAcceptablePassphrase(passphrase);
-  const { signal, ciphertexts = true, readings = true, delegateFile, cost } = options;
+  const { signal, ciphertexts = true, readings = true, delegateFile, cost, scheduleFolder } = options;
   const createdAtMs = systemClock.nowMs();
   // Read this first, so that a change during the backup, such as a new key share, does not count as saved.
   const content = await contentToNote(opened.folder);
@@ -155,6 +157,8 @@ export async function saveBackup(
       (!ciphertexts && /(^|\/)(ciphertexts|artifacts)\//.test(name)) || (delegateFile !== undefined && name === delegateBackup);
     const { sources, links } = separateLinks(found.filter((source) => isBackupPath(kind, source.path) && !isLeftOut(source.path)));
     if (delegateFile !== undefined) sources.push({ path: delegateBackup, diskPath: delegateFile });
+    const schedule = { path: scheduleName, diskPath: join(opened.folder, scheduleName) };
+    if (scheduleFolder !== undefined) sources.push(...(await pinFiles([schedule], staging)));
     if (!isStandalone) await requireNetworkFile(sources.find((source) => source.path === networkFile)?.diskPath);
     // A running program moves the files of finished deliveries into the home's archive.
     // Copy that archive last, so that it includes every file that has moved there since the backup began.
@@ -167,8 +171,8 @@ export async function saveBackup(
       ...(cost ? { cost } : {}),
       onProgress: progressReporter('write', options),
     });
-    await notePkgBackup(kind, opened.folder, { path: options.knownAs ?? path, savedAtMs: createdAtMs });
-    if (options.knownAs === undefined && (kind === 'pkg' || kind === 'network'))
+    await notePkgBackup(kind, opened.folder, { path: scheduleFolder ?? path, savedAtMs: createdAtMs });
+    if (scheduleFolder === undefined && (kind === 'pkg' || kind === 'network'))
       await noteLastBackup(opened.folder, 'manual', { savedAtMs: createdAtMs, ...content });
     return { bytes, summary: summaryOf(kind, { ...metadata, files: inputs }) };
   } catch (error) {

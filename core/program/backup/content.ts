@@ -146,7 +146,7 @@ async function contentOfHome(home: HomeToBackUp, staging: Staging, withReadings:
  * Pins each file in the staging area, so that deleting the original does not affect the backup.
  * Omits the files that were deleted since they were listed.
  */
-async function pinFiles(sources: readonly Source[], staging: Staging): Promise<Source[]> {
+export async function pinFiles(sources: readonly Source[], staging: Staging): Promise<Source[]> {
   const kept: Source[] = [];
   for (const [index, { path, diskPath }] of sources.entries()) {
     if (index % 1000 === 999) await breathe();

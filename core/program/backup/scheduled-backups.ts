@@ -134,7 +134,8 @@ async function backUp(work: ScheduledWork, schedule: Schedule, atMs: number): Pr
   // A failure that cannot be recorded is retried at once, and each retry must not cost a whole backup.
   await writeRecord(home, record);
   try {
-    const { bytes } = await saveBackup(opened, unverified, passphrase, { signal, replaces: true, knownAs: folder, ...(cost && { cost }) });
+    const options = { signal, replaces: true, scheduleFolder: folder, ...(cost && { cost }) };
+    const { bytes } = await saveBackup(opened, unverified, passphrase, options);
     await rehearseBackup(unverified, passphrase, { signal });
     // Record the file before it gets its name. Otherwise a crash would leave a backup that is never removed.
     record = { ...record, made: [...record.made, { name, bytes, head: await hashFileStart(unverified) }] };

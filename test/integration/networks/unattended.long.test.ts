@@ -42,5 +42,5 @@ test('a running network follows a new schedule and new quotas, and reports both 
     const [name = ''] = readdirSync(folder).filter((file) => file.startsWith('network-'));
     expect(await json(['backup', 'restore', join(folder, name), '--home', restored, ...fd], secrets)).toMatchObject({ kind: 'network' });
     expect(await json(['storage-node', 'quota', '--home', join(restored, 'proxy-1')])).toMatchObject({ totalBytes: 2e9 });
-    expect(await json(['backup', 'schedule', 'show', '--home', restored])).toMatchObject({ scheduled: false });
+    expect(await json(['backup', 'schedule', 'show', '--home', restored])).toMatchObject({ scheduled: true, keep: 3, kept: 0 });
   }));

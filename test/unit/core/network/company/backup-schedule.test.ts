@@ -145,3 +145,21 @@ test('refuses a missing folder, and one inside the home', async () => {
   await expect(schedule(1, home.folder)).rejects.toMatchObject({ code: 'BACKUP_FOLDER_UNFIT' });
   expect(await view()).toMatchObject({ folder, keep: 2 });
 });
+
+test('a restored home continues the schedule, and removes no backup of its original', async () => {
+  const [original] = files() as [string];
+  const lock = { key: new Uint8Array(32).fill(2) };
+  await backups.restoreBackup(join(folder, original), passphrase, join(root, 'restored'), lock);
+  await home.close();
+  home = await HomeStore.open(join(root, 'restored'), lock);
+  for (const hours of [1, 24, 24]) await after(hours);
+  expect(await view()).toMatchObject({ everyHours: 24, keep: 2, kept: 2, lastAtMs: nowMs, failure: null });
+  expect(files()).toHaveLength(3);
+  expect(files()).toContain(original);
+});
+
+test("a manual backup does not reveal the schedule's passphrase", async () => {
+  await backups.saveBackup(home, join(root, 'manual'), passphrase, { cost: cheapCost });
+  const manifest = await backups.readBackupManifest(join(root, 'manual'), passphrase);
+  expect(manifest.files.map(({ path }) => path)).toEqual(['documents/operator', 'network.json']);
+});
