@@ -92,7 +92,7 @@ groups:
         expr: vouchsafe_finding{code="development-keys"} == 1
         for: 1d
         annotations:
-          summary: "The network uses development keys. Run `vouchsafe node ceremony` before you trade for real money."
+          summary: "The network uses development keys. Run `vouchsafe ceremony begin` before you trade for real money."
       - alert: VouchsafeValidatorCannotVote
         expr: min by (instance) (vouchsafe_can_vote) == 0
         for: 10m

@@ -168,7 +168,7 @@ export const problems = {
   developmentKeys: problem(
     'development-keys',
     say`This network uses development keys, whose creator could forge proofs that data meets a buyer's conditions. This matters when members pay for data. It does not affect the encryption.`,
-    say`Before you trade for real money, begin a ceremony under Authorities, or with \`vouchsafe node ceremony\` (without nodes: \`ceremony begin\`).`,
+    say`Before you trade for real money, hold a ceremony with members. Begin it under Authorities, or with \`vouchsafe ceremony begin\`.`,
   ),
 };
 

@@ -5,6 +5,7 @@
  */
 import { english } from '../../base/sentence.ts';
 import { trustOf } from '../../platform/network-file/trust-view.ts';
+import { hasDevelopmentKeys } from '../../platform/operations/network.ts';
 import type { Network } from '../../platform/rules/network/network-file.ts';
 import { type Finding, findingView, type NetworkHealth } from '../operations/network-health.ts';
 import { type Abilities, abilitiesOf, authoritiesOf, everyService, type ServiceSurvey } from './abilities.ts';
@@ -27,7 +28,7 @@ export function verdictOf(network: Network, survey: ServiceSurvey, local: readon
   if (pace !== 'normal') findings.push(findingOf(problems.waiting(waitedSeconds ?? 0), pace === 'stopped' ? 'critical' : 'warning'));
   const loneNode = loneNodeOf(network);
   if (loneNode !== undefined && survey.reach?.state === 'never') findings.push(findingOf(notReached(loneNode.url), 'info'));
-  if (trustOf(network).contributors.length === 0) findings.push(findingOf(problems.developmentKeys, 'info'));
+  if (hasDevelopmentKeys(trustOf(network))) findings.push(findingOf(problems.developmentKeys, 'info'));
   const rank = ({ severity }: Finding) => findingView.shape.severity.options.indexOf(severity);
   findings.sort((left, right) => rank(left) - rank(right));
 

@@ -31,6 +31,12 @@ export const trustView = z.strictObject({
   qualityContributors: z.array(contributorView).optional(),
 });
 export type TrustView = z.infer<typeof trustView>;
+
+/** Whether one party made the proving keys alone. A ceremony does not change that if only one company's node has contributed. */
+export function hasDevelopmentKeys({ authorities, contributors }: TrustView): boolean {
+  return contributors.length === 0 || authorities.some((company) => contributors.every(({ name }) => name === company));
+}
+
 /** Whether the local index of the chain, from which lists are answered, is up to date, and if not, why. */
 export const freshnessView = z.strictObject({
   /**

@@ -6,7 +6,7 @@
 import { Check, Copy } from 'lucide-react';
 import { useState } from 'react';
 import type { ConnectionProblemView } from '../../../core/platform/operations/connection.ts';
-import type { TrustView } from '../../../core/platform/operations/network.ts';
+import { hasDevelopmentKeys, type TrustView } from '../../../core/platform/operations/network.ts';
 import { signerCode } from '../../../core/platform/rules/network/signer-code.ts';
 import type { FleetInvitationView, NetworkInvitationView, PendingInvitationView } from '../../../electron/ipc-contract.ts';
 import type { FileView, InvitationView } from '../../../electron/views.ts';
@@ -166,7 +166,7 @@ function InvitedTrust({ trust, opened }: { readonly trust: TrustView; readonly o
 
 function Trust({ trust, concernsShare = false }: { readonly trust: TrustView; readonly concernsShare?: boolean }) {
   const t = useTexts('first-start');
-  const hasCeremony = trust.contributors.length > 0;
+  const hasCeremony = !hasDevelopmentKeys(trust);
   if (trust.authorities.length === 1 && !hasCeremony)
     return (
       <Notice kind="warning" title={t('network.development')}>

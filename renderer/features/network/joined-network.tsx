@@ -5,7 +5,7 @@
 
 import { storageQuorum } from '../../../core/base/quorums.ts';
 import { explainParts } from '../../../core/platform/operations/connection.ts';
-import type { NetworkStatusView } from '../../../core/platform/operations/network.ts';
+import { hasDevelopmentKeys, type NetworkStatusView } from '../../../core/platform/operations/network.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
@@ -33,7 +33,7 @@ export function JoinedNetwork({ isOwn }: { readonly isOwn: boolean }) {
         <Stack gap={6}>
           <Row gap={3} wrap>
             <StateBadge state={standing === 'halted' ? 'impaired' : (standing ?? 'unknown')} />
-            {network.trust.contributors.length === 0 && <Badge tone="warning">{t('development')}</Badge>}
+            {hasDevelopmentKeys(network.trust) && <Badge tone="warning">{t('development')}</Badge>}
             <Button kind="quiet" size="small" busy={asked.isFetching} onPress={() => void Promise.all([asked.refetch(), polled.refetch()])}>
               {t('lookAgain')}
             </Button>

@@ -14,6 +14,7 @@ import { aboutMembership, type Handlers, type MemberContext, ownTopics } from '.
 import type { Caller } from '../../../platform/member/work/progress.ts';
 import { type HeldNetwork, networkIn } from '../../../platform/network-file/renewal.ts';
 import { trustOf } from '../../../platform/network-file/trust-view.ts';
+import { hasDevelopmentKeys } from '../../../platform/operations/network.ts';
 import { type Network, networkFileHash, readNetworkFile } from '../../../platform/rules/network/network-file.ts';
 import { isSameCode, signerCode } from '../../../platform/rules/network/signer-code.ts';
 import type { NextRun, Task } from '../../../platform/scheduler/task.ts';
@@ -189,13 +190,13 @@ function stateOf(report: Report | undefined): ReconciliationView['state'] {
 }
 
 function olderFileView(own: Network, { network, text }: HeldNetwork): ReconciliationView['olderFile'] {
-  const { authorities, contributors } = trustOf(network);
+  const trust = trustOf(network);
   return {
     code: networkFileCode(text),
     serial: network.serial,
     ownSerial: own.serial,
     lostMarkets: lostMarkets(own, network).length,
-    authorities,
-    hasDevelopmentKeys: contributors.length === 0,
+    authorities: trust.authorities,
+    hasDevelopmentKeys: hasDevelopmentKeys(trust),
   };
 }

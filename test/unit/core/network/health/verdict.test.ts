@@ -223,6 +223,16 @@ test('a healthy network has spare services, and only a warning about its develop
   });
 });
 
+test.each([
+  { names: ['a', 'a'], codes: ['development-keys'] },
+  { names: ['a', 'b'], codes: [] },
+  { names: ['Ada'], codes: [] },
+])('warns about the keys after a ceremony only if one company was alone in it: $names', ({ names, codes }) => {
+  const { network, health } = scene('abcd');
+  Object.assign(network.markets.at(-1) as object, { ceremony: { contributors: names.map((name) => ({ name, phase: 2 })) } });
+  expect(health().findings.map(({ code }) => code)).toEqual(codes);
+});
+
 test.each<[Fault, string, string]>([
   [{ aheadSeconds: 3600 }, 'clock', 'no-blocks'],
   [{ aheadSeconds: -3600 }, 'clock', 'no-blocks'],
