@@ -3,8 +3,11 @@
  * switched off without stopping the network or losing files. The answer is no, temporarily (`for-now`) or permanently (`for-good`).
  * Only services that report that they can work are counted, so an unknown state never leads to a yes.
  */
+import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
+import { REVOKED_ACCESS_MS } from '../../platform/rules/chain/chain-access.ts';
+import type { RequestFilter } from '../../platform/rules/chain/chain-index.ts';
 import { hasCopiesOf } from '../../platform/rules/messages/copies.ts';
 import type { Network } from '../../platform/rules/network/network-file.ts';
 import { everyProxy } from '../../platform/rules/network/network-proxies.ts';
@@ -54,6 +57,29 @@ export function switchOffAdvice(network: Network, survey: ServiceSurvey, own: Ow
     return { answer: 'for-good', reasons: [say`Your company has left the network, and the others have copied your files.`] };
   const reasons = [say`The other companies keep the network working. Tell them first, so that nobody else switches off meanwhile.`];
   return { answer: 'for-now', reasons };
+}
+
+export type CountRequests = (filter: RequestFilter) => Promise<number>;
+
+/**
+ * Returns why trades still need the `storage` nodes of a company that has left, or null. A request keeps the storage nodes of its market,
+ * and nobody copies their key shares. After its deadline, a sale and its download can take as long as a revoked member keeps its access.
+ */
+export async function tradeRefusal(
+  network: Network,
+  storage: readonly Hex[],
+  countRequests: CountRequests,
+  nowMs: number,
+): Promise<Sentence | null> {
+  const markets = network.markets.filter(({ proxies }) => proxies.some(({ signingKey }) => storage.includes(signingKey)));
+  const openAt = BigInt(Math.floor((nowMs - REVOKED_ACCESS_MS) / 1000));
+  try {
+    if ((await countRequests({ markets: markets.map(({ address }) => address), openAt })) === 0) return null;
+    return say`Requests from before your company left still use your storage nodes. Wait until 37 days after the last of them has ended.`;
+  } catch (error) {
+    if (!isAppError(error)) throw error;
+    return say`It is unknown whether earlier requests still use your storage nodes. ${error.sentences.what}`;
+  }
 }
 
 /**

@@ -20,7 +20,7 @@ import { diskForecastIn } from '../health/disk-forecast.ts';
 import { localFindingsIn } from '../health/local-findings.ts';
 import { reachedIn } from '../health/outside-reach.ts';
 import { surveyServices } from '../health/survey.ts';
-import { switchOffAdvice } from '../health/switch-off.ts';
+import { type CountRequests, switchOffAdvice, tradeRefusal } from '../health/switch-off.ts';
 import { verdictOf } from '../health/verdict.ts';
 import type { NetworkHealth } from '../operations/network-health.ts';
 import type { ChangeStatus, NodeStatusView } from '../operations/node-status.ts';
@@ -52,11 +52,12 @@ const withoutNetwork: Omit<NetworkStatus, 'findings'> = {
 export async function nodeStatus(
   home: string,
   ownAuthority: () => Promise<AuthorityOperatorClient>,
+  countRequests: CountRequests,
   clock = systemClock,
 ): Promise<NodeStatusView> {
   const { card, place } = await readNode(home);
   const authority = await ownAuthority();
-  const [{ changes, authorityError }, status] = await Promise.all([changesAt(home, authority), networkStatus(home, card, clock)]);
+  const [{ changes, authorityError }, status] = await Promise.all([changesAt(home, authority), networkStatus(home, card, countRequests, clock)]);
   // When several companies found a network, only the proposing company gets a progress report from its authority (its key service).
   // For the other companies, the genesis document shows that the founding has begun.
   const isFounding = status.membership === 'waiting' && existsSync(join(home, 'pkg', 'genesis.json'));
@@ -67,7 +68,7 @@ export async function nodeStatus(
   return { name: card.authority.name, address: nodeAddress(card), port, validatorPort, authorityError, changes, disk, ...status };
 }
 
-async function networkStatus(home: string, card: NodeCard, clock: Clock): Promise<NetworkStatus> {
+async function networkStatus(home: string, card: NodeCard, countRequests: CountRequests, clock: Clock): Promise<NetworkStatus> {
   const local = await localFindingsIn(home, clock.nowMs());
   if (!hasJoined(home)) return { ...withoutNetwork, findings: local.filter(({ code }) => code === 'task-blocked') };
   const { network } = await renewedNetwork(home);
@@ -77,6 +78,8 @@ async function networkStatus(home: string, card: NodeCard, clock: Clock): Promis
   // The node's card, its signed list of keys, omits validators that the command `network create` made in this folder.
   // The stored chain state includes them.
   const running = (await readChainState(home))?.own ?? [];
+  const advice = switchOffAdvice(network, survey, { account, storage, validators: [...validators, ...running] });
+  const refusal = advice.answer === 'for-good' ? await tradeRefusal(network, storage, countRequests, clock.nowMs()) : null;
   return {
     network: network.name,
     chain: network.closed ? 'closed' : 'open',
@@ -84,7 +87,7 @@ async function networkStatus(home: string, card: NodeCard, clock: Clock): Promis
     ...verdictOf(network, survey, local),
     companies: companyStatuses(network, survey, account),
     limits: network.nodes === undefined ? [] : layoutLimits(network.nodes.length),
-    switchOff: switchOffAdvice(network, survey, { account, storage, validators: [...validators, ...running] }),
+    switchOff: refusal === null ? advice : { answer: 'no', reasons: [refusal] },
   };
 }
 

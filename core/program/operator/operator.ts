@@ -36,6 +36,7 @@ import { trustIn } from '../../platform/network-file/home-trust.ts';
 import { surveyNetwork } from '../../platform/network-file/validator-survey.ts';
 import type { IndexedPayment } from '../../platform/rules/chain/chain-index.ts';
 import { type ApplicationList, applicationUnknown } from '../../platform/rules/messages/pkg-messages.ts';
+import type { RequestFilter } from '../../platform/rules/chain/chain-index.ts';
 import type { Network } from '../../platform/rules/network/network-file.ts';
 import { poll } from '../../platform/system/polling.ts';
 import { systemClock } from '../../platform/system/system-clock.ts';
@@ -122,6 +123,7 @@ function createNetworkOperator(store: HomeStore, keys: OperatorKeys, network: Ne
     },
     /** Reads the local index of the chain, so the validators do not see which pseudonyms the operator asks about. */
     isRevoked: async (pseudonym: Hex) => (await index.events({ about: [pseudonym], names: ['Revoked'] }, { limit: 1 })).items.length > 0,
+    countRequests: async (filter: RequestFilter) => (await index.requests(filter, { limit: 1 })).total,
     revokePseudonym: (pseudonym: Hex) => powers.revokePseudonym(pseudonym),
     /**
      * Asks the judge, the part of the authority that decides unconfirmed sales, about an offer.

@@ -330,7 +330,10 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     'ownNetwork.webhook': async () => webhookAt(await ownAuthority()),
     'ownNetwork.changeWebhook': async ({ action, url }) => webhookAt(await ownAuthority(), { action, url }),
     'ownNetwork.health': async () => (await import('../../network/health/network-health.ts')).healthIn(home, await network(), systemClock),
-    'ownNetwork.status': async () => (await import('../../network/node/status.ts')).nodeStatus(home, ownAuthority),
+    'ownNetwork.status': async () => {
+      const { nodeStatus } = await import('../../network/node/status.ts');
+      return nodeStatus(home, ownAuthority, (filter) => operator.use(({ countRequests }) => countRequests(filter)));
+    },
     'ownNetwork.address': async () => (await import('../../network/authority/home.ts')).addressOf(home),
     'ownNetwork.authorities': async () => {
       const survey = await (await import('./inspection/authorities.ts')).surveyAuthorities(home);

@@ -117,7 +117,9 @@ export class Company {
   }
 
   status(): Promise<NodeStatusView> {
-    return nodeStatus(this.home, () => this.authority(), this.scheduler.world.clock);
+    // A company that has left does not wait for the earlier requests here, so the members must cope with its loss.
+    const countRequests = async () => 0;
+    return nodeStatus(this.home, () => this.authority(), countRequests, this.scheduler.world.clock);
   }
 
   async saveBackup(): Promise<void> {

@@ -1,5 +1,6 @@
 /** Tests what an operator is told about the companies, and about switching a node off. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { AppError } from '../../../../../core/base/app-error.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { release } from '../../../../../core/base/release.ts';
 import { english } from '../../../../../core/base/sentence.ts';
@@ -8,7 +9,7 @@ import type { ServiceSurvey } from '../../../../../core/network/health/abilities
 import { companyStatuses } from '../../../../../core/network/health/company-status.ts';
 import { taskFindings } from '../../../../../core/network/health/local-findings.ts';
 import { outsideReachOf } from '../../../../../core/network/health/reach.ts';
-import { switchOffAdvice } from '../../../../../core/network/health/switch-off.ts';
+import { switchOffAdvice, tradeRefusal } from '../../../../../core/network/health/switch-off.ts';
 import { verdictOf } from '../../../../../core/network/health/verdict.ts';
 import { networkHealthView } from '../../../../../core/network/operations/network-health.ts';
 import { storageLayout, validatorLayout } from '../../../../../core/network/rules/nodes/layout.ts';
@@ -78,7 +79,7 @@ function scene(names: string, offline = '', faults: Readonly<Record<string, Faul
     authority: nodeOf('a').authority,
     authorities: { members: nodes },
     chain: { rpcUrls: nodes.map(({ url }) => `${url}/chain`) },
-    markets: [{ proxies: [{ signingKey: '0xa50' }] }, { proxies }],
+    markets: [{ address: '0x01', proxies: [{ signingKey: '0xa50' }] }, { proxies }],
     proxies,
     threshold: layout.threshold,
   } as unknown as Network;
@@ -186,6 +187,20 @@ test.each<CopyStatus | null>([null, { ...complete, missing: 1 }, { ...complete, 
     expect(adviceFor('a')).toMatch(/^no: .*copies of your files/);
   },
 );
+
+test('a company that has left waits until 37 days after the last request of its markets', async () => {
+  const { network } = scene('bcde');
+  const failure = new AppError('CHAIN_UNREACHABLE', { what: 'The chain does not answer.', consequence: 'None.', remedy: 'Retry.' });
+  const countRequests = vi.fn().mockResolvedValueOnce(1).mockRejectedValueOnce(failure).mockResolvedValueOnce(0);
+  const refusal = async () => {
+    const reason = await tradeRefusal(network, nodeOf('a').storage, countRequests, clockOf());
+    return reason && english(reason);
+  };
+  expect(await refusal()).toMatch(/^Requests from before your company left/);
+  expect(await refusal()).toMatch(/^It is unknown .* The chain does not answer/);
+  expect(await refusal()).toBeNull();
+  expect(countRequests).toHaveBeenCalledWith({ markets: ['0x01'], openAt: BigInt(clockOf() / 1000 - 37 * 86_400) });
+});
 
 test('does not say that a company may pause if the network does not respond', () => {
   const { survey, adviceFor } = scene('bcde', 'bcde');
