@@ -157,7 +157,11 @@ export const problems = {
   ),
   backup: {
     missing: problem('backup-missing', say`This computer knows of no backup of your keys.`, backUp),
-    outdated: problem('backup-outdated', say`Your last backup lacks your present key share, or may be from before the network was closed.`, backUp),
+    outdated: problem(
+      'backup-outdated',
+      say`Your last backup lacks your present key share, or may be from before the network was closed.`,
+      backUp,
+    ),
     old: problem('backup-outdated', say`Your last backup is more than ${BACKUP_DAYS} days old.`, backUp),
     overdue: problem(
       'backup-overdue',

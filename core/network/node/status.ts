@@ -57,7 +57,10 @@ export async function nodeStatus(
 ): Promise<NodeStatusView> {
   const { card, place } = await readNode(home);
   const authority = await ownAuthority();
-  const [{ changes, authorityError }, status] = await Promise.all([changesAt(home, authority), networkStatus(home, card, countRequests, clock)]);
+  const [{ changes, authorityError }, status] = await Promise.all([
+    changesAt(home, authority),
+    networkStatus(home, card, countRequests, clock),
+  ]);
   // When several companies found a network, only the proposing company gets a progress report from its authority (its key service).
   // For the other companies, the genesis document shows that the founding has begun.
   const isFounding = status.membership === 'waiting' && existsSync(join(home, 'pkg', 'genesis.json'));
