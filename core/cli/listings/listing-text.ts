@@ -3,7 +3,7 @@
  * entry with a price. It sells either one dataset, or a *feed*, which delivers a machine's readings period by period.
  */
 
-import { roundedCoins } from '../../base/coins.ts';
+import { formatCoins, roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { daysOffText, shiftsText } from '../../dataset/typed/hours.ts';
@@ -96,13 +96,15 @@ export function printBuyers(own: OwnListingView, names: PartyNames, home: string
 export function suspensionLines({ suspended, obstacle, datasetId, priced }: OwnListingView, home: string): string[] {
   if (suspended === undefined || obstacle === null) return [];
   const change = (option: string) => command(`listing add ${datasetId} ${option}`, home);
-  const choices =
-    suspended === 'original'
-      ? [`To sell only the table: ${change('--no-original')}`, `To keep selling the file too: ${change('--original')}`]
-      : [
-          `Put the new version on sale with \`listing add\`, and end this listing: ${command(`listing remove ${priced.listingId}`, home)}`,
-          `To keep selling the uncorrected readings instead: ${change('--uncorrected')}`,
-        ];
+  const end = command(`listing remove ${priced.listingId}`, home);
+  const choices = {
+    original: [`To sell only the table: ${change('--no-original')}`, `To keep selling the file too: ${change('--original')}`],
+    corrected: [
+      `Put the new version on sale with \`listing add\`, and end this listing: ${end}`,
+      `To keep selling the uncorrected readings instead: ${change('--uncorrected')}`,
+    ],
+    restored: [`To continue the sale: ${change(`--price ${formatCoins(BigInt(priced.price))}`)}`, `To end it: ${end}`],
+  }[suspended];
   return [`${english(obstacle.what)} ${english(obstacle.consequence)}`, ...choices.map((choice) => `  ${choice}`)];
 }
 

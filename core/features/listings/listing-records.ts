@@ -28,6 +28,8 @@ const storedSchema = z.strictObject({
   hasChosenOriginal: z.literal(true).exactOptional(),
   /** Set from a correction of the listing's readings until the owner chooses to sell them anyway. */
   isCorrected: z.literal(true).exactOptional(),
+  /** Set from a restore until the owner confirms the listing of a dataset, because the home may have forgotten a correction or a refusal. */
+  isRestored: z.literal(true).exactOptional(),
   shares: z.array(shareSchema).exactOptional(),
   /** The shares that have had a channel, by id. `off` means that the owner has since agreed to sell that share's periods again. */
   channels: z.record(z.string(), z.enum(['on', 'off'])).exactOptional(),
@@ -47,11 +49,19 @@ export const newestListing = ({ versions }: StoredListing): Listing => (versions
 /** Whether a share's periods travel only through its channel, and are never sold (docs/spec/channels.md#key-trades). */
 export const hasChannel = ({ channels }: StoredListing, shareId: Hex): boolean => channels?.[shareId] === 'on';
 
-/** Notes the time of a restored backup in each feed for partners. A feed that is unconfirmed since an earlier restore keeps its time. */
+/**
+ * Makes the listings of a restored backup wait for their owner, who may have corrected readings or refused an approved buyer since then.
+ * A feed for partners notes the backup's time, unless it is unconfirmed since an earlier restore.
+ */
 export async function noteRestoredFeeds(documents: Documents, backupAtMs: number): Promise<void> {
   // An unreadable listing must not prevent the restore. It sends nothing, and the program reports it when it opens the home.
   for (const stored of await recordReader(documents, () => undefined).records(listingDocument)) {
     const { listingId, partnersOnly, feed, ended } = newestListing(stored);
-    if (partnersOnly && feed !== null && !ended) await documents.save(listingDocument(listingId), { backupAtMs, ...stored });
+    if (ended) continue;
+    const refusals = Object.entries(stored.buyers).filter(([, isApproved]) => !isApproved);
+    const restored = { ...stored, buyers: Object.fromEntries(refusals) };
+    if (feed === null) restored.isRestored = true;
+    else if (partnersOnly) restored.backupAtMs ??= backupAtMs;
+    await documents.save(listingDocument(listingId), restored);
   }
 }

@@ -19,7 +19,7 @@ import { companyEvents } from './company-events.ts';
 import type { Computer } from './computer.ts';
 import { invitedEvents } from './invited-events.ts';
 import { COIN } from './network.ts';
-import { AMPLE_BUDGET, type Buyer, type Owner, type Subscription } from './people.ts';
+import { AMPLE_BUDGET, type Buyer, Owner, type Subscription } from './people.ts';
 import { shareEvents } from './share-events.ts';
 import { ATTEMPTS_MAX, addDelegate, type Context, command, type Event, event, noteFailure, parts, type Steps, waitFor } from './steps.ts';
 import { dataFilesOf } from './tables.ts';
@@ -126,12 +126,14 @@ const events: Readonly<Record<string, Event>> = {
     note('has the right time again');
   }),
 
-  backup: event(members, async function* (computer, { random, note }) {
+  backup: event(members, async function* (computer, context) {
+    const { random, note } = context;
     note('saves a backup');
     await computer.saveBackup();
     yield 3 + random.below(5);
     note('restores the backup');
     await computer.restoreBackup();
+    if (computer instanceof Owner) yield* command(context, () => computer.confirmListing());
   }),
 
   phrase: event(buyers, async function* (buyer, context) {

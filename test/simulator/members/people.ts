@@ -103,6 +103,12 @@ export class Owner extends Computer {
     this.owedDays = [];
   }
 
+  /** A restore suspends the listing of the dataset. */
+  async confirmListing(): Promise<void> {
+    const { datasetId, price } = this.dataset;
+    await this.call('listing.add', { datasetId, price, keywords: [] });
+  }
+
   #send(day: number): Promise<void> {
     const fieldsAt = (ms: number) => SERIES.map((series) => `${series}=${this.reading(ms, series)}`).join();
     const lines = readingTimes(day).map((ms) => `${NAME} ${fieldsAt(ms)} ${ms / 1000}\n`);

@@ -165,8 +165,8 @@ export const listingBuyerView = z.strictObject({
 });
 export type ListingBuyerView = z.infer<typeof listingBuyerView>;
 
-/** Why a listing waits for its owner: it includes an original file that the owner has not chosen, or its readings were corrected. */
-const suspension = z.enum(['original', 'corrected']);
+/** Why a listing waits for its owner (docs/spec/catalogue.md#suspended-listings). */
+const suspension = z.enum(['original', 'corrected', 'restored']);
 export type Suspension = z.infer<typeof suspension>;
 
 export const ownListingView = entryView.extend({

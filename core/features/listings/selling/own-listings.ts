@@ -145,6 +145,7 @@ export function storeDraft(openHome: OpenHome, draft: ListingDraft): Promise<Sto
   return mutexOf(openHome, async () => {
     const loaded = (await loadListing(openHome, listingId)) ?? { version: 1, pseudonymIndex, versions: [], sent: null, buyers: {} };
     const stored: StoredListing = { ...loaded, ...(sourceId && { sourceId }) };
+    delete stored.isRestored;
     if (decided?.original) stored.hasChosenOriginal = true;
     if (decided?.uncorrected) delete stored.isCorrected;
     const before = stored.versions.at(-1)?.listing;
@@ -496,7 +497,7 @@ async function versionsUpTo(openHome: TradingHome, pseudonymIndex: number, newes
 
 /**
  * Downloads the owner's listings that the home lacks.
- * Approvals and refusals of buyers cannot be restored, because the storage nodes do not have them.
+ * The storage nodes know no corrections, approvals or refusals, so the listing of a dataset is suspended until the owner confirms it.
  * @throws AppError `CATALOGUE_*`
  */
 export async function restoreListings(openHome: OpenHome): Promise<void> {
@@ -505,7 +506,8 @@ export async function restoreListings(openHome: OpenHome): Promise<void> {
       if (newest.owner !== address || (await loadListing(openHome, newest.listingId)) !== undefined) continue;
       const versions = await versionsUpTo(openHome, pseudonymIndex, newest, 1);
       const sent = { version: newest.version, market: tradeTools(openHome).deployment.market.address };
-      if (versions.at(-1)?.signed === newest) await save(openHome, { version: 1, pseudonymIndex, versions, sent, buyers: {} });
+      if (versions.at(-1)?.signed !== newest) continue;
+      await save(openHome, { version: 1, pseudonymIndex, versions, sent, buyers: {}, isRestored: true });
     }
 }
 

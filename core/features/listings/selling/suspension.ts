@@ -38,6 +38,7 @@ export async function suspensionOf(openHome: LocalHome, stored: StoredListing): 
   if (datasetId === null) return undefined;
   const listing = newestListing(stored);
   if (listing.partnersOnly) return stored.isCorrected && !(await isDelivered(openHome, listing)) ? 'corrected' : undefined;
+  if (stored.isRestored) return 'restored';
   if (stored.isCorrected) return 'corrected';
   if (stored.hasChosenOriginal) return undefined;
   const harmless = harmlessDatasets.get(openHome) ?? new Set();
@@ -67,16 +68,21 @@ export function suspensionError(suspension: Suspension, { title, partnersOnly }:
       consequence: 'Your partner does not get the earlier readings.',
       remedy: 'End this share, and share the new version.',
     });
-  const isCorrected = suspension === 'corrected';
-  return new AppError('LISTING_SUSPENDED', {
-    what: isCorrected
-      ? say`The listing "${title}" is suspended, because you have corrected its readings.`
-      : say`The listing "${title}" is suspended, because its buyers would also get the original file, which may hold more than the table.`,
-    consequence: 'It answers no orders until you decide.',
-    remedy: isCorrected
-      ? say`End this sale and sell the new version, or change the sale to keep selling the uncorrected readings.`
-      : say`Change the sale, and choose whether buyers get the original file or only the table.`,
-  });
+  const { what, remedy } = {
+    corrected: {
+      what: say`The listing "${title}" is suspended, because you have corrected its readings.`,
+      remedy: say`End this sale and sell the new version, or change the sale to keep selling the uncorrected readings.`,
+    },
+    original: {
+      what: say`The listing "${title}" is suspended, because its buyers would also get the original file, which may hold more than the table.`,
+      remedy: say`Change the sale, and choose whether buyers get the original file or only the table.`,
+    },
+    restored: {
+      what: say`The listing "${title}" is suspended, because a restore can forget that you have corrected its readings or refused a buyer.`,
+      remedy: say`Check its readings and buyers. Then change the sale to continue it, or end it.`,
+    },
+  }[suspension];
+  return new AppError('LISTING_SUSPENDED', { what, consequence: 'It answers no orders until you decide.', remedy });
 }
 
 /** Suspends the listings and shares of these datasets because of a correction. Returns their offers, which the caller must take back. */
