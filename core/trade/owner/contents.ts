@@ -29,7 +29,7 @@ import { tableColumnView } from '../operations/datasets.ts';
 import type { ContentsView, OfferContentsView } from '../operations/parts.ts';
 import { requirePlainDataset } from '../rules/datasets/dataset-record.ts';
 import { tableOfDataset } from './converted-dataset.ts';
-import { blockerAmong, overlapping, requireNoLastingConflict } from './exclusive-offers.ts';
+import { blockerAmong, mayBeInFeed, overlapping, requireNoLastingConflict } from './exclusive-offers.ts';
 import { isOfferSent, requireCoins, requireNotRevoked, requireOpenRequest } from './offer-checks.ts';
 import { offeredData } from './offered-data.ts';
 import { loadActiveSale } from './offers.ts';
@@ -87,6 +87,7 @@ export async function offerContents(
   const { yes, unknown } = await overlapping(openHome, planned.footprint, request);
   const among = { yes: existing === undefined ? yes : [existing.datasetId, ...yes], unknown };
   const blocker = existingOffer ? null : await whileOnline(() => blockerAmong(openHome, request, among), null);
+  const isInDoubt = blocker !== null || (!existingOffer && (await mayBeInFeed(openHome, request, planned.footprint)));
 
   const titles = positions.map((position) => contents.columns[position]?.title ?? '');
   const hasTerms = (await termsOfDataset(openHome, (existing ?? source).datasetId)) !== null;
@@ -116,7 +117,7 @@ export async function offerContents(
       ...(planned.outliers.length > 0 ? [say`How many outliers or error codes count as missing, and in which columns.`] : []),
       ...(hasTerms ? [say`Your terms of use.`] : []),
     ],
-    conflict: blocker && (blocker.isSure ? blocker.conflict : 'unknown'),
+    conflict: blocker?.isSure ? blocker.conflict : isInDoubt ? 'unknown' : null,
   };
 }
 

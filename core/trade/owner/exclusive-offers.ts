@@ -65,6 +65,14 @@ async function offersOfDelegates({ documents, index }: ReadingHome) {
 }
 
 /**
+ * Whether a delegate's feed may send the readings of an exclusive offer. A dataset without a known file may come from a source,
+ * and the member's home knows neither the feeds of its delegates nor what their channels have sent.
+ */
+export async function mayBeInFeed({ documents }: LocalHome, request: Terms, { files }: Footprint): Promise<boolean> {
+  return request.exclusiveUntil !== 0n && files.length === 0 && (await delegatesIn(documents)).length > 0;
+}
+
+/**
  * Says whether an exclusive offer or sale binds any readings of a dataset's versions, their parts or their copies.
  * A correction extends it to the whole dataset (docs/spec/datasets.md, "Overlap of versions").
  */
@@ -126,12 +134,14 @@ export async function requireNoExclusiveConflict(
   if (request.exclusiveUntil !== 0n && unknown.length > 0) await requireNoBacklog(openHome.documents);
   const sure = datasetId === null ? yes : [...new Set([datasetId, ...yes])];
   await requireNoBlocker(openHome, request, datasetId, { yes: sure, unknown: acceptOverlap ? [] : unknown });
+  if (!acceptOverlap && (await mayBeInFeed(openHome, request, footprint))) throw unknownOverlapError(doubtAboutFeeds, { datasetId });
 }
 
 /** Like {@link requireNoExclusiveConflict}, but sends nothing. It ignores a conflict that ends when expired offers are settled. */
 export async function requireNoLastingConflict(openHome: ReadingHome, request: Terms, { datasetId, footprint }: OfferedReadings) {
   const { yes, unknown } = await overlapping(openHome, footprint, request);
   const blocker = await blockerAmong(openHome, request, { yes: datasetId === null ? yes : [datasetId, ...yes], unknown });
+  if (!blocker?.isSure && (await mayBeInFeed(openHome, request, footprint))) throw unknownOverlapError(doubtAboutFeeds, { datasetId });
   if (blocker === null) return;
   const { items: running } = await openHome.index.offers({ datasetId: blocker.datasetId, states: ['open', 'sold'] });
   const now = await openHome.trade.timeSeconds();
@@ -211,6 +221,14 @@ function doubtAbout(name: string): Sentence {
   return say`Vouchsafe cannot tell whether this data has readings in common with the dataset "${name}". One of the two trades is exclusive.`;
 }
 
+const doubtAboutFeeds = say`This request is exclusive, and Vouchsafe cannot tell whether one of your feeds sends the same readings.`;
+const consequence = say`Nothing was offered and no deposit was locked.`;
+
+function unknownOverlapError(what: Sentence, data: { datasetId: Hex | null; overlaps?: Hex }): AppError {
+  const remedy = 'If they have no readings in common, confirm that and offer again. On the command line, add --accept-overlap.';
+  return new AppError('OFFER_OVERLAP_UNKNOWN', { what, consequence, remedy }, { data });
+}
+
 async function requireNoBlocker(openHome: TradingHome, request: Terms, datasetId: Hex | null, among: Overlapping): Promise<void> {
   // The market checks the offered dataset itself, but not its copy.
   const ofOwnCopy = datasetId === null ? null : await copyOnSale(openHome, request, [datasetId], true);
@@ -222,12 +240,8 @@ async function requireNoBlocker(openHome: TradingHome, request: Terms, datasetId
 async function conflictError(openHome: LocalHome, datasetId: Hex | null, blocker: Blocker): Promise<AppError> {
   const other = blocker.datasetId;
   const name = await datasetName(openHome, other);
-  const consequence = 'Nothing was offered and no deposit was locked.';
   const data = { datasetId, overlaps: other };
-  if (!blocker.isSure) {
-    const remedy = 'If they have no readings in common, confirm that and offer again. On the command line, add --accept-overlap.';
-    return new AppError('OFFER_OVERLAP_UNKNOWN', { what: doubtAbout(name), consequence, remedy }, { data });
-  }
+  if (!blocker.isSure) return unknownOverlapError(doubtAbout(name), data);
 
   const { what, remedy } = describeBlocker(blocker);
   const isOwnCopy = (await sourceOfCopy(openHome, other)) === datasetId;

@@ -26,9 +26,10 @@ import type { Claim, Requirement } from '../../../core/proofs/conditions/require
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
 import { saveCopied } from '../../../core/trade/datasets/copy-records.ts';
 import { requireDataset } from '../../../core/trade/datasets/datasets.ts';
-import { lineageOf } from '../../../core/trade/datasets/lineage.ts';
+import { lineageOf, saveLineage } from '../../../core/trade/datasets/lineage.ts';
 import { overlapFinder } from '../../../core/trade/datasets/overlaps.ts';
 import { makePart, planPart } from '../../../core/trade/datasets/parts.ts';
+import { requireNoExclusiveConflict } from '../../../core/trade/owner/exclusive-offers.ts';
 import { datasetDocument, lineageDocument } from '../../../core/trade/rules/datasets/dataset-record.ts';
 import { saleDocument } from '../../../core/trade/rules/sale-record.ts';
 import { memberAt } from '../../kit/commands/cli-member.ts';
@@ -333,6 +334,20 @@ describe("a delegate's copy", () => {
     // A backup brings the old mark back.
     await saveCopied(owner, { version: 1, datasetId, isOnSale: true, copyIds: [] });
     expect(await codeOf(grantCopy(owner, datasetId))).toBe('LISTING_EXCLUSIVE');
+  });
+
+  test("an exclusive offer of a dataset without a file waits for the owner's word about the delegate's feeds", async () => {
+    const datasetId = (await imported('press.csv', csv(450))).datasetId as Hex;
+    const offer = { requestId: await asked('flow', 0, 47, { exclusive: true }), datasetId, columns: null };
+    expect((await call('offer.contents', offer)).conflict).toBeNull();
+    const ofFile = await lineageOf(owner, datasetId);
+    const footprint = { ...ofFile, files: [] };
+    await saveLineage(owner, footprint);
+    expect((await call('offer.contents', offer)).conflict).toBe('unknown');
+    expect(inspect(await call('offer.blockingErrors', offer), { depth: null })).toContain('one of your feeds');
+    expect(await codeOf(call('offer.make', offer))).toBe('OFFER_OVERLAP_UNKNOWN');
+    await requireNoExclusiveConflict(owner, { exclusiveUntil: 2n ** 40n }, { datasetId, footprint }, true);
+    await saveLineage(owner, ofFile);
   });
 
   test('is made once, is encrypted, has the terms, and counts for its dataset until it is deleted', async () => {
