@@ -35,6 +35,7 @@ export interface ExtensionSchema {
   readonly version10?: string;
   /** The rows that version 11 adds to the view `footprint`, which charges the extension's tables to their owners. */
   readonly footprintRows?: string;
+  readonly version13?: string;
 }
 
 /** Every field is required, so an extension cannot forget to count or to free its data. */

@@ -65,5 +65,6 @@ export function proxyMigrations(extensions: readonly NodeExtension[]): string[] 
     `${baselineSchema}; ${footprintSchema(added('footprintRows', ''))}`,
     // The view `footprint` needs the table. Without `secure_delete`, the key shares would stay in the file.
     'PRAGMA secure_delete = ON; DELETE FROM share_grant',
+    added('version13'),
   ];
 }

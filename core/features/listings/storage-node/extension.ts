@@ -1,7 +1,7 @@
 /** Adds listings to a storage node: their tables, routes and copies. */
 import type { NodeExtension } from '../../../trade/storage-node/extension.ts';
 import { listingCopies, previewCopies } from './listing-copies.ts';
-import { addListingRoutes, listingRoom, listingTables } from './listings.ts';
+import { addListingRoutes, endedColumn, listingRoom, listingTables } from './listings.ts';
 
 const inventoryRows = `
 INSERT INTO inventory SELECT NULL, 'listing', listing_id, version FROM listing_version;
@@ -23,7 +23,7 @@ const footprintRows = `
   UNION ALL SELECT owner, 0, 0, octet_length(signed) FROM listing JOIN listing_version USING (listing_id)`;
 
 export const listingExtension: NodeExtension = {
-  schema: { version6: listingTables, inventoryRows, inventoryTriggers, footprintRows },
+  schema: { version6: listingTables, inventoryRows, inventoryTriggers, footprintRows, version13: endedColumn },
   statuses: { PROXY_LISTING_UNKNOWN: 404 },
   open: () => ({
     store: null,

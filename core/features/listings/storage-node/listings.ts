@@ -22,7 +22,7 @@ import {
   versionsRequestSchema,
 } from '../rules/listing.ts';
 
-/** The tables added in version 6 of the proxy's database. `shown` is 1 if any version of the listing was public. */
+/** The tables added in version 6 of the proxy's database. `shown` is 1 if the catalogue's pages include the listing. */
 export const listingTables = `
 CREATE TABLE listing (
   listing_id TEXT PRIMARY KEY,
@@ -36,6 +36,11 @@ CREATE TABLE listing_version (
   signed TEXT NOT NULL,
   PRIMARY KEY (listing_id, version)
 ) STRICT`;
+
+/** Added in version 13. */
+export const endedColumn = `
+ALTER TABLE listing ADD ended INTEGER NOT NULL DEFAULT 0;
+UPDATE listing SET ended = 1 WHERE listing_id IN (SELECT listing_id FROM listing_version WHERE signed ->> 'ended')`;
 
 /** The quota for versions is this many times the quota for listings. */
 const VERSIONS_EACH = 4;
@@ -124,7 +129,7 @@ export function fitsVersions(database: DatabaseSync, { listingId, version, ended
 }
 
 export function storeListing(options: NodeContext, listing: SignedListing): void {
-  const { database } = options;
+  const { database, limits, notFreed } = options;
   const { listingId, owner, version, sealed, ended } = listing;
   const sameVersion = storedListing(database, listingId, version);
   const newest = storedListing(database, listingId);
@@ -140,22 +145,29 @@ export function storeListing(options: NodeContext, listing: SignedListing): void
     database.prepare('INSERT INTO listing_version VALUES (?, ?, ?)').run(listingId, version, JSON.stringify(listing));
     database
       .prepare(
-        `INSERT INTO listing VALUES (?, ?, ?, ?)
-         ON CONFLICT DO UPDATE SET newest = MAX(newest, excluded.newest), shown = MAX(shown, excluded.shown)`,
+        `INSERT INTO listing VALUES (?, ?, ?, ?, ?) ON CONFLICT DO UPDATE
+         SET newest = MAX(newest, excluded.newest), shown = MAX(shown, excluded.shown), ended = MAX(ended, excluded.ended)`,
       )
-      .run(listingId, owner, version, Number(!sealed));
+      .run(listingId, owner, version, Number(!sealed), Number(ended));
+    // A reader refuses a longer catalogue, so the oldest ended listings leave its pages.
+    const surplus = `SELECT listing_id FROM listing WHERE shown AND ${notFreed} ORDER BY ended, rowid DESC LIMIT -1 OFFSET ?`;
+    database.prepare(`UPDATE listing SET shown = 0 WHERE ended AND listing_id IN (${surplus})`).run(limits.totalEntriesMax);
     // Delete the old preview, because the new version may have none, or may be meant for other readers. The owner sends the preview again.
     if (isNewest) options.previews.remove([previewName(listingId)]);
   });
 }
 
-/** Returns how many more listings, and versions of listings, the account `owner` may store. */
+/**
+ * Returns how many more listings, and versions of listings, the account `owner` may store.
+ * Ended listings count only towards the most that a reader accepts, because a restore reads all of an owner's listings.
+ */
 export function listingRoom({ database, limits, notFreed }: NodeContext, owner: Hex) {
   const free = (rows: string, factor: number) => {
-    const counts = database.prepare(`SELECT COUNT(*) AS total, TOTAL(owner = ?) AS own FROM ${rows} WHERE ${notFreed}`).get(owner);
+    const totals = 'TOTAL(NOT ended) AS total, TOTAL(NOT ended AND owner = :owner) AS own, TOTAL(owner = :owner) AS ever';
+    const counts = database.prepare(`SELECT ${totals} FROM ${rows} WHERE ${notFreed}`).get({ owner });
     const ofNode = factor * limits.totalEntriesMax - Number(counts?.total);
     const ofOwner = factor * limits.ownerEntriesMax - Number(counts?.own);
-    return Math.max(0, Math.min(ofNode, ofOwner));
+    return Math.max(0, Math.min(ofNode, ofOwner, factor * limits.totalEntriesMax - Number(counts?.ever)));
   };
   const freeListingVersions = free('listing JOIN listing_version USING (listing_id)', VERSIONS_EACH);
   return { freeListings: Math.min(free('listing', 1), freeListingVersions), freeListingVersions };

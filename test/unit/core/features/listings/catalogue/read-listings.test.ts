@@ -114,6 +114,24 @@ test('a storage node reports and enforces its limits on listings and versions, b
   await putListing(own, await signed({ version: 5, ended: true }));
 });
 
+test('an ended listing gives its room back, and leaves the catalogue when a running one needs its place', async () => {
+  const { own, others } = await start('proxy', { ownerEntriesMax: 1, totalEntriesMax: 2 });
+  const otherId = listingIdOf(other.account.address, id(1));
+  await putListing(others, await signListing(systemRandom, other.account, network, id(1), { ...first, listingId: otherId }));
+  const shown = async () => (await newestListings(sourcesOf(own), 'all')).map(({ ended }) => ended).sort();
+  await putListing(own, await signed());
+  await putListing(own, await signed({ version: 2, ended: true }));
+  expect(await own.limits()).toMatchObject({ freeListings: 1, freeListingVersions: 4 });
+  expect(await shown()).toEqual([false, true]);
+
+  await putListing(own, await signed({}, 2));
+  expect(await shown()).toEqual([false, false]);
+  expect(await newestCopies(sourcesOf(own), listingId)).toMatchObject([{ ended: true }]);
+  // A restore must still be able to read all listings of the owner.
+  await putListing(own, await signed({ version: 2, ended: true }, 2));
+  expect(await codeOf(putListing(own, await signed({}, 3)))).toBe('PROXY_QUOTA_EXCEEDED');
+});
+
 test('an unlisted listing is in no catalogue, and opens only with its secret', async () => {
   const { own, others } = await start();
   const sealed = await signed({ admits: 'link' });
