@@ -12,12 +12,15 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { advanceSale, draftSale } from '../../../core/demo/owner-steps.ts';
+import { storedListings } from '../../../core/features/listings/listing-records.ts';
+import { commandOptions } from '../../../core/platform/hosting/link.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import type { MemberContext, MemberEvents, MemberHost } from '../../../core/platform/member/work/member-context.ts';
 import { decisionsFor, kindOf, type MemberKind } from '../../../core/platform/rules/documents/document-kinds.ts';
 import { claimIn } from '../../../core/platform/rules/market/preview-claim.ts';
 import { termsHash } from '../../../core/platform/rules/market/terms-of-use.ts';
 import { setOriginalSent } from '../../../core/platform/tables/table-folder.ts';
+import { openForBackup, restoreBackup, saveBackup } from '../../../core/program/backup/backup.ts';
 import { previewHandlers } from '../../../core/program/handlers/previews.ts';
 import { createMemberHome, unlockMemberHome } from '../../../core/program/home/home-opening.ts';
 import { openProgram } from '../../../core/program/member/program.ts';
@@ -378,6 +381,37 @@ describe('restoring a lost home', () => {
     const restored = await requireReadyDataset(owner, draft.datasetId);
     expect(String((await (await owner.tables).commitment(restored, {})).root)).toBe(datasetRoot);
     expect((await lineageOf(owner, draft.datasetId)).hasOriginal).toBe(true);
+  });
+
+  test('a listing waits for its owner after a restore, and its dataset keeps the counts of outliers', async () => {
+    const { host } = watchingHost();
+    const lost = await openProgram(await unlockMemberHome({ home: at('owner'), lock: net.lock }), host);
+    const path = writeReadings(at('spike.csv'), 60);
+    writeFileSync(path, readFileSync(path, 'utf8').replace(',23.0,', ',-9999,'));
+    const answers = { outliers: { temperature: 'missing' as const } };
+    const { datasetId } = await lost.call('dataset.import', { path, columns: null, pseudonymIndex: 0, answers });
+    const sale = { datasetId, price: '1000', keywords: [], checkOnDelivery: true };
+    const { listingId } = (await lost.call('listing.add', sale, commandOptions)).priced;
+    const refused = `0x${'07'.repeat(20)}`;
+    await lost.call('listing.approve', { listingId, buyer: refused, approved: false });
+    await lost.call('listing.approve', { listingId, buyer: `0x${'08'.repeat(20)}`, approved: true });
+    await lost.close();
+    const { passphrase, cost } = net.lock;
+    await saveBackup(await openForBackup(at('owner'), net.lock), at('listed.backup'), passphrase, { cost, replaces: true });
+    await restoreBackup(at('listed.backup'), passphrase, at('from-backup'), lock);
+    await createFromPhrase('from-phrase', adasPhrase);
+
+    for (const [openHome, buyers] of [
+      [await unlockMemberHome({ home: at('from-backup'), lock }), { [refused]: false }],
+      [(await restoreHome({ home: at('from-phrase'), lock }, onlyNeeded)).openHome, {}],
+    ] as const) {
+      const program = await openProgram(openHome, host);
+      onTestFinished(() => program.close());
+      expect((await program.call('listing.mine', {})).items).toMatchObject([{ suspended: 'restored' }]);
+      expect((await storedListings(openHome)).map((stored) => stored.buyers)).toEqual([buyers]);
+      expect((await lineageOf(openHome, datasetId as Hex)).outliers).toMatchObject([{ position: 1, cells: 1, isExact: true }]);
+      expect(await program.call('listing.add', sale, commandOptions)).not.toHaveProperty('suspended');
+    }
   });
 
   /** Runs a command with the home's passphrase on file descriptor 3 and the backup's passphrase on file descriptor 4. */

@@ -1,15 +1,18 @@
 /**
- * Recovers the terms of use of an owner's datasets when a home is restored from its recovery phrase.
- * Without this step, new offers of those datasets would have no terms.
+ * Recovers the terms of use and the counts of outliers of an owner's datasets when a home is restored from its recovery phrase.
+ * Without this step, new offers of those datasets would state neither.
  */
 
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { ROWS_MAX } from '../../../dataset/table/constants.ts';
 import { newestListing, storedListings } from '../../../features/listings/listing-records.ts';
-import type { ReadingHome, TradingHome } from '../../../platform/member/home/ports.ts';
+import type { TradingHome } from '../../../platform/member/home/ports.ts';
 import { hexIdsIn } from '../../../platform/rules/documents/documents.ts';
 import type { Miss } from '../../../platform/rules/documents/restored.ts';
+import type { StatedOutliers } from '../../../platform/rules/market/stated-outliers.ts';
 import { datasets } from '../../../trade/datasets/datasets.ts';
+import { lineageOf, saveLineage } from '../../../trade/datasets/lineage.ts';
 import { attachedTermsDocument } from '../../../trade/datasets/terms-of-use.ts';
 import { entryOf } from '../../../trade/market/catalogue/entries.ts';
 import type { DatasetWork } from '../../../trade/rules/datasets/dataset-record.ts';
@@ -33,18 +36,21 @@ export async function restoreTerms(openHome: TradingHome, miss: Miss): Promise<v
   }
 }
 
-/** Finds and attaches the terms of use of one dataset. @throws AppError `CATALOGUE_UNREACHABLE` */
+/** Restores the terms of use and the counts of outliers of one dataset. @throws AppError `CATALOGUE_UNREACHABLE` */
 export async function restoreTermsOf(openHome: TradingHome, dataset: DatasetWork): Promise<void> {
   const { datasetId, version } = dataset;
   if (version !== 2) return;
-  const priced = (await storedListings(openHome))
-    .map(newestListing)
-    .find((listing) => listing.datasetId === datasetId && !listing.ended)?.terms;
-  const terms = priced ?? (await termsOfNewestOffer(openHome, dataset)) ?? (await entryOf(openHome, dataset))?.terms ?? null;
+  const listings = (await storedListings(openHome)).map(newestListing).filter((listing) => listing.datasetId === datasetId);
+  const offers = (await openHome.index.offers({ datasetId })).items.map(({ words }) => statedIn(words));
+  const outliers = [...listings, ...offers, dataset.sealed].flatMap((stated) => stated?.outliers?.columns ?? []);
+  if (outliers.length > 0) await restoreOutliers(openHome, datasetId, outliers);
+  const terms = listings.find(({ ended }) => !ended)?.terms ?? offers[0]?.terms ?? (await entryOf(openHome, dataset))?.terms ?? null;
   await openHome.documents.save(attachedTermsDocument(datasetId), { version: 1, terms });
 }
 
-async function termsOfNewestOffer({ index }: ReadingHome, { datasetId }: DatasetWork): Promise<Hex | null> {
-  const [newest] = (await index.offers({ datasetId }, { limit: 1 })).items;
-  return newest === undefined ? null : statedIn(newest.words).terms;
+/** An offer or a listing states no rows, so the outliers may be in any row. */
+async function restoreOutliers(openHome: TradingHome, datasetId: Hex, stated: StatedOutliers['columns']): Promise<void> {
+  const columns = new Map(stated.map((column) => [column.position, column]));
+  const outliers = [...columns.values()].map(({ exact, ...column }) => ({ ...column, isExact: exact, firstRow: 0, lastRow: ROWS_MAX }));
+  await saveLineage(openHome, { outliers, ...(await lineageOf(openHome, datasetId)) });
 }
