@@ -11,7 +11,7 @@ import { idsIn, singleDocument } from '../../platform/rules/documents/documents.
 import { copiedDocument } from '../../trade/datasets/copy-records.ts';
 import { deletionDocuments } from '../../trade/datasets/deletion-records.ts';
 import { unsealedUploadsDocument } from '../../trade/datasets/unsealed-uploads.ts';
-import { datasetDocument, isPeriodDataset, isReadableByOperator } from '../../trade/rules/datasets/dataset-record.ts';
+import { datasetDocument, isPeriodDataset, isReadableByOperator, lineageDocument } from '../../trade/rules/datasets/dataset-record.ts';
 import { type Footprint, footprintShape } from '../../trade/rules/overlap.ts';
 import { SERIES_READING } from '../../trade/rules/same-readings.ts';
 import { loadUnlessDamaged, type MigrationContext } from './step.ts';
@@ -61,6 +61,12 @@ async function noteUploads(context: MigrationContext): Promise<void> {
     const lastMs = await lastClosedMs(context, feed);
     footprints.push(...footprintsOfFeed(feed, stored).flatMap((footprint) => cutAt(footprint, lastMs)));
   }
+  // Up to 0.3.0, a dataset did not note its source, so one without a known origin may have the readings of any unsealed feed.
+  if (footprints.some(({ reading }) => reading === SERIES_READING))
+    for (const id of await idsIn(documents, lineageDocument)) {
+      const lineage = await loadUnlessDamaged(context, lineageDocument(id));
+      if (lineage?.reading === null && lineage.files.length === 0) datasetIds.add(lineage.datasetId);
+    }
   if (datasetIds.size + footprints.length > 0)
     await documents.save(unsealedUploadsDocument, { version: 1, datasetIds: [...datasetIds], footprints });
 }

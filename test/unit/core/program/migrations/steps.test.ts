@@ -92,6 +92,17 @@ test('keeps a queued listing without its consent, and remembers the unsealed upl
   expect([heat(5), heat(Date.now() + 1), force].map(await readableFinder(documents, []))).toEqual([true, false, false]);
 });
 
+test.each([true, false])('marks a dataset that 0.3.0 made from a source unless all feeds are sealed (%s)', async (isSealed) => {
+  const lineage = lineageOfTable(id, { columns: [], original: null });
+  const ofSource = { ...lineage, columns: [null, 'heat'] };
+  const footprint = footprintOfSeries('press', ['heat'], { fromMs: 0, untilMs: null });
+  const { documents } = await migrated({
+    [lineageDocument(id).name]: ofSource,
+    'other-home-outlets': { version: 1, outlets: [{ isSealed, footprint }] },
+  });
+  expect((await readableFinder(documents, []))(ofSource)).toBe(!isSealed);
+});
+
 test('splits the list of jobs, and removes obsolete documents', async () => {
   const entries = ['dataset', 'purchase'].map((kind) => ({
     kind,
