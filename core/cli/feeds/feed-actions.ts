@@ -23,7 +23,7 @@ import { describeRefusalEffect } from '../../features/listings/operations/listin
 import type { Call } from '../../platform/member/work/member-context.ts';
 import { parseInterval } from '../datasets/cut-action.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
-import { addressArgument, argumentInvalid, timeArgument, untilOrTo, wholeNumber } from '../input/arguments.ts';
+import { addressArgument, argumentInvalid, requireZone, timeArgument, untilOrTo, wholeNumber } from '../input/arguments.ts';
 import { answerNeeded, confirms } from '../input/questions.ts';
 import {
   coverageLines,
@@ -259,6 +259,7 @@ export async function importTimeRange(
     name?: string;
   },
 ): Promise<void> {
+  requireZone({ '--from': options.from, '--until': options.until, '--to': options.to });
   const fromMs = timeArgument(options.from, '--from', 'start').atMs;
   const toMs = untilOrTo(options);
   if (toMs === undefined) throw argumentInvalid('give the end of the time range with --until');

@@ -18,7 +18,7 @@ import type { Call } from '../../platform/member/work/member-context.ts';
 import { textFile } from '../../platform/system/text-file.ts';
 import { parseInterval } from '../datasets/cut-action.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
-import { argumentInvalid, numberArgument, parseCoins, timeArgument, wholeNumber, zoneArgument } from '../input/arguments.ts';
+import { argumentInvalid, fromArgument, numberArgument, parseCoins, wholeNumber, zoneArgument } from '../input/arguments.ts';
 import type { FurtherOptions } from '../requests/condition-options.ts';
 import { type HoursOptions, hoursOf } from './hours-options.ts';
 
@@ -94,7 +94,7 @@ async function ownChoice(name: string, options: AddOptions, periodSeconds: numbe
     zone: hours === null || periodSeconds === DAY_SECONDS ? zone?.name : undefined,
     hours,
     every: parseInterval(options),
-    fromMs: parseIfGiven(options.from, (text) => timeArgument(text, '--from', 'start', zone).atMs),
+    fromMs: fromArgument(options.from, zone),
     between: promises.between ?? [],
     checkOnDelivery: options.proveAll ? false : options.checkOnDelivery,
     chart: options.chart ?? options.chartLater,

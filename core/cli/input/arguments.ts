@@ -17,6 +17,8 @@ import { textFile } from '../../platform/system/text-file.ts';
 
 export { formatCoins } from '../../base/coins.ts';
 
+const ZONE_ADVICE = 'add a time of day and its zone, as in "2027-01-31 00:00 Europe/Berlin" or 2027-01-31T00:00Z';
+
 export function argumentInvalid(what: string): AppError {
   return new AppError('ARGUMENT_INVALID', {
     what: `${what.slice(0, 1).toUpperCase()}${what.slice(1)}.`,
@@ -59,6 +61,22 @@ export function parseCoins(text: string, option = 'this command'): bigint {
 /** Parses a date or a time. A date alone means the start or the end of that day. The default zone is UTC. */
 export function timeArgument(text: string, option: string, edge: 'start' | 'end', zone?: Zone): TypedTime {
   return valueOrThrow(readTime(text, edge, zone), text, option, 'a date or time such as 2027-01-31 or 2027-01-31T08:00+01:00');
+}
+
+/**
+ * Refuses a time that names no zone. Options that choose which readings are sent or sold need this, because neither UTC nor this
+ * computer's zone need be the plant's, and a guess would send hours of another day.
+ */
+export function requireZone(times: Readonly<Record<string, string | undefined>>, advice = ZONE_ADVICE): void {
+  for (const [option, text] of Object.entries(times))
+    if (text !== undefined && !/T.*[Z+-]/.test(timeArgument(text, option, 'start').written))
+      throw argumentInvalid(`${option} ${text} needs a time zone; ${advice}`);
+}
+
+/** Parses `--from` for readings that are sent or sold. Without `zone`, the text must name its own. */
+export function fromArgument(text: string | undefined, zone?: Zone): number | undefined {
+  if (zone === undefined) requireZone({ '--from': text });
+  return text === undefined ? undefined : Math.max(0, timeArgument(text, '--from', 'start', zone).atMs);
 }
 
 /**

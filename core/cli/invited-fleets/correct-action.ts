@@ -9,7 +9,7 @@ import type { Call } from '../../platform/member/work/member-context.ts';
 import { parseColumns, parseColumnValues, parseDifferences } from '../feeds/feed-options.ts';
 import { templateColumns } from '../feeds/template-columns.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
-import { argumentInvalid, timeArgument } from '../input/arguments.ts';
+import { argumentInvalid, fromArgument } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
 import { addResult, formatMs, print } from '../output/output.ts';
 import { type MatchFlags, requireAgreement } from './machine-columns.ts';
@@ -26,7 +26,7 @@ interface CorrectOptions extends HomeOptions, MatchFlags {
 export function correct(fleet: string, name: string, options: CorrectOptions): Promise<void> {
   if (!(options.unit || options.columns || options.without || options.difference))
     throw argumentInvalid('say what to correct, with --unit, --columns, --without or --difference');
-  const typedMs = options.from === undefined ? undefined : Math.max(0, timeArgument(options.from, '--from', 'start').atMs);
+  const typedMs = fromArgument(options.from);
   return withMember(options, async (call) => {
     const view = await findSupply(call, fleet);
     const machine = machineIn(view, name);

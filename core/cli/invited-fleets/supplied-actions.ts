@@ -13,7 +13,7 @@ import { nameKey } from '../../features/fleets/rules/invitation.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
 import { type PausedOptions, sendsPaused } from '../feeds/paused-periods.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
-import { argumentInvalid, timeArgument } from '../input/arguments.ts';
+import { argumentInvalid, fromArgument } from '../input/arguments.ts';
 import { announce, answerNeeded, ask, askYesOrNo, confirms } from '../input/questions.ts';
 import { command } from '../output/command-hints.ts';
 import { addEntries, addResult, alignedRows, formatMs, print, printMessage, warn } from '../output/output.ts';
@@ -151,7 +151,7 @@ export function allowRecords(fleet: string, names: readonly string[], options: H
 
 /** Lets the customer choose a sensor for each column that the maker has added, or decline the column. */
 export function answer(fleet: string, names: readonly string[], options: HomeOptions & MatchFlags & { from?: string }): Promise<void> {
-  const fromMs = options.from === undefined ? undefined : Math.max(0, timeArgument(options.from, '--from', 'start').atMs);
+  const fromMs = fromArgument(options.from);
   const start = fromMs === undefined ? 'now' : formatMs(fromMs);
   return withMember(options, async (call) => {
     let view = await findSupply(call, fleet);

@@ -22,7 +22,7 @@ import { textFile } from '../../platform/system/text-file.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
 import { showSeries } from '../feeds/template-columns.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
-import { argumentInvalid, timeArgument } from '../input/arguments.ts';
+import { argumentInvalid, fromArgument } from '../input/arguments.ts';
 import { warnIfTyped } from '../input/ignored-options.ts';
 import { answerNeeded, ask, canAsk, confirms } from '../input/questions.ts';
 import { join } from '../member/person-actions.ts';
@@ -47,7 +47,7 @@ export async function supply(typed: string, given: SupplyOptions): Promise<void>
   if ((given.delegate === undefined) !== (given.out === undefined)) throw argumentInvalid('--delegate and --out go together');
   if (given.machine !== undefined && given.source === undefined) throw argumentInvalid('--machine needs --source');
   if (given.dryRun && (given.machine?.length ?? 0) > 1) throw argumentInvalid('--dry-run takes one machine');
-  const fromMs = given.from === undefined ? undefined : Math.max(0, timeArgument(given.from, '--from', 'start').atMs);
+  const fromMs = fromArgument(given.from);
   const isFile = typed.endsWith(`.${NETWORK_INVITATION_EXTENSION}`) || (existsSync(typed) && !statSync(typed).isDirectory());
   const invitation = isFile ? await textFile(typed, verbatim('the invitation')) : undefined;
   const options = { ...given, isNewHome: invitation !== undefined && (await mustJoin(given.home)) };

@@ -22,7 +22,7 @@ import { currentId } from '../datasets/dataset-actions.ts';
 import { settleZone, type ZoneOptions } from '../datasets/dataset-zone.ts';
 import { durationArgument, nameArgument, parseColumns } from '../feeds/feed-options.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
-import { argumentInvalid, endArgument, idByPrefix, parseCoins, timeArgument, zoneArgument } from '../input/arguments.ts';
+import { argumentInvalid, endArgument, idByPrefix, parseCoins, requireZone, timeArgument, zoneArgument } from '../input/arguments.ts';
 import { warnOfAddress } from '../network/address-warning.ts';
 import { command } from '../output/command-hints.ts';
 import { addEntries, addResult, print, warn } from '../output/output.ts';
@@ -89,7 +89,7 @@ async function parseShareChoice(call: Call, data: string, options: AddOptions): 
   const { zone: zoneName, ...subject } = await findSharedData(call, data, options);
   const zone =
     options.zone === undefined ? ((zoneName === null ? null : Zone.named(zoneName)) ?? undefined) : zoneArgument(options.zone, '--zone');
-  if (zone === undefined) for (const [option, text] of Object.entries({ '--from': from, '--until': until })) requireOffset(text, option);
+  if (zone === undefined) requireZone({ '--from': from, '--until': until }, 'add, for example, --zone Europe/Berlin or --zone UTC');
   if (options.past && subject.datasetId !== undefined) throw argumentInvalid('--past is only for a feed or source');
   return {
     ...subject,
@@ -103,12 +103,6 @@ async function parseShareChoice(call: Call, data: string, options: AddOptions): 
     ranges,
     publicConditions,
   };
-}
-
-/** Refuses a time without a zone. Neither UTC nor this computer's zone need be the plant's, and a guess would send hours of another day. */
-function requireOffset(text: string | undefined, option: string): void {
-  if (text === undefined || /T.*[Z+-]/.test(timeArgument(text, option, 'start').written)) return;
-  throw argumentInvalid(`${option} ${text} needs a time zone; add, for example, --zone Europe/Berlin or --zone UTC`);
 }
 
 /** Finds the feed, source or dataset that `data` names. `zone` is its time zone, if it has one. */
