@@ -4,7 +4,7 @@
  */
 import { resolve } from 'node:path';
 import { stdin } from 'node:process';
-import { isAppError } from '../../base/app-error.ts';
+import { fallBackTo } from '../../base/app-error.ts';
 import type { CertificateView, ConnectionView, MachineAccess } from '../../features/sources/operations/machines.ts';
 import { readPassphrase } from '../../platform/home/passphrase-input.ts';
 import { errorOf } from '../../platform/hosting/link.ts';
@@ -86,11 +86,8 @@ async function readPassword(options: MachineOptions): Promise<string> {
   if (options.passwordFd === undefined && !stdin.isTTY) throw argumentInvalid('without a terminal, --user needs --password-fd');
   const from = secretFrom(options.passwordFd, '--password-fd', 'Password at the machine: ');
   await lockOf(options);
-  return readPassphrase(from).catch((error: unknown) => {
-    // Allow an empty password, because some brokers need only a user name.
-    if (isAppError(error, 'PASSPHRASE_EMPTY')) return '';
-    throw error;
-  });
+  // Allow an empty password, because some brokers need only a user name.
+  return readPassphrase(from).catch(fallBackTo('', 'PASSPHRASE_EMPTY'));
 }
 
 /** Runs `work` with a connection that has passed its test. At a terminal, the user can confirm the server's certificate. */

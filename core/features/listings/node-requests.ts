@@ -1,15 +1,12 @@
 /** Sends listings and their previews to one storage node, and fetches them (docs/spec/catalogue.md). Callers check signatures and hashes. */
-import { isAppError } from '../../base/app-error.ts';
+import { fallBackTo } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { tradeMessagesVersion } from '../../platform/rules/market/messages.ts';
 import type { SignedRequests } from '../../platform/rules/market/ports.ts';
 import { previewBoxSchema } from '../../platform/rules/market/preview-claim.ts';
 import { type ListingPage, listingMessageSchema, listingPageSchema, type SignedListing, versionNumbersSchema } from './rules/listing.ts';
 
-function nullIfUnknown(error: unknown): null {
-  if (isAppError(error, 'PROXY_LISTING_UNKNOWN')) return null;
-  throw error;
-}
+const nullIfUnknown = fallBackTo(null, 'PROXY_LISTING_UNKNOWN');
 
 export function putListing(node: SignedRequests, listing: SignedListing): Promise<void> {
   return node.sendJson({ method: 'PUT', path: '/v2/listings', value: { version: tradeMessagesVersion, listing } });

@@ -3,7 +3,7 @@
  * that has none. allowances.ts decides whom to pay. This file connects that logic to the chain, and runs it as a repeating background task.
  */
 
-import { isAppError } from '../../base/app-error.ts';
+import { fallBackTo } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { withChainErrors } from '../../platform/chain/contracts/contract-events.ts';
 import type { ChainIndex } from '../../platform/chain/index/chain-index.ts';
@@ -48,9 +48,7 @@ export function addAllowances(context: AuthorityContext, index: ChainIndex): voi
     blockHash: withChainErrors(async (number: number) => ((await provider.getBlock(number))?.hash ?? null) as Hex | null),
   });
   scheduler.repeat('allowance-not-sent', POLL_MS, (signal) =>
-    allowances.round(signal).catch((error: unknown) => {
-      // Ignore an unreachable chain here, because the network's health report already shows it.
-      if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
-    }),
+    // Ignore an unreachable chain here, because the network's health report already shows it.
+    allowances.round(signal).catch(fallBackTo(undefined, 'CHAIN_UNREACHABLE')),
   );
 }

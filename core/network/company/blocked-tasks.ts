@@ -4,7 +4,7 @@
  * and could not be written on a full disk.
  */
 import { join } from 'node:path';
-import { isAppError } from '../../base/app-error.ts';
+import { fallBackTo } from '../../base/app-error.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { connectToHome, listenInHome } from '../../platform/home/home-socket.ts';
 import type { ServiceLog } from '../../platform/http/server/http-service.ts';
@@ -45,10 +45,7 @@ export async function blockedTasksOf(home: string): Promise<{ process: 'manager'
 }
 
 async function blockedTasksAt(folder: string): Promise<BlockedTask[] | null> {
-  const socket = await connectToHome(folder).catch((error: unknown) => {
-    if (isAppError(error, 'RUN_SOCKET_FAILED')) return null;
-    throw error;
-  });
+  const socket = await connectToHome(folder).catch(fallBackTo(null, 'RUN_SOCKET_FAILED'));
   if (socket === null || socket.destroyed) return null;
   const timer = setResponseTimeout(() => socket.destroy(), RESPONSE_MS);
   let text = '';

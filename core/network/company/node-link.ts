@@ -5,7 +5,7 @@
  */
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
-import { AppError } from '../../base/app-error.ts';
+import { fallBackTo, isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { addLocalRoute } from '../../platform/http/connection/local-routes.ts';
 import { ServiceConnection } from '../../platform/http/connection/service-connection.ts';
@@ -77,10 +77,6 @@ function listedUrl(networkFile: string, card: NodeCard): string | undefined {
 async function fetchCard(port: number): Promise<NodeCard | undefined> {
   const signal = responseTimeout(CARD_TIMEOUT_MS);
   const connection = new ServiceConnection({ url: `http://${LOOPBACK}:${port}`, serviceName: say`node` });
-  try {
-    return await connection.requestJson({ method: 'GET', path: nodePaths.card, signal }, nodeCardSchema);
-  } catch (error) {
-    if (error instanceof AppError || signal.aborted) return undefined;
-    throw error;
-  }
+  const card = connection.requestJson({ method: 'GET', path: nodePaths.card, signal }, nodeCardSchema);
+  return card.catch(fallBackTo(undefined, (error) => isAppError(error) || signal.aborted));
 }

@@ -5,7 +5,7 @@
  */
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
-import { DecodeError } from '../../base/codec.ts';
+import { decodedOrNothing } from '../../base/codec.ts';
 import type { Random } from '../../base/ports.ts';
 import { decodeGrantContext, decodeSourceContext, type GrantContext } from '../../crypto/context.ts';
 import { openBox } from '../../crypto/message-box.ts';
@@ -110,13 +110,8 @@ export class ProxyShares {
       });
     const plaintext = await openBox(keys.message, proxyShareLabel(context), box);
     if (plaintext === null) return null;
-    try {
-      const share = decodeProxyShare(engine, plaintext);
-      return share.index === index && checkProxyShare(engine, grant, share) ? share : null;
-    } catch (error) {
-      if (error instanceof DecodeError) return null;
-      throw error;
-    }
+    const share = decodedOrNothing(() => decodeProxyShare(engine, plaintext));
+    return share?.index === index && checkProxyShare(engine, grant, share) ? share : null;
   }
 }
 

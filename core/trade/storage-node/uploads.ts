@@ -15,7 +15,7 @@ import { pipeline } from 'node:stream/promises';
 import { type Configstore, FileStore } from '@tus/file-store';
 import { Server as TusServer } from '@tus/server';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { AppError, isAppError } from '../../base/app-error.ts';
+import { AppError, fallBackTo, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { type Hex, isHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
@@ -114,11 +114,9 @@ export class ProxyUploads {
   static async open(options: UploadsOptions): Promise<ProxyUploads> {
     await mkdir(options.folder, { recursive: true, mode: 0o700 });
     const uploads = new ProxyUploads(options);
-    await uploads.#recover().catch((error: unknown) => {
-      // If the proxy's S3 bucket fails, start anyway, because the proxy can still re-encrypt keys for buyers.
-      // The failure is already logged. A pending upload completes when its owner retries.
-      if (!isAppError(error, 'PROXY_BUCKET_FAILED')) throw error;
-    });
+    // If the proxy's S3 bucket fails, start anyway, because the proxy can still re-encrypt keys for buyers.
+    // The failure is already logged. A pending upload completes when its owner retries.
+    await uploads.#recover().catch(fallBackTo(undefined, 'PROXY_BUCKET_FAILED'));
     return uploads;
   }
 

@@ -12,7 +12,7 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { AppError, cancelled, isAppError } from '../../../core/base/app-error.ts';
+import { AppError, cancelled, fallBackTo, isAppError } from '../../../core/base/app-error.ts';
 import { say } from '../../../core/base/sentence.ts';
 import type { CallContext } from '../../../core/platform/hosting/link.ts';
 import type { AdmissionView, RoleRequestView } from '../../../core/platform/operations/identity.ts';
@@ -201,9 +201,7 @@ export class Profiles {
     } finally {
       this.#closed.delete(id);
       // If the app was locked meanwhile, the vault starts at the next unlock.
-      await this.startVault(id).catch((error: unknown) => {
-        if (!isAppError(error, 'LOCKED')) throw error;
-      });
+      await this.startVault(id).catch(fallBackTo(undefined, 'LOCKED'));
     }
   }
 

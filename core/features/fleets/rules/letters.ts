@@ -5,7 +5,7 @@
  * encrypts them. The mailbox proves who has written them.
  */
 import { z } from 'zod';
-import { isAppError } from '../../../base/app-error.ts';
+import { fallBackTo } from '../../../base/app-error.ts';
 import { concatBytes, fromHex, type Hex, utf8 } from '../../../base/bytes.ts';
 import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { tryParseJson } from '../../../base/json.ts';
@@ -89,10 +89,7 @@ const holdersKey = ({ key }: InvitationKey) => messageKeyFrom(derived(fromHex(ke
 
 /** Like `openBox`, but a newer format counts as invalid, because a storage node or anybody who has the invitation can claim one. */
 export function openUntrustedBox(key: MessageKey, label: BoxLabel, box: Uint8Array): Promise<Uint8Array | null> {
-  return openBox(key, label, box).catch((error: unknown) => {
-    if (isAppError(error, 'BOX_NEWER_VERSION')) return null;
-    throw error;
-  });
+  return openBox(key, label, box).catch(fallBackTo(null, 'BOX_NEWER_VERSION'));
 }
 
 async function open<Letter>(key: MessageKey, label: BoxLabel, box: Uint8Array, schema: z.ZodType<Letter>): Promise<Letter | null> {

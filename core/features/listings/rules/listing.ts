@@ -7,7 +7,7 @@
 
 import { TypedDataEncoder } from 'ethers/hash';
 import { z } from 'zod';
-import { isAppError } from '../../../base/app-error.ts';
+import { fallBackTo } from '../../../base/app-error.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../../base/bytes.ts';
 import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { tryParseJson } from '../../../base/json.ts';
@@ -216,11 +216,8 @@ export function sealForLink(random: Random, name: ListingName, purpose: Sealed, 
 
 /** Returns null if the box was not made for this link. */
 export async function openWithLink(name: ListingName, purpose: Sealed, box: Uint8Array): Promise<string | null> {
-  const bytes = await openBox(keyOf(name), { purpose, context: fromHex(name.listingId) }, box).catch((error: unknown) => {
-    // A listing of this format never comes in a newer box format, so treat such a box as invalid.
-    if (isAppError(error, 'BOX_NEWER_VERSION')) return null;
-    throw error;
-  });
+  // A listing of this format never comes in a newer box format, so treat such a box as invalid.
+  const bytes = await openBox(keyOf(name), { purpose, context: fromHex(name.listingId) }, box).catch(fallBackTo(null, 'BOX_NEWER_VERSION'));
   return bytes && new TextDecoder().decode(bytes);
 }
 

@@ -2,7 +2,7 @@
  * Tells a storage node's copier (core/trade/storage-node/copier.ts) how to copy listings and their previews from another node.
  * The other node is not trusted, so each item passes the same checks as an upload.
  */
-import { isAppError } from '../../../base/app-error.ts';
+import { fallBackTo } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { previewHash } from '../../../dataset/table/preview.ts';
 import { entityRoles } from '../../../platform/rules/chain/chain-reader.ts';
@@ -39,10 +39,7 @@ export function previewCopies(options: NodeContext): CopyKind {
   return {
     need: async ({ id, revision }) => need(id, revision),
     async copy({ id, revision }, { client }) {
-      const box = await getListingPreview(client, id, scheduler.signal).catch((error: unknown) => {
-        if (isAppError(error, 'PROXY_LISTING_UNKNOWN')) return null;
-        throw error;
-      });
+      const box = await getListingPreview(client, id, scheduler.signal).catch(fallBackTo(null, 'PROXY_LISTING_UNKNOWN'));
       if (box === null) return 'absent';
       const listing = storedListing(database, id, revision);
       const hash = listing && (await checkedHash(listing, box));

@@ -6,7 +6,7 @@
  */
 
 import { join } from 'node:path';
-import { isAppError } from '../../../base/app-error.ts';
+import { fallBackTo, isAppError } from '../../../base/app-error.ts';
 import { type Hex, utf8 } from '../../../base/bytes.ts';
 import { once } from '../../../base/once.ts';
 import type { Clock, Random } from '../../../base/ports.ts';
@@ -358,11 +358,8 @@ export class OpenHome {
   async filesForReadings(): Promise<ProvingFiles | undefined> {
     if (await this.proofStop.isStopped()) return undefined;
     const signal = AbortSignal.timeout(1000);
-    return this.#filesOf('readings', { signal }).catch((error: unknown) => {
-      // Missing files are not an error here. They are downloaded when a dataset is recorded.
-      if (signal.aborted || isAppError(error)) return undefined;
-      throw error;
-    });
+    // Missing files are not an error here. They are downloaded when a dataset is recorded.
+    return this.#filesOf('readings', { signal }).catch(fallBackTo(undefined, (error) => signal.aborted || isAppError(error)));
   }
 
   /** Reports which services are reachable. `pkg` is true if a majority of the authorities answer. */

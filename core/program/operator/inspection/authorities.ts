@@ -4,7 +4,7 @@
  */
 
 import { join } from 'node:path';
-import { isAppError } from '../../../base/app-error.ts';
+import { fallBackTo, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { majorityOf } from '../../../base/quorums.ts';
 import { ownDestination, shareStatusOf } from '../../../network/company/authority-cards.ts';
@@ -75,10 +75,7 @@ export async function surveyAuthorities(home: string): Promise<AuthoritiesSurvey
 }
 
 function askHandOver(home: string, network: Network): Promise<boolean | null> {
-  return withProvider(home, network, (provider) => isHandOverPending(provider, network)).catch((error: unknown) => {
-    if (isAppError(error, 'CHAIN_UNREACHABLE')) return null;
-    throw error;
-  });
+  return withProvider(home, network, (provider) => isHandOverPending(provider, network)).catch(fallBackTo(null, 'CHAIN_UNREACHABLE'));
 }
 
 async function statusOf(

@@ -4,7 +4,7 @@
  * Invariant: no key here comes from a member's enrolment, or from anything else that the network's authorities can replace.
  */
 import { z } from 'zod';
-import { isAppError } from '../../../base/app-error.ts';
+import { fallBackTo } from '../../../base/app-error.ts';
 import { fromHex, type Hex, toBigEndian, toHex } from '../../../base/bytes.ts';
 import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { tryParseJson } from '../../../base/json.ts';
@@ -42,11 +42,8 @@ export async function offerInnerKey(random: Random, buyerKey: Hex, offerId: bigi
 export async function openInnerKey(buyerKey: MessageKey, offerId: bigint, description: string): Promise<Uint8Array | null> {
   const seal = sealIn(description);
   if (seal === null) return null;
-  return openBox(buyerKey, labelOf(offerId), fromHex(seal.box)).catch((error: unknown) => {
-    // A seal of this version never comes in a newer box format, so treat such a box as invalid.
-    if (isAppError(error, 'BOX_NEWER_VERSION')) return null;
-    throw error;
-  });
+  // A seal of this version never comes in a newer box format, so treat such a box as invalid.
+  return openBox(buyerKey, labelOf(offerId), fromHex(seal.box)).catch(fallBackTo(null, 'BOX_NEWER_VERSION'));
 }
 
 /** The one form of a tagged seal. It is matched as text, so that every reader cuts the same bytes from the description. */

@@ -3,7 +3,7 @@
  * Its only row holds the request's time and the key, which is encrypted for the partner.
  * Code that shows or exports a table therefore cannot reveal the key.
  */
-import { isAppError } from '../../../../base/app-error.ts';
+import { fallBackTo } from '../../../../base/app-error.ts';
 import { concatBytes, fromHex, type Hex, toHex } from '../../../../base/bytes.ts';
 import { hexOfLength } from '../../../../base/hex-shapes.ts';
 import type { Random } from '../../../../base/ports.ts';
@@ -52,10 +52,7 @@ export async function openKeyCell(
 ): Promise<Uint8Array | null> {
   const box = boxSchema.safeParse(cell).data;
   if (box === undefined) return null;
-  return openBox(partnerKey, labelOf(request), fromHex(box)).catch((error: unknown) => {
-    if (isAppError(error, 'BOX_NEWER_VERSION')) return null;
-    throw error;
-  });
+  return openBox(partnerKey, labelOf(request), fromHex(box)).catch(fallBackTo(null, 'BOX_NEWER_VERSION'));
 }
 
 type SaltedRequest = Omit<KeyRequest, 'shareId'>;
