@@ -4,7 +4,7 @@
  */
 import { assert } from './assert.ts';
 import { fromHex, type Hex, toHex } from './bytes.ts';
-import { DecodeError, Decoder, Encoder } from './codec.ts';
+import { DecodeError, type Decoder, decodeAll, Encoder } from './codec.ts';
 
 /**
  * Writes and reads values of one type. If a value exceeds the format's limits, `write` fails an assertion, and `read` throws
@@ -23,10 +23,7 @@ export function encodeAs<T>(format: Format<T>, value: T): Uint8Array {
 
 /** Decodes the whole input. @throws DecodeError */
 export function decodeAs<T>(format: Format<T>, bytes: Uint8Array): T {
-  const decoder = new Decoder(bytes);
-  const value = format.read(decoder);
-  decoder.finish();
-  return value;
+  return decodeAll(bytes, (decoder) => format.read(decoder));
 }
 
 /** The format of an integer from 0 to `max`. `max` must be a safe integer. */

@@ -136,6 +136,14 @@ export class Decoder {
   }
 }
 
+/** Decodes the whole input with `read`. @throws DecodeError */
+export function decodeAll<Value>(bytes: Uint8Array, read: (decoder: Decoder) => Value): Value {
+  const decoder = new Decoder(bytes);
+  const value = read(decoder);
+  decoder.finish();
+  return value;
+}
+
 export function decodedOrNothing<Value>(decode: () => Value): Value | undefined {
   try {
     return decode();

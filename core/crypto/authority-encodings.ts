@@ -5,7 +5,7 @@
  * Invariant: decoders throw DecodeError for a wrong length, the identity element, or an element outside the group of order p.
  */
 import { concatBytes } from '../base/bytes.ts';
-import { DecodeError, Decoder } from '../base/codec.ts';
+import { DecodeError, type Decoder, decodeAll } from '../base/codec.ts';
 import { authoritiesMax } from '../base/limits.ts';
 import type { Contribution } from './founding.ts';
 import type { Twins } from './key-parts.ts';
@@ -15,13 +15,6 @@ import { decodePublicParameters, encodePublicParameters } from './scheme-encodin
 import { type Deal, isTwin, type PublishedShares, type SealedShare, type SealingKey } from './sealed-shares.ts';
 
 const parametersBytes = 1 + 2 * g1Bytes + gtBytes;
-
-function decodeAll<Value>(bytes: Uint8Array, take: (decoder: Decoder) => Value): Value {
-  const decoder = new Decoder(bytes);
-  const value = take(decoder);
-  decoder.finish();
-  return value;
-}
 
 /**
  * Encodes the *twins*, the two points in G2 that have the same exponents as the public parameters Pa and Pb. The encoding has 192 bytes.

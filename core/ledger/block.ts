@@ -4,7 +4,7 @@
  * The certificate is not an input to the hash, because two valid certificates for one block may have different signers.
  */
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';
-import { DecodeError, Decoder, Encoder } from '../base/codec.ts';
+import { DecodeError, Decoder, decodeAll, Encoder } from '../base/codec.ts';
 import { blockBytesMax, blockTransactionsMax, transactionBytesMax } from './limits.ts';
 import type { Keccak256 } from './merkle-patricia-trie.ts';
 
@@ -100,10 +100,7 @@ export function decodeBlockHeader(bytes: Uint8Array): BlockHeader {
 
 /** Reverses {@link encodeHeader}. @throws DecodeError */
 export function decodeHeader(bytes: Uint8Array): BlockHeader {
-  const decoder = new Decoder(bytes);
-  const header = readHeader(decoder);
-  decoder.finish();
-  return header;
+  return decodeAll(bytes, readHeader);
 }
 
 /** Decodes an untrusted block. Throws {@link DecodeError} unless the encoding is canonical. */
@@ -124,8 +121,5 @@ export function encodeCertificate(certificate: BlockCertificate): Uint8Array {
 }
 
 export function decodeCertificate(bytes: Uint8Array): BlockCertificate {
-  const decoder = new Decoder(bytes);
-  const certificate = { kind: decoder.text(64), votes: decoder.bytes(certificateBytesMax) };
-  decoder.finish();
-  return certificate;
+  return decodeAll(bytes, (decoder) => ({ kind: decoder.text(64), votes: decoder.bytes(certificateBytesMax) }));
 }
