@@ -74,8 +74,7 @@ export async function setUpMember(
   }
 }
 
-async function openOrCreateHome(home: string, plan: DemoFolder, networkFile: string): Promise<OpenHome> {
-  const { lock } = plan;
+async function openOrCreateHome(home: string, { lock }: DemoFolder, networkFile: string): Promise<OpenHome> {
   if (await HomeStore.exists(home)) {
     try {
       return await unlockMemberHome({ home, lock });

@@ -8,17 +8,12 @@ import type { Clock } from '../base/ports.ts';
 import type { Sentence } from '../base/sentence.ts';
 import type { Block, BlockCertificate, BlockHeader } from './block.ts';
 import type { AccountState, StateChange } from './evm.ts';
+import type { FinalBlock } from './final-blocks.ts';
 import type { Misbehaviour } from './misbehaviour.ts';
-import type { Receipt } from './receipt.ts';
 import type { LedgerEpoch } from './system-transactions.ts';
-import type { SignedTransaction } from './transaction.ts';
 
 /** A valid block that was executed on top of the current head and is ready to be committed. */
-export interface ExecutedBlock {
-  readonly hash: Hex;
-  readonly block: Block;
-  readonly transactions: readonly SignedTransaction[];
-  readonly receipts: readonly Receipt[];
+export interface ExecutedBlock extends FinalBlock {
   readonly change: StateChange;
 }
 

@@ -12,8 +12,7 @@ export interface ReachOptions {
  * Returns the public host and the certificate from the options.
  * Without `--host`, the service serves only this machine, and the function returns undefined.
  */
-export function parseReach(options: ReachOptions) {
-  const { host, certificate, privateKey } = options;
+export function parseReach({ host, certificate, privateKey }: ReachOptions) {
   const tls = certificate && privateKey ? { certificate: resolve(certificate), privateKey: resolve(privateKey) } : undefined;
   if ((certificate ?? privateKey) !== undefined && (host === undefined || tls === undefined))
     throw argumentInvalid('--certificate and --private-key must be used together, and need --host');

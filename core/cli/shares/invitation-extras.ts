@@ -29,8 +29,7 @@ type Write<Saved> = (extras: InvitationExtras) => Promise<Saved>;
  * Its argument `partner` only labels the admission in the operator's list.
  */
 export async function parseExtras(options: ExtrasOptions) {
-  const { networkHome } = options;
-  if (options.coins !== undefined && networkHome === undefined) throw argumentInvalid('--coins goes with --network-home');
+  if (options.coins !== undefined && options.networkHome === undefined) throw argumentInvalid('--coins goes with --network-home');
   const startingCoins = String(parseCoins(options.coins ?? '0', '--coins'));
   const sender = options.sender ? statedNameArgument(options.sender, '--sender') : undefined;
   const given = options.admission === undefined ? {} : await readAdmission(options.admission);

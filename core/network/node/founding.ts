@@ -34,7 +34,7 @@ const POLL_MS = 500;
 const STORAGE_START_MS = 30_000;
 const path = '/v3/founding-plan';
 
-interface OwnNode {
+export interface OwnNode {
   readonly home: string;
   readonly lock: DocumentLock;
   readonly signal?: AbortSignal | undefined;

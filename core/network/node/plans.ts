@@ -8,7 +8,6 @@ import { AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { withoutJoiners } from '../../base/names.ts';
 import { say } from '../../base/sentence.ts';
-import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { AuthorityOperatorClient } from '../../platform/clients/authority.ts';
 import { companyNetwork } from '../../platform/network-file/renewal.ts';
 import { poll, retry } from '../../platform/system/polling.ts';
@@ -24,6 +23,7 @@ import { type PlanRequest, planInvalid, planListSchema, planResponseSchema } fro
 import { sharedContentOf } from '../rules/nodes/plan-effects.ts';
 import type { PlanProgress } from '../rules/nodes/plan-progress.ts';
 import { prepareMove } from './creation.ts';
+import type { OwnNode } from './founding.ts';
 import { checkPlanRequest } from './plan-check.ts';
 
 const POLL_MS = 500;
@@ -32,13 +32,7 @@ const RESTART_MS = 60_000;
 /** How long to retry a proposal. An authority restarts soon after its node's first start, to read the chain from its own validator. */
 const START_MS = 15_000;
 
-interface ProposalOptions {
-  readonly home: string;
-  readonly lock: DocumentLock;
-  readonly signal?: AbortSignal | undefined;
-}
-
-interface NodeChange extends ProposalOptions {
+interface NodeChange extends OwnNode {
   /** The addresses of joining nodes, and of nodes with new keys or a new address. */
   readonly add?: readonly string[] | undefined;
   /**
@@ -79,7 +73,7 @@ export async function proposePlan(change: NodeChange): Promise<PlanProgress | nu
  * @throws AppError as {@link proposePlan}, and the errors of `closeChain`
  */
 export async function proposeMove(
-  move: ProposalOptions & Parameters<typeof prepareMove>[0],
+  move: OwnNode & Parameters<typeof prepareMove>[0],
   closeChain: () => Promise<void>,
 ): Promise<PlanProgress | null> {
   const { home, signal } = move;

@@ -253,8 +253,7 @@ export class PkgClient {
     return { ...pseudonym, possession: possession as Hex };
   }
 
-  #isEnrolmentOf(entry: SignedEnrolment, wanted: Pseudonym | undefined): boolean {
-    const { enrolment, signature } = entry;
+  #isEnrolmentOf({ enrolment, signature }: SignedEnrolment, wanted: Pseudonym | undefined): boolean {
     if (wanted === undefined) return false;
     const { chainId, entityRegistry, enrolmentAddress } = this.#network;
     const same = (['pseudonym', 'requestKey', 'messageKey', 'roles'] as const).every((field) => enrolment[field] === wanted[field]);

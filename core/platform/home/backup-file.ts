@@ -315,8 +315,7 @@ async function unpack(plaintext: AsyncIterable<Uint8Array>, sink: BackupSink, op
         await sink.begin(manifest);
         continue;
       }
-      const { files } = manifest;
-      const expected = files[position];
+      const expected = manifest.files[position];
       if (expected === undefined) throw contentInvalid(say`it has ${quoteName(name)} after the last file of its manifest`);
       if (expected.path !== name || expected.size !== size)
         throw contentInvalid(say`its manifest expects ${expected.path}, but the entry ${quoteName(name)} differs in name or size`);

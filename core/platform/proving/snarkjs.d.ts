@@ -28,7 +28,6 @@ declare module 'snarkjs' {
   };
   export const groth16: {
     prove(zkey: string | MemoryFile, witness: MemoryFile, logger?: Logger): Promise<{ proof: unknown; publicSignals: string[] }>;
-    fullProve(inputs: unknown, wasm: string, zkey: string): Promise<{ proof: unknown; publicSignals: string[] }>;
     verify(key: unknown, publicSignals: readonly string[], proof: unknown): Promise<boolean>;
   };
 }

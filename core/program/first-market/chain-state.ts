@@ -5,7 +5,7 @@
 
 import type { Hex } from '../../base/bytes.ts';
 import type { StoredEvent } from '../../platform/chain/index/final-events.ts';
-import type { IndexTables } from '../../platform/chain/index/index-tables.ts';
+import type { IndexTables, OfferSubjects } from '../../platform/chain/index/index-tables.ts';
 import { subjectOf } from '../../platform/chain/index/row-codec.ts';
 import type { OpenHome } from '../../platform/member/home/open-home.ts';
 import { noContract } from '../../platform/rules/chain/chain.ts';
@@ -26,12 +26,7 @@ const stateAfter = {
 } as const;
 type StateEvent = Extract<StoredEvent, { event: keyof typeof stateAfter }>;
 
-export interface FirstOffer {
-  readonly offerId: bigint;
-  readonly requestId: Hex;
-  readonly datasetId: Hex;
-  readonly owner: Hex;
-  readonly buyer: Hex;
+export interface FirstOffer extends OfferSubjects {
   readonly state: (typeof stateAfter)[keyof typeof stateAfter];
   /** Whether the buyer has ever locked the price. */
   readonly wasAccepted: boolean;

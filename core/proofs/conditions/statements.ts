@@ -110,8 +110,7 @@ export interface ReadingsProofs {
 }
 
 /** Builds the statements for the `readings` circuit, for a number or time column. */
-export function readingsProofs(column: ColumnCommitment, cells: Uint32Array, hash: FieldHash): ReadingsProofs {
-  const { summary, segments } = column;
+export function readingsProofs({ summary, segments }: ColumnCommitment, cells: Uint32Array, hash: FieldHash): ReadingsProofs {
   if (summary === null) throw new TypeError('a text column has no readings to prove');
   const hashed = summaryHash(summary, hash);
   const totals = runningTotals(cells, segments, hash);

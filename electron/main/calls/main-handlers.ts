@@ -354,8 +354,7 @@ function unattendedHandlers({ networks, backups, dialogs }: HandlerParts): MainH
   };
 }
 
-function validatorHandlers(parts: HandlerParts): MainHandlers {
-  const { validators, dialogs } = parts;
+function validatorHandlers({ validators, dialogs }: HandlerParts): MainHandlers {
   return {
     'validator.list': () => validators.views(),
     'validator.join': (request, context) => validators.join(request, context),

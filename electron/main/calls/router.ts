@@ -23,8 +23,7 @@ export function handleWindowCalls(ipcChannel: 'call' | 'secret', calls: () => Wi
   });
 }
 
-function isFrom(event: IpcMainInvokeEvent, page: 'index' | 'secret', window: BrowserWindow | undefined): boolean {
-  const { senderFrame, sender } = event;
+function isFrom({ senderFrame, sender }: IpcMainInvokeEvent, page: 'index' | 'secret', window: BrowserWindow | undefined): boolean {
   return (
     senderFrame !== null &&
     window !== undefined &&

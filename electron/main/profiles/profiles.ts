@@ -192,8 +192,7 @@ export class Profiles {
 
   /** Stops a profile's vault while `work` runs. Any call to the vault waits meanwhile. */
   async #whileClosed<Result>(id: string, work: () => Promise<Result>): Promise<Result> {
-    const { services } = this.#ports;
-    const result = services.stop(vaultId(id)).then(work);
+    const result = this.#ports.services.stop(vaultId(id)).then(work);
     const ended = result.catch(() => undefined); // the caller gets the error
     this.#closed.set(id, ended);
     try {

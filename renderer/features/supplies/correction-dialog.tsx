@@ -17,13 +17,13 @@ import { readBeginning, typedDay } from '../listings/typed.ts';
 import { useShareFormat } from '../shares/facts.tsx';
 import { loadMatches } from './machine-dialogs.tsx';
 
-interface CorrectionProps {
+export interface SuppliedMachineProps {
   readonly supply: SupplyView;
   readonly machine: SuppliedMachineView;
   readonly onClose: () => void;
 }
 
-export function CorrectionDialog({ supply, machine, onClose }: CorrectionProps) {
+export function CorrectionDialog({ supply, machine, onClose }: SuppliedMachineProps) {
   const t = useTexts('supplies');
   const ofFeeds = useTexts('feeds');
   const { fields, columns } = useCorrectedColumns(supply, machine);

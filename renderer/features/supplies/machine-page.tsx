@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import { Link } from 'wouter';
 import type { FeedView } from '../../../core/features/feeds/operations/feeds.ts';
-import type { SuppliedMachineView, SupplyView } from '../../../core/features/fleets/operations/invited-fleets.ts';
+import type { SuppliedMachineView } from '../../../core/features/fleets/operations/invited-fleets.ts';
 import { useCall } from '../../api/client.ts';
 import { sourceRoute } from '../../app/item-routes.ts';
 import { UsesCoins, useLocalizedText, useTexts } from '../../app/texts.ts';
@@ -18,18 +18,13 @@ import { ShareFeed } from '../shares/share-dialog.tsx';
 import { Partners } from '../shares/share-links.tsx';
 import { REFRESH_MS, takesMachines } from '../shares/use-shares.ts';
 import { Viewer } from '../viewer/viewer.tsx';
+import type { SuppliedMachineProps } from './correction-dialog.tsx';
 import { RecordsQuestion } from './records-question.tsx';
 import { SentPeriods } from './sent-dialog.tsx';
 import { DeliveryTime, useMachineActions } from './supplied-machines.tsx';
 import { Questions } from './supply-detail.tsx';
 
-interface SuppliedMachinePageProps {
-  readonly supply: SupplyView;
-  readonly machine: SuppliedMachineView;
-  readonly onClose: () => void;
-}
-
-export function SuppliedMachinePage({ supply, machine, onClose }: SuppliedMachinePageProps) {
+export function SuppliedMachinePage({ supply, machine, onClose }: SuppliedMachineProps) {
   const t = useTexts('supplies');
   const ofFleets = useTexts('fleets');
   const ofFeeds = useTexts('feeds');

@@ -6,7 +6,7 @@ import { useAction } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, ErrorPanel, Notice, Stack, Switch } from '../../ui/index.ts';
 
-interface SupplyProps {
+export interface SupplyProps {
   readonly supply: SupplyView;
 }
 

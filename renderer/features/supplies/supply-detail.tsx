@@ -5,7 +5,7 @@
 
 import { Cable, Factory, Plus } from 'lucide-react';
 import { useState } from 'react';
-import { type SupplyView, secondUseNote, supplyProblems } from '../../../core/features/fleets/operations/invited-fleets.ts';
+import { secondUseNote, supplyProblems } from '../../../core/features/fleets/operations/invited-fleets.ts';
 import { countStates } from '../../../core/platform/operations/machine-state.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
@@ -24,13 +24,9 @@ import { KeyDownload } from './key-download.tsx';
 import { AddMachineDialog } from './machine-dialogs.tsx';
 import { RecordsQuestion } from './records-question.tsx';
 import { SentPeriods } from './sent-dialog.tsx';
-import { StatusQuestion, StatusSwitch } from './status-consent.tsx';
+import { StatusQuestion, StatusSwitch, type SupplyProps } from './status-consent.tsx';
 import { type Steering, SuppliedMachines, useMachineActions } from './supplied-machines.tsx';
 import { UnattendedSending } from './unattended-sending.tsx';
-
-interface SupplyProps {
-  readonly supply: SupplyView;
-}
 
 /** Shows the state of a supply. The badge is green only if every machine works, apart from those that were ended. */
 export function SupplyBadge({ supply }: SupplyProps) {

@@ -1,7 +1,7 @@
 /** Makes the storage nodes of this process dishonest: they keep a copy of each message, and can change, invent or withhold one. */
 import { assert } from '../../../core/base/assert.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
-import { type SlotKind, slotTag } from '../../../core/features/channels/rules/slots.ts';
+import { type SlotAddress, slotTag } from '../../../core/features/channels/rules/slots.ts';
 import { type ChannelSlot, SlotStore } from '../../../core/features/channels/storage-node/slot-store.ts';
 
 interface SeenMessage {
@@ -26,7 +26,7 @@ export function dishonestHost() {
     if (failing.has(slot.tag)) throw failing.get(slot.tag);
     return piece.call(this, slot, position);
   };
-  const all = (kind: SlotKind) => seen.filter(({ slot }) => slot.kind === kind);
+  const all = (kind: SlotAddress['kind']) => seen.filter(({ slot }) => slot.kind === kind);
   return {
     all,
     /** `withholds` chooses the messages that the nodes confirm, but never store. */
@@ -35,7 +35,7 @@ export function dishonestHost() {
     fetched,
     /** The errors with which downloads fail, by tag. */
     failing,
-    last(kind: SlotKind): SeenMessage {
+    last(kind: SlotAddress['kind']): SeenMessage {
       const last = all(kind).at(-1);
       assert(last !== undefined, 'such a message was sent');
       return last;

@@ -2,7 +2,7 @@
  * Repairs a header whose names have the delimiter inside brackets, without quotes.
  * EUROMAP 63 reports of injection moulding machines have such names, for example `ActTmpBrlZn[1,1]`.
  */
-import { classOf } from '../columns/cell-class.ts';
+import { isTyped } from '../layout/layout.ts';
 import type { Row } from '../plan.ts';
 import { ALIGNED } from './records.ts';
 
@@ -24,10 +24,6 @@ export function headerRepairOf(rows: readonly Row[], delimiter: string): ((cells
   if (headers.length === 0) return null;
   const starts = new Set(headers.map(({ cells }) => cells[0]));
   return (cells) => (starts.has(cells[0]?.trim()) ? joinBrackets(cells, delimiter) : cells);
-}
-
-function isTyped(cell: string): boolean {
-  return /^(number|time)$/.test(classOf(cell));
 }
 
 function countOpenBrackets(text: string): number {

@@ -403,8 +403,7 @@ function countsUp(cells: readonly string[], mark: DecimalMark): boolean {
  * - The column's name implies seconds.
  * - The user chose the time column or entered a start time.
  */
-function findElapsedTime(layout: Layout, cells: Columns, mark: DecimalMark, start: Moment, isChosen: boolean): TimePlan | null {
-  const { names, units } = layout;
+function findElapsedTime({ names, units }: Layout, cells: Columns, mark: DecimalMark, start: Moment, isChosen: boolean): TimePlan | null {
   const isFirst = (position: number) => Number(position <= 1 && elapsedName.test(names[position] ?? ''));
   for (const [position, name] of [...names.entries()].toSorted(([left], [right]) => isFirst(right) - isFirst(left))) {
     const hasElapsedName = elapsedName.test(name) && (position <= 1 || isChosen);

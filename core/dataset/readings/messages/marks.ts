@@ -31,8 +31,7 @@ export function readQuality(job: QualityContext, fields: Fields, path: string, c
     if (!header.hasValue && key.header !== null) readMarks(job, header, `${path}${key.text}.`, fields.hasValue, context);
 }
 
-function readMarks(job: QualityContext, fields: Fields, path: string, hasValue: boolean, context: Context): void {
-  const { topic, rule, qualities } = job;
+function readMarks({ topic, rule, qualities }: QualityContext, fields: Fields, path: string, hasValue: boolean, context: Context): void {
   for (const key of fields.keys) {
     if (key.quality === null || (rule.quality !== undefined && `${rule.quality}.`.startsWith(`${path}${key.text}.`))) continue;
     const isBesideValue = hasValue || (key.quality === 'status' && fields.find('payload') !== undefined);
@@ -46,8 +45,7 @@ function readMarks(job: QualityContext, fields: Fields, path: string, hasValue: 
 }
 
 /** Applies fields such as `temp_quality` and `temp_ts` to the one value that they describe. */
-export function detailsIn(job: QualityContext, fields: Fields, shared: Context): Map<string, Context> {
-  const { topic, rule, qualities } = job;
+export function detailsIn({ topic, rule, qualities }: QualityContext, fields: Fields, shared: Context): Map<string, Context> {
   const details = new Map<string, Context>();
   for (const key of fields.keys) {
     const described = fields.describedBy(key);

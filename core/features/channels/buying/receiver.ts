@@ -203,8 +203,7 @@ export class Receiver {
   }
 
   async #take(slot: ListedSlot, round: Round): Promise<Outcome> {
-    const { record } = this.#subscription;
-    if (slot.bytes > messageBytesMax(record)) return this.#discard(tooLarge);
+    if (slot.bytes > messageBytesMax(this.#subscription.record)) return this.#discard(tooLarge);
     const channel = await this.#keys.channelOf(slot.offerId, round.caller);
     if (channel === null) return this.#discard(unreadable);
     const open = () => this.#member.throttles.purchases(round.caller.signal, () => this.#open(slot, channel, round));

@@ -27,7 +27,6 @@ export const slotAddressSchema = z.object({
   recipient: hexOfLength(20),
 });
 export type SlotAddress = z.infer<typeof slotAddressSchema>;
-export type SlotKind = SlotAddress['kind'];
 
 export const slotSchema = slotAddressSchema
   .extend({ offerId: saleFragmentSchema.shape.offerId, bytes: z.int().min(1).max(MESSAGE_BYTES_MAX), tag: hexOfLength(32) })

@@ -297,8 +297,7 @@ export class Invitation {
    * A one-off command tries to enrol the first pseudonym here, while a long-running program has a separate task for that.
    */
   async #isMember(): Promise<boolean> {
-    const { openHome } = this.#member;
-    if (openHome.pseudonyms.length > 0) return true;
+    if (this.#member.openHome.pseudonyms.length > 0) return true;
     return !this.task.isActive && (await enrolIfApproved(this.#member));
   }
 

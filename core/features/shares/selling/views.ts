@@ -138,8 +138,7 @@ function acceptedPrice({ stored, share }: OwnShare, book: BookState | undefined,
 }
 
 /** Counts a share's open offers, including drafts and offers that the local index of the chain has not seen yet. */
-async function countOpenOffers(openHome: ReadingHome, own: OwnShare, book: BookState, sold: ReadonlySet<number | Hex>) {
-  const { stored, share } = own;
+async function countOpenOffers(openHome: ReadingHome, { stored, share }: OwnShare, book: BookState, sold: ReadonlySet<number | Hex>) {
   const { listingId } = newestListing(stored);
   const running = [...book.running.values()].filter((offer) => offer.listingId === listingId);
   let count = running.filter(({ shareId, isSold }) => shareId === share.shareId && !isSold).length;

@@ -60,12 +60,11 @@ export function addConsentRoute(app: FastifyInstance, base: AuthorityBase, store
  * @throws AppError `PLAN_INVALID`
  */
 export async function checkPlan(
-  base: AuthorityBase,
+  { keys, clock, home }: AuthorityBase,
   state: NetworkState | undefined,
   plan: Plan,
   consents: Consents,
 ): Promise<PlanEffects> {
-  const { keys, clock, home } = base;
   const proposerConsent = consents.find(({ author }) => author === plan.proposer);
   if (proposerConsent === undefined || !isSignedPiece(proposerConsent, planId(plan)))
     throw planInvalid(say`The proposed change lacks its proposer's signature.`);

@@ -102,26 +102,19 @@ export type OrderingEvent =
   | { readonly kind: 'misbehaviour'; readonly evidence: Evidence; readonly accused: Hex; readonly epoch: number };
 
 /** A validator's status, for operators. */
-export interface OrderingStatus extends VotingStatus {
+export interface OrderingStatus extends VotingStatus, VotingProgress {
   /** All validators of this chain in this process, including this one. */
   readonly colocated: readonly (VotingStatus & { readonly progress: VotingProgress; readonly connections: Connections })[];
   /** How long the oldest executable transaction has waited, or 0. */
   readonly waitingMs: number;
   readonly epoch: number;
   readonly groups: readonly (readonly Hex[])[];
-  readonly height: number;
   /** How many blocks this ledger is behind, compared with the greatest height that any peer claims. */
   readonly lag: number;
   readonly isCaughtUp: boolean;
-  readonly view: number;
   readonly isViewEntered: boolean;
   /** Whether signing is disabled. It is disabled while the vote log may be incomplete, and while lost blocks are being fetched again. */
   readonly isMute: boolean;
-  readonly term: number;
-  /** The leader of this validator's group, if known. */
-  readonly leader: Hex | null;
-  /** The supervisor of this validator's group: a second validator besides the leader, to which the other groups also send their votes. */
-  readonly supervisor: Hex | null;
   readonly peers: LedgerPeers['statuses'];
   readonly strangers: StrangerStatus;
   /** The validator's clock, in Unix milliseconds. */

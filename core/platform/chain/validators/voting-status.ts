@@ -17,6 +17,7 @@ export interface VotingProgress {
   readonly view: number;
   readonly term: number;
   readonly leader: Hex | null;
+  /** A second validator besides the leader, to which the other groups also send their votes. */
   readonly supervisor: Hex | null;
 }
 

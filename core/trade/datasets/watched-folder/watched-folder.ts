@@ -230,9 +230,8 @@ export class WatchedFolder {
   async #resume(folder: string, signal: AbortSignal): Promise<void> {
     const { begun } = this.#stored;
     if (begun === null) return;
-    const { openHome } = this.#ports;
     try {
-      const datasetId = await resumeWatched(openHome, this.#folderFile(folder, begun.name), begun.atMs, this.#publish, signal);
+      const datasetId = await resumeWatched(this.#ports.openHome, this.#folderFile(folder, begun.name), begun.atMs, this.#publish, signal);
       if (datasetId !== undefined) await this.#saveKnown({ name: begun.name, datasetId });
     } finally {
       await this.#save((stored) => ({ ...stored, begun: null }));

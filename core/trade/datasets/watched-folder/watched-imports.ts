@@ -191,8 +191,7 @@ async function repeatedBy(
  * Lists the datasets from which a new one can inherit its terms of use, best match first.
  * All have a column in common with it: first those of the same file name, then those of the folder, then any with exactly the same columns.
  */
-function predecessorsOf(made: FileDataset, { path, names }: FolderFile, others: readonly FileDataset[]): Hex[] {
-  const { titles } = made;
+function predecessorsOf({ titles }: FileDataset, { path, names }: FolderFile, others: readonly FileDataset[]): Hex[] {
   const related = others.filter((other) => other.titles.some((title) => titles.includes(title)));
   return [
     ...related.filter(({ file }) => file.name === basename(path)),

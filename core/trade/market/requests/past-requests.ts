@@ -23,8 +23,7 @@ const latest = memoized<PastRequests>();
  * Returns one page of earlier requests.
  * A request whose description does not match its recorded hash is left out of the page, but still counts in `total`.
  */
-export async function pastRequests(openHome: ReadingHome, { search, ...page }: RequestOf<'market.requests'>): Promise<PastRequests> {
-  const { index } = openHome;
+export async function pastRequests({ index }: ReadingHome, { search, ...page }: RequestOf<'market.requests'>): Promise<PastRequests> {
   const isMatch = ({ requestId, words }: IndexedRequest) => matches(search, ...requestTexts(requestId, parsePublished(words)));
   const found = search ? pageOf((await index.requests({})).items.filter(isMatch), page) : await index.requests({}, page);
   const items: PastRequests['items'] = [];

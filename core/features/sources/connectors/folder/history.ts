@@ -46,8 +46,7 @@ export function earlierNotation(marks: Pick<Marks, 'latest'>, before: FileMark |
  * Returns a question for the owner if a new file seems to come from another machine. That is the case if a label differs from the one in
  * the series' first row, and the label's name or a jump in the values supports the suspicion.
  */
-export async function otherMachineIn(inspection: Inspection, claims: Claims, earlier: Folder): Promise<FileQuestion[]> {
-  const { reading, columns, labels } = inspection;
+export async function otherMachineIn({ reading, columns, labels }: Inspection, claims: Claims, earlier: Folder): Promise<FileQuestion[]> {
   const { plan } = reading.recipe;
   const measured = measuredIn(reading.recipe);
   for (const label of plan.labels) {
