@@ -38,6 +38,7 @@ export const tradeCodes = {
     'The received data failed its check, differs from its preview, fails a quality test, or was not checked in time.',
   PURCHASE_NOT_ENDED: 'The data cannot be deleted until the purchase has ended.',
   PURCHASE_NOT_RECEIVED: "The purchase's data was not received here or was deleted, or the record of its origin is missing.",
+  PURCHASE_UNITS_IN_DOUBT: 'The offered units may not mean what the request asks for, and you have not accepted that.',
   QUEUE_ENTRY_UNKNOWN: 'The entry is not in the queue. It may already have been sent.',
   QUEUE_NOT_CANCELLABLE: 'The queued step cannot be cancelled, because it is already signed or sent, or a queued offer needs it.',
   QUEUE_OUTDATED: 'A queued step was not sent, because something has changed since you agreed to it.',

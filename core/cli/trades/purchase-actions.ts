@@ -10,7 +10,7 @@ import { isFree } from '../../base/coins.ts';
 import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
 import { isDeleted } from '../../trade/operations/offer-states.ts';
-import type { OfferView, TradeTrustView } from '../../trade/operations/offers.ts';
+import type { OfferView, StatedView, TradeTrustView } from '../../trade/operations/offers.ts';
 import { isBrokenPromise } from '../../trade/rules/failed-tests.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { hexArgument, offerIdArgument } from '../input/arguments.ts';
@@ -30,14 +30,20 @@ import { checkClause, describeReadingCheck, printBeforeFirstTrade, silenceSenten
 export function resume(
   step: 'fetch' | 'accept' | 'receive' | 'confirm',
   offer: string,
-  options: HomeOptions & { readonly terms?: string; readonly ownerName?: string },
+  options: HomeOptions & { readonly terms?: string; readonly ownerName?: string; readonly acceptUnits?: boolean },
 ): Promise<void> {
   const { home, ownerName } = options;
   return withMember({ ...options, willSign: step === 'accept' || step === 'confirm' }, async (call) => {
     const offerId = String(offerIdArgument(offer));
     await printBeforeFirstTrade(call);
     const agreed = options.terms === undefined ? {} : { terms: hexArgument(options.terms, 32, 'the hash of terms of use') };
-    await printOffer(call, offerId, home);
+    const notes = await printOffer(call, offerId, home);
+    if (step === 'accept' && notes?.doubts.length && !options.acceptUnits)
+      throw new AppError('PURCHASE_UNITS_IN_DOUBT', {
+        what: 'The units of this offer are in doubt, so its proof may not mean what you requested.',
+        consequence: 'Nothing was paid. A misunderstanding about units gives no refund.',
+        remedy: 'If the data suits you despite the warning, buy it with --accept-units.',
+      });
 
     const watch = { onProgress: printProgress };
     const running =
@@ -95,19 +101,20 @@ function describeComplaint({ offerId, record, sale }: OfferView, trust: TradeTru
   return `Vouchsafe has complained for you, so ${checkClause(trust, sale?.isEarlierMarket)}. If the fault is confirmed, you get the price and the owner's deposit.`;
 }
 
-/** Shows an offer that is not bought yet. */
-async function printOffer(call: Call, offerId: string, home: string): Promise<void> {
+/** Shows an offer that is not bought yet, and returns its notes. Returns null for any other offer. */
+async function printOffer(call: Call, offerId: string, home: string): Promise<StatedView['notes']> {
   const offer = await call('offer.get', { offerId, everybody: true }).catch((error: unknown) => {
     // Ignore an unknown offer here, because the purchase step that follows reports it.
     if (!isAppError(error, 'OFFER_UNKNOWN')) throw error;
   });
-  if (offer?.chainState !== 'open' || offer.words === null) return;
+  if (offer?.chainState !== 'open' || offer.words === null) return null;
   const stated = await call('market.stated', { offerId });
   const names = await partyNames(call, [offer.owner], { refresh: true });
   addResult('purchase fetch', { ownerName: names.of(offer.owner), ...noteFields(stated.notes) });
   printMessage(names.recordedBy(offer.owner), ...offerLines(offer.words, stated).map((line) => `  ${line}`));
   if (offer.checkOnDelivery) printMessage(describeReadingCheck(true));
   if (stated.preview !== undefined) printMessage(previewLine(offerId, stated.preview, home));
+  return stated.notes;
 }
 
 /** Warns if received data differs from what its offer stated. */

@@ -65,6 +65,7 @@ export function purchaseCommand(): Command {
   step('fetch', 'download and check the encrypted file; nothing is paid');
   step('accept', 'buy an offer: its price is set aside (locked) until the sale ends, and you receive and check the data')
     .option('--terms <hash>', 'agree to the terms of use with this hash; needed if the offer has any')
+    .option('--accept-units', 'buy even if Vouchsafe is unsure that the offered units match those of your request')
     .option('--owner-name <name>', "buy only if the owner has exactly this name, confirmed by the network's operators");
   step('receive', 'decrypt the data that you have bought, and check that it matches the fingerprint that its owner recorded');
   step('confirm', 'receive the data, then pay the owner with the coins that were locked when you accepted the offer');

@@ -165,6 +165,11 @@ describe('two people with two homes', () => {
     const [, month, debtor] = /^(\d{4}-\d\d)[\s\S]*(0x[0-9a-f]{32}) +5 +0 +0 +-5 +0 +-5 +Carl$/m.exec(await network(settlement)) ?? [];
     expect(await network(`${settlement} --month ${month} --paid ${debtor} --note R17`)).toMatch(/-5 +-5 +0 +Carl \(R17\)/);
 
+    const [{ offerId: inDoubt }] = JSON.parse(await carl.does(`request offers ${plain} --json`));
+    await carl.isRefused(`purchase accept ${inDoubt}`, 'PURCHASE_UNITS_IN_DOUBT');
+    expect(await carl.does(`purchase accept ${inDoubt} --accept-units`)).toContain('Received and checked');
+    await carl.does(`purchase confirm ${inDoubt}`);
+
     // The recovery phrase alone restores the pseudonym on another computer. Enrolling the pseudonym again changes nothing.
     const command = (await ada.does('identity phrase')).trim();
     const again = person('ada-again', 'another passphrase of Ada');
