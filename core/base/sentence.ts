@@ -75,7 +75,6 @@ const englishAsWritten: Speech = {
   moment: ({ atMs }) => new Date(atMs).toISOString(),
 };
 
-/** Renders a sentence in the given language. */
 export function spoken(message: LocalizedText, speech: Speech): string {
   if (typeof message === 'string') return speech.template(message);
   const written = message.values.map((value) => {

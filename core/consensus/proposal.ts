@@ -32,7 +32,6 @@ export interface Proposal extends MemberSignature {
   readonly blockHash: Hex;
 }
 
-/** Returns the bytes that a leader signs for a proposal. */
 export function proposalBytes(
   committee: Committee,
   { height, view, blockHash }: Pick<Proposal, 'height' | 'view' | 'blockHash'>,

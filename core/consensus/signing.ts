@@ -5,7 +5,6 @@
 import { Encoder } from '../base/codec.ts';
 import type { Committee, MemberId } from './committee.ts';
 
-/** Signs with the member's key. */
 export type Sign = (message: Uint8Array) => Uint8Array;
 export type Verify = (publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array) => boolean;
 

@@ -13,7 +13,6 @@ import type { Sign } from './signing.ts';
 import { type LockedBlock, type ProvenViewChange, type ViewChange, viewChangeBytes } from './view-change.ts';
 import { type Ballot, type MemberVote, voteBytes } from './vote.ts';
 
-/** The vote log's record of a signature. */
 export type SignedRecord =
   | { readonly kind: 'vote'; readonly vote: MemberVote }
   | { readonly kind: 'view-change'; readonly proven: ProvenViewChange }

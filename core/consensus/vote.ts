@@ -35,7 +35,6 @@ export interface Certificate extends Ballot {
   readonly groups: readonly { readonly group: GroupId; readonly signatures: readonly MemberSignature[] }[];
 }
 
-/** Returns the bytes that a member signs for a ballot. */
 export function voteBytes(committee: Committee, group: GroupId, { phase, height, view, blockHash }: Ballot): Uint8Array {
   return encodeSigningPrefix(committee, voteTag)
     .uint(group, 2)

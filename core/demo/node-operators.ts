@@ -37,7 +37,6 @@ export class NodeOperators {
     return join(this.#folder, company.toLowerCase());
   }
 
-  /** Creates or starts the company's node, and returns its address. */
   async up(company: string): Promise<string> {
     const isNew = !this.#nodes.has(company);
     if (isNew) this.commands++;

@@ -7,7 +7,6 @@ export function describeExit({ exitCode, signalCode }: ChildProcess): string {
   return signalCode === null ? `exit code ${exitCode}` : `signal ${signalCode}`;
 }
 
-/** Stops a service and waits for its exit. */
 export function stopService(service: ChildProcess): Promise<void> {
   return new Promise((resolve) => {
     if (service.exitCode !== null || service.signalCode !== null) return resolve();

@@ -14,7 +14,6 @@ import { poll } from '../platform/system/polling.ts';
 import { withTable } from '../platform/tables/table-folder.ts';
 import type { QualityTest } from '../proofs/quality/tests.ts';
 
-/** The inputs of a demo run. */
 export interface StoryPlan {
   /** The working folder. It contains the `network` folder, and the demo adds both homes, and the sent and the received file. */
   readonly folder: string;
@@ -33,7 +32,6 @@ export interface StoryPlan {
   readonly names?: { readonly owner: string; readonly consumer: string };
 }
 
-/** Receives the demo's progress. */
 export interface StoryListener {
   /** Called when a stage of the demo begins. A stage with the number 0 is shown without a number. */
   stage(number: number, title: string): void;

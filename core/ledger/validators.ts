@@ -26,7 +26,6 @@ export const listedValidatorSchema = z.strictObject({
 /** A validator's public consensus key, transport key and peer address. */
 export type ListedValidator = z.infer<typeof listedValidatorSchema>;
 
-/** All validators of a network, by group. */
 export type ValidatorList = readonly (readonly ListedValidator[])[];
 
 const host: Format<string> = {

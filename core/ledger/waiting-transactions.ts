@@ -171,7 +171,6 @@ export class WaitingTransactions {
     this.#options.onDropped(hash, reason);
   }
 
-  /** Removes dropped transactions from the journal. */
   async forget(dropped: readonly Hex[]): Promise<void> {
     if (dropped.length === 0) return;
     await this.#write(dropped.map(removalOf));

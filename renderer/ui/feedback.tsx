@@ -248,7 +248,6 @@ export interface ProgressStep {
   readonly detail?: ReactNode;
 }
 
-/** Lists steps, each with an icon for its state. */
 export function ProgressList({ label, steps }: { readonly label: string; readonly steps: readonly ProgressStep[] }) {
   const t = useTexts('ui');
   return (

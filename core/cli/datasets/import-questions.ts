@@ -86,7 +86,6 @@ function unanswered(doubts: readonly OpenDoubt[]): AppError {
   });
 }
 
-/** Names the options that answer a doubt. */
 function optionsFor({ topic, choices }: OpenDoubt): string {
   if (choices.length === 0) return isAboutZone(topic) ? 'Add --zone with the zone.' : 'To accept this loss, add --accept-assumed.';
   const named = choices.slice(0, CHOICES_NAMED).flatMap(({ text, isSuggested, options }) => {

@@ -202,7 +202,6 @@ export async function parseTitledColumns(call: Call, source: string, texts: read
   return withDefaultTitles(await parseColumns(call, source, texts), kind, taken);
 }
 
-/** Applies `--unit` and `--column-take`. */
 export function withColumnOptions(columns: ColumnChoice[], options: Pick<PromiseOptions, 'unit' | 'columnTake'>): ColumnChoice[] {
   for (const [column, unit] of parseColumnValues(columns, '--unit', 'UNIT', options.unit)) column.unit = unit;
   for (const [column, which] of parseColumnValues(columns, '--column-take', 'WHICH', options.columnTake)) {

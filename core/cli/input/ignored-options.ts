@@ -55,7 +55,6 @@ export const dependencies: Readonly<Record<string, readonly Dependency[]>> = {
 /** Scripts give these options to every command, in case it asks a question. `--json` is read before the action starts. */
 const alwaysWelcome = ['--json', '--passphrase-fd', '--passphrase-file', '--yes'];
 
-/** Watches one run of `program`. */
 export function warnOfIgnoredOptions(program: Command): void {
   const typed: TypedOption[] = [];
   let unread: ReadonlySet<string> = new Set();

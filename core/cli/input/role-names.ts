@@ -7,7 +7,6 @@ import { type RoleName, roleName } from '../../platform/operations/shapes.ts';
 import { entityRoles } from '../../platform/rules/chain/chain-reader.ts';
 import { argumentInvalid } from './arguments.ts';
 
-/** Returns the names of the roles in a bit mask. */
 export function namesOfRoles(roles: number): string[] {
   return Object.entries(entityRoles).flatMap(([name, bit]) => ((roles & bit) === 0 ? [] : [name]));
 }

@@ -189,7 +189,6 @@ export function printFields(fields: Readonly<Record<string, string | number | bi
   for (const [name, value] of Object.entries(fields)) print(`${name.padEnd(width)}  ${value}`);
 }
 
-/** Returns the lines of a table, with its columns aligned. */
 export function alignedRows(table: readonly (readonly string[])[]): string[] {
   const widths: number[] = [];
   for (const row of table) for (const [position, cell] of row.entries()) widths[position] = Math.max(widths[position] ?? 0, cell.length);

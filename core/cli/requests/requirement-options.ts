@@ -40,7 +40,6 @@ export interface ConditionOptions extends SlotOptions {
   readonly keyword: readonly string[];
 }
 
-/** A request with its choice of proofs. */
 export interface PlannedRequest {
   readonly words: Requirement;
   readonly checkOnDelivery: boolean;

@@ -16,7 +16,6 @@ import type { Certificate, MemberVote } from '../vote.ts';
 import type { VoteBook } from '../vote-book.ts';
 import { ViewChangePool } from './view-change-pool.ts';
 
-/** The last final block. */
 interface FinalHead {
   readonly height: number;
   readonly blockHash: Hex;
@@ -213,7 +212,6 @@ export class Replica {
     return (kind === 'any' || kind === 'locked') && this.#proposal === null;
   }
 
-  /** Sets whether the mempool has an executable transaction. */
   setExecutable(hasExecutable: boolean): void {
     this.#hasExecutable = hasExecutable;
   }

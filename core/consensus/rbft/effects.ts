@@ -46,7 +46,6 @@ export type Action =
   /** Send a proof of misbehaviour to the chain. */
   | { readonly kind: 'report'; readonly evidence: Evidence };
 
-/** Messages for one member. */
 export interface Packet {
   readonly to: MemberId;
   readonly messages: readonly Message[];

@@ -56,7 +56,6 @@ export class LostVotes {
     if (needsRecovery) parts.out.transition('started recovery: its vote log may be incomplete');
   }
 
-  /** Whether all signing is disabled. */
   get isMute(): boolean {
     return this.#state === 'first-round';
   }

@@ -50,7 +50,6 @@ export class MisbehaviourWatch {
     if (first !== undefined && first.blockHash !== proposal.blockHash) this.#report({ kind: 'two-proposals', first, second: proposal });
   }
 
-  /** Returns a member's latest known proposals. */
   proposalsOf(member: MemberId): Proposal[] {
     return [...this.#proposals.values()].filter((proposal) => proposal.member === member).slice(-knownVotesMax);
   }

@@ -29,7 +29,6 @@ export class StepOutput {
     this.#apply = [];
   }
 
-  /** Returns whether a message is queued for the member. */
   hasFor(member: MemberId): boolean {
     return this.#send.has(member);
   }

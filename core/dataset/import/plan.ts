@@ -76,7 +76,6 @@ type DatePart = 'date' | 'year' | 'month' | 'day' | 'day of the year';
 type ClockField = 'hour' | 'minute' | 'second' | 'millisecond' | 'half of the day' | 'zone';
 type TimeOfDay = 'clock' | 'fraction of the day' | 'hour and minute' | 'hour, minute and second';
 type CountedTime = 'seconds since the start' | 'epoch' | 'days since 1900';
-/** The part of a time that one column provides. */
 export type TimePart = DatePart | ClockField | TimeOfDay | CountedTime;
 
 /** The settings for reading the time of a row. */

@@ -14,7 +14,6 @@ import { type Column, EMPTY, type Table } from './table.ts';
 export const exportFormats = ['csv', 'csv-comma', 'xlsx', 'parquet'] as const;
 export type ExportFormat = (typeof exportFormats)[number];
 
-/** The cells of one column in one block. */
 export type Cells = BigInt64Array | readonly string[];
 
 export function emptyCells(kind: Column['kind'], rows: number): BigInt64Array | string[] {

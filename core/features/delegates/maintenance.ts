@@ -118,7 +118,6 @@ function insufficientFunds(account: Hex, needed: bigint, held: bigint): AppError
   );
 }
 
-/** Enrols and funds a delegate that is starting. */
 export async function startDelegate(openHome: OpenHome, record: DelegateRecord, signal: AbortSignal): Promise<DelegateRecord> {
   if (record.state !== 'starting') return record;
   if ((await openHome.chain.entity(record.address)) === null) await enrolDelegate(openHome, record, signal);

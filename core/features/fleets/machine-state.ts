@@ -65,7 +65,6 @@ export interface ReceivedMachineFacts {
   readonly missingPeriod: LocalizedText | null;
 }
 
-/** Returns the state that the maker sees. */
 export function receivedMachineState(facts: ReceivedMachineFacts): MachineStateView {
   const { health, hasSubscription, status, missingColumn, behindSinceMs, alarms, missingPeriod } = facts;
   const ofDeliveries = stateFromHealth(health);

@@ -99,7 +99,6 @@ export function machineFindings(subscriptions: readonly SubscriptionWithSnapshot
   return [...new Map(valid.map((finding) => [finding.startMs, finding])).values()].sort((left, right) => left.startMs - right.startMs);
 }
 
-/** A subscription with a snapshot of its current state. */
 export interface SubscriptionWithSnapshot {
   readonly subscription: Subscription;
   readonly snapshot: Snapshot;

@@ -19,7 +19,6 @@ const damaged = (path: string): Problem => ({
   remedy: say`Check the disk. Delete that folder once the validators have caught up.`,
 });
 
-/** Returns the warnings for the node or network in `folder`. */
 export function ledgerFindings(folder: string): Finding[] {
   const notes = ledgerNotesIn(folder);
   const found = notes.damaged.map((path) => damaged(join(folder, path)));

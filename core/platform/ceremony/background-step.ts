@@ -61,7 +61,6 @@ export class BackgroundStep {
     return run.progress;
   }
 
-  /** Cancels the step and waits for its end. */
   async cancel(): Promise<void> {
     this.#run?.cancelled.abort();
     await this.#run?.ended;

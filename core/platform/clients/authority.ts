@@ -84,7 +84,6 @@ export class AuthorityOperatorClient {
     return this.connection.requestJson({ method: 'GET', path, signer: this.signer, responseBytesMax: 32 << 20 }, schema);
   }
 
-  /** Returns the members' requests for an additional role. */
   async roles(): Promise<RequestedRole[]> {
     return (await this.#list('/v3/roles', roleListSchema)).requests;
   }
@@ -94,7 +93,6 @@ export class AuthorityOperatorClient {
     return this.#post('/v3/role-decisions', decision, roleStatusSchema);
   }
 
-  /** Returns the members' requests for a confirmed name. */
   async names(): Promise<RequestedName[]> {
     return (await this.#list('/v3/names', nameListSchema)).names;
   }

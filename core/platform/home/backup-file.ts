@@ -76,7 +76,6 @@ export interface BackupOptions {
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
 }
 
-/** Receives the contents of a backup. */
 export interface BackupSink {
   /** Called with the validated manifest, before the first file. */
   begin(manifest: BackupManifest): Promise<void>;

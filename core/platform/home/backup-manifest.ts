@@ -139,7 +139,6 @@ export const manifestShape = z
     if (tarBytes(files) > plaintextBytesMax) refuse('its files are larger than a backup can be');
   });
 
-/** The manifest's entry for one file. */
 export type BackupEntry = z.infer<typeof fileShape>;
 /** The manifest lists the files in the order in which the backup's tar archive stores them. */
 export type BackupManifest = z.infer<typeof manifestShape>;
@@ -175,7 +174,6 @@ export function isValidatorHome(folder: string): boolean {
   return /^(?:validators\/)?validator-/.test(folder);
 }
 
-/** Whether `path` is allowed in a backup of this kind of home. */
 export function isBackupPath(kind: HomeKind, path: string): boolean {
   return homeKinds[kind].paths.test(path);
 }

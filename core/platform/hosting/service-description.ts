@@ -67,7 +67,6 @@ const serviceSchema = z.discriminatedUnion('service', [
 ]);
 /** The content of `service.json`. */
 export type ServiceDescription = z.infer<typeof serviceSchema>;
-/** Kinds of service that have a home. */
 export type ServiceName = ServiceDescription['service'];
 
 export async function writeServiceDescription(home: string, description: ServiceDescription): Promise<void> {

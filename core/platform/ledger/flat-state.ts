@@ -199,7 +199,6 @@ export class StateOverlay implements StateManagerInterface {
     this.#originals.clear();
   }
 
-  /** Marks where a transaction begins. */
   beginTransaction(): void {
     assert(this.#checkpoints.length === 0, 'transactions must not nest');
     this.#undo.length = 0;

@@ -126,7 +126,6 @@ class Poseidon implements FieldHash {
   }
 }
 
-/** The size of a job with its leaves and its roots. */
 function jobBytes(trees: number, leaves: number): number {
   return aligned((1 + trees * (1 + leaves)) * FIELD_BYTES);
 }

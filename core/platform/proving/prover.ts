@@ -72,7 +72,6 @@ export async function retryOnDamagedFiles<Result>(prove: (options?: { readonly c
   }
 }
 
-/** Runs jobs in a child process. */
 class ChildRunner implements JobRunner {
   #child: ChildProcess | undefined;
   #next = 0;

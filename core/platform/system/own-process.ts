@@ -52,7 +52,6 @@ export function appImageOf({ execPath, env }: Pick<NodeJS.Process, 'execPath' | 
   return env.APPDIR && execPath.startsWith(env.APPDIR) ? env.APPIMAGE : undefined;
 }
 
-/** Electron's additions to Node's `process`. */
 interface ElectronProcess {
   /** The value is `browser` in the app's main process and `utility` in its services. It is absent when Electron runs in Node mode. */
   readonly type?: string;

@@ -148,7 +148,6 @@ export class Metrics {
     this.#services.delete(home);
   }
 
-  /** Wraps a log and counts its lines. */
   counting(home: string, log: ServiceLog): ServiceLog {
     return (line) => {
       this.#events.inc({ ...labelOf(home), event: line.event });

@@ -50,7 +50,6 @@ export function planProofs(asked: Requirement, options: PlanOptions): ProofPlan 
   return { requirement, checks, rows, seconds: checkOnDelivery ? 0 : secondsWith(proved), fullSeconds: secondsWith(provable) };
 }
 
-/** Returns the number of rows that an offer probably has. */
 export function expectedRows(requirement: Requirement): number {
   const claims = requirement.slots.flatMap((slot) => (slot.kind === 'time' ? slot.claims : []));
   const spans = claims.filter((claim) => claim.fact === 'span' && 'atLeast' in claim).map((claim) => Number(boundOf(claim)));

@@ -47,7 +47,6 @@ export function describeSignal(kind: SignalKind): Sentence {
   return kind === 'coarse' ? say`a sensor with coarse steps` : say`a value that is sent only when it changes`;
 }
 
-/** Names what a part of `healthy` has found. */
 export function describePart(part: HealthyPart): Sentence {
   const phrases: Record<HealthyPart, Sentence> = {
     short: say`too few readings to tell`,

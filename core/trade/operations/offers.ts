@@ -41,7 +41,6 @@ import { dryRunView, requirementDescriptionView } from './requests.ts';
 const tradeSteps = { owner: ['revoke', 'claim', 'expire'], consumer: ['refund'] } as const;
 export type TradeStep = (typeof tradeSteps)['owner' | 'consumer'][number];
 
-/** Returns the party that performs a step. */
 export function sideOfStep(step: TradeStep): 'owner' | 'consumer' {
   return tradeSteps.owner.some((own) => own === step) ? 'owner' : 'consumer';
 }

@@ -47,7 +47,6 @@ declare module '../../platform/member/work/member-context.ts' {
   }
 }
 
-/** The rules for one offer. */
 export interface SalePolicy {
   /** Whether the owner needs a confirmed name if the request demands one. */
   readonly checksName: boolean;

@@ -44,7 +44,6 @@ export const readingOfStretch = (stretch: z.infer<typeof stretchSchema>): string
 
 export const isFromSource = ({ reading }: Footprint): boolean => reading?.startsWith(STRETCH_MARK) === true;
 
-/** Returns the footprint by which a dataset is compared. */
 export function comparableFootprint(footprint: Footprint): Footprint {
   const { reading, columns, period } = footprint;
   if (!reading?.startsWith(STRETCH_MARK)) return footprint;

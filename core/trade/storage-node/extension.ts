@@ -54,7 +54,6 @@ export interface OpenExtension {
   freeOwner(node: NodeContext, owner: Hex): Promise<void> | void;
 }
 
-/** What a running storage node provides to its extensions. */
 export interface NodeContext extends NodeBasics {
   /** Undefined until the network is upgraded. */
   readonly sales: SaleMarket | undefined;

@@ -33,7 +33,6 @@ import { decodeRequestField, type ProxyHeaders } from './headers.ts';
 import type { NodeBasics } from './node-basics.ts';
 import { type KeptShare, notTheBuyer, type ProxyShares } from './shares.ts';
 
-/** The markets that a proxy serves. */
 export interface SaleMarket {
   readonly trade: Markets;
   readonly index: Pick<ChainIndex, 'reading'>;

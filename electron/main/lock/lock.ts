@@ -206,7 +206,6 @@ export class Lock {
     });
   }
 
-  /** Whether `text` is the passphrase that unlocks the app. */
   async isPassphrase(text: string): Promise<boolean> {
     const record = this.#installation.state.keychain;
     if (record.mode === 'none' || record.mode === 'keychain') return false;

@@ -6,7 +6,6 @@ import type { PresetChoice } from './presets.tsx';
 import type { OpenQuestion, ReadingChoices } from './reading-choices.ts';
 import type { Update } from './update-plan.ts';
 
-/** What the user has entered in the import form. */
 export interface FormEntries {
   /** The name of the preset from which the entries started. */
   readonly presetName: string | undefined;

@@ -19,7 +19,6 @@ import type { AddedCondition, ColumnTests, RunningDraft } from './column-tests.t
 import type { ProblemAt } from './draft-problems.ts';
 import styles from './request-builder.module.css';
 
-/** A number column of the form. */
 export interface NamedColumn {
   readonly key: number;
   readonly name: string;

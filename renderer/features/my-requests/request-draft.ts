@@ -56,7 +56,6 @@ export interface TextColumnDraft {
 }
 export type ColumnDraft = NumberColumnDraft | TextColumnDraft;
 
-/** The state of the request form. */
 export interface RequestDraft {
   readonly title: string;
   readonly columns: readonly ColumnDraft[];

@@ -23,7 +23,6 @@ interface FailedTestsProps {
   readonly result: DryRunView;
 }
 
-/** Shows one card for each test that fails. */
 export function FailedTests({ words, dataset, cut, result }: FailedTestsProps) {
   const t = useTexts('open-requests');
   const localize = useLocalizedText();

@@ -1,7 +1,6 @@
 /** Computes the segments of the bar that shows a storage node's used and free space. */
 import type { ProxyStorageView } from '../../../core/network/operations/operator-views.ts';
 
-/** One part of the bar. */
 export interface StorageShare {
   readonly part: 'ciphertexts' | 'uploads' | 'free';
   readonly bytes: number;

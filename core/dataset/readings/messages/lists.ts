@@ -23,7 +23,6 @@ export interface Around {
   readonly outer: Around | null;
 }
 
-/** Returns the names of the lists in which a series has a position. */
 export function listsAbove(series: string): string[] {
   return startsOf(series, POSITION);
 }

@@ -50,7 +50,6 @@ export class Holdings {
     this.#messages = archiveOf(openHome.home).messages;
   }
 
-  /** Returns the held periods from `from` on. */
   runs(from: number): RevisionRun[] {
     const held = this.#known(from);
     for (const period of this.#collector.gaps.keys()) if (this.#isLost(period)) held.delete(period);

@@ -97,7 +97,6 @@ export class ChannelKeys {
     return this.#channels.get(offerId) ?? null;
   }
 
-  /** Returns the newest usable key. */
   async newest(caller: Caller): Promise<Channel | null> {
     if (this.#snapshot === undefined) await this.#subscription.snapshot();
     for (const { offerId } of this.#paid.reverse()) {

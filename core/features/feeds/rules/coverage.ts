@@ -98,7 +98,6 @@ export function summaryOf(columns: readonly ColumnCoverage[]): { coverage: numbe
   return { coverage: known.length === 0 ? null : Math.min(...known), longestGapMs: columns[0]?.longestGapMs ?? null };
 }
 
-/** What an owner has chosen to promise. */
 export interface FeedPromise {
   readonly between: { title: string; low: string; high: string }[];
   readonly minRows: number;

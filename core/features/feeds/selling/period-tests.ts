@@ -22,7 +22,6 @@ import type { StoredFeed } from './records.ts';
 
 type Shape = Pick<StoredFeed, 'columns' | 'cadence'>;
 
-/** Returns the indexes of the columns that the tests read. */
 export function testedColumns(tests: readonly FeedTest[] = []): number[] {
   return tests.flatMap(({ column, test }) => [column, ...(test.while ? [test.while.slot] : [])]);
 }

@@ -56,7 +56,6 @@ const fileSchema = invitationExtrasSchema.extend({
 });
 export type FleetInvitation = Omit<z.infer<typeof fileSchema>, 'format'>;
 
-/** The fields that identify one invitation. */
 export type InvitationKey = Pick<FleetInvitation['fleet'], 'key' | 'maker'>;
 
 export function invitationIdOf({ key, maker }: InvitationKey): Hex {

@@ -62,7 +62,6 @@ export function orderIn(requestJson: string): Order | null {
   return orderSchema.safeParse(Object(tryParseJson(requestJson)).for).data ?? null;
 }
 
-/** Returns what a listed price costs on the chain. */
 export function chainPrice(price: bigint | string): bigint {
   return BigInt(price) < PRICE_MIN_WEI ? PRICE_MIN_WEI : BigInt(price);
 }

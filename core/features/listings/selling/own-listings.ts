@@ -270,7 +270,6 @@ export function storeApproval(
   });
 }
 
-/** Adds a share to its listing, or replaces it. */
 export function storeShare(openHome: LocalHome, listingId: Hex, share: Share): Promise<StoredListing> {
   return change(openHome, listingId, async (stored) => withShare(stored, share));
 }

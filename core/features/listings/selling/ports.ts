@@ -9,7 +9,6 @@ import type { Listing } from '../rules/listing.ts';
 import type { BookState } from './book.ts';
 import type { Buyer } from './buyers.ts';
 
-/** Names one share of a listing. */
 export interface ShareRef {
   readonly listingId: Hex;
   readonly shareId: Hex;

@@ -79,7 +79,6 @@ export class PeriodSet {
     return periods;
   }
 
-  /** Returns the parts of a run that the set lacks. */
   absentRuns(run: PeriodRun): PeriodRun[] {
     const absent: PeriodRun[] = [];
     for (let first = this.#nextAbsent(run[0]); first < endOf(run);) {

@@ -37,7 +37,6 @@ import { isFreeShare, plannedReaders, publicTrade, requireNoSourceOptions, type 
 
 type FeedBounds = Bounds & { readonly fromMs: number };
 
-/** The settings of the feed that a share needs. */
 interface WantedFeed extends Omit<PlannedChoice, 'price' | 'between' | 'checkOnDelivery' | 'admits' | 'terms'> {
   readonly fromMs: number;
 }

@@ -139,7 +139,6 @@ export class PkgNames {
     });
   }
 
-  /** Returns the names of approved members. */
   #all() {
     return [...this.#byApplication].flatMap(([applicationId, names]) => {
       const application = this.#context.applications.byId(applicationId);

@@ -57,7 +57,6 @@ export function nodeAddress(card: NodeCard): string {
   return `${card.url}#${nodeFingerprint(card)}`;
 }
 
-/** Returns the node's entry in the network file. */
 export function networkNodeOf({ url, authority, storage, validators }: NodeCard): NetworkNode {
   return {
     name: authority.name,

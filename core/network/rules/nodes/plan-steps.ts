@@ -89,7 +89,6 @@ export function maySignFinalFile({ plan, start }: PlanEffects, key: Hex): boolea
   return staying.length === 0 || staying.some(({ requestKey }) => requestKey === key);
 }
 
-/** Sets the address of the newest market. */
 export function withMarketAt(content: SharedContent, address: Hex): SharedContent {
   const markets = content.contracts.markets.map((market, position, all) => (position === all.length - 1 ? { ...market, address } : market));
   return { ...content, contracts: { ...content.contracts, markets } };

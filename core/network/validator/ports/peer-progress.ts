@@ -104,7 +104,6 @@ export function heightShownBy(message: Message): number | undefined {
   }
 }
 
-/** Returns a poll that asks for the blocks from `height` on. */
 export function pollFor(height: number, epoch: number, view = 0): Envelope {
   return { epoch, messages: [{ kind: 'poll', finalHeight: Math.max(0, height - 1), view, isEntered: true }] };
 }

@@ -61,7 +61,6 @@ async function markCut(files: LogFiles): Promise<void> {
   await files.sync();
 }
 
-/** A queued append. */
 interface Pending {
   readonly records: readonly DurableRecord[];
   readonly encodings: readonly Uint8Array[];

@@ -105,7 +105,6 @@ export function contractsOf({ contracts, markets }: IndexedNetwork): Map<Hex, In
   return all;
 }
 
-/** Returns the first topics of all wanted events. */
 export const indexedTopics = once((): Hex[] => {
   const topics = new Set<Hex>();
   for (const contract of ['entityRegistry', 'dataRecords', 'sharingMarket', 'tradeMarket', 'authorities'] as const)

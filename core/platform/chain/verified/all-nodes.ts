@@ -57,7 +57,6 @@ export async function askAll(
   return responses;
 }
 
-/** Returns the refusal that most nodes gave. */
 export function commonRefusal(refusals: readonly unknown[]): unknown {
   const alike = [...Map.groupBy(refusals, (error) => JSON.stringify(rpcErrorIn(error))).values()];
   return alike.sort((left, right) => right.length - left.length)[0]?.[0] ?? makeError('no node gave a usable answer', 'TIMEOUT');

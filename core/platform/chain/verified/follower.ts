@@ -133,7 +133,6 @@ export class Follower {
     return (await this.blocks(height, height))[0] as LinkedBlock;
   }
 
-  /** Returns `height`, or that of the head if it is lower. */
   async limitToHead(height: number): Promise<number> {
     const { chain } = await this.#ready();
     return height <= chain.anchor.height ? height : Math.min(height, (await this.head()).height);

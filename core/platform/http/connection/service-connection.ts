@@ -112,7 +112,6 @@ export class ServiceConnection {
     return this.#options.serviceName;
   }
 
-  /** Returns the full URL of a path. */
   addressOf(path: string): string {
     return `${this.#base}${path}`;
   }
@@ -281,7 +280,6 @@ export class ServiceConnection {
       : { ...request, headers: { 'content-type': 'application/json' }, body: utf8(JSON.stringify(value)) };
   }
 
-  /** Parses and validates a JSON response. */
   readJson<Value>(response: ServiceResponse, schema: z.ZodType<Value>): Value {
     const parsed = tryParseJsonBytes(response.body);
     if (parsed === undefined) throw this.malformed(say`it is not JSON`);

@@ -70,7 +70,6 @@ const finalRefusals: readonly ErrorCode[] = ['PKG_APPLICATION_EXISTS', 'REQUEST_
 const nextSchema = z.strictObject({ version: z.literal(1), count: z.int(), seconds: z.int() });
 const nextRenewalDocument = singleDocument('next-renewal', nextSchema);
 
-/** A pseudonym's enrolment on the chain. */
 interface EnrolmentTerm {
   readonly index: number;
   readonly address: Hex;
@@ -312,7 +311,6 @@ export class Membership {
     await submitOrAcceptDone(isRecorded, () => outbox.perform(`enrol-${index}-${enrolment.expiry}`, account, call));
   }
 
-  /** Returns the enrolment of each pseudonym, as the chain has it. */
   async terms(): Promise<EnrolmentTerm[]> {
     const terms = await Promise.all(
       this.#identity.pseudonyms.map(async ({ index, address }) => {

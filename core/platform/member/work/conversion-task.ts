@@ -23,7 +23,6 @@ export function conversionTask(home: string, host: MemberHost, job: 'migrate' | 
   };
 }
 
-/** Returns the callback that reports a home's migration. */
 export function migrationTask(home: string, host: MemberHost): MigrationWatch {
   return { onMigrating: conversionTask(home, host, 'migrate').onProgress };
 }

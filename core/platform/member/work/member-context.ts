@@ -119,7 +119,6 @@ export interface MemberContext {
   readonly changed: (...topics: Topic[]) => void;
 }
 
-/** Whether an address is one of this profile's pseudonyms. */
 export function isOwn({ openHome }: MemberContext, address: Hex): boolean {
   return openHome.pseudonyms.some((pseudonym) => pseudonym.address === address);
 }

@@ -29,7 +29,6 @@ import {
 } from './powers-file.ts';
 import { encodeUint32s, type FileFacts, fileFactsOf, sectionOf, writeSections } from './section-file.ts';
 
-/** The metadata of a phase 1 file. */
 export interface PowersFacts extends FileFacts {
   /** The file supports circuits with up to 2^power constraints. */
   readonly power: number;

@@ -83,7 +83,6 @@ export function shownUrl(url: string): string {
   return visibleLine(new URL(url).href);
 }
 
-/** Returns the elements of `items` that are not in `list`. */
 export function missingFrom<Item>(list: readonly Item[], items: readonly Item[]): Item[] {
   const contained = new Set(list.map((item) => canonicalize(item)));
   return items.filter((item) => !contained.has(canonicalize(item)));

@@ -62,7 +62,6 @@ export type ContractCall =
   | { [Name in AddressedContract]: { readonly contract: Name; readonly address?: Hex } & MethodCall<Name> }[AddressedContract]
   | ({ readonly contract: 'qualityRecords'; readonly address: Hex } & MethodCall<'qualityRecords'>);
 
-/** A payment of coins to an account. */
 export interface CoinTransfer {
   readonly method: 'transfer';
   readonly to: Hex;
@@ -105,7 +104,6 @@ export type TransactionFate =
 /** How often a step is signed again after another program has used its nonce, or after it had too little gas. */
 export const REPLACEMENTS_MAX = 3;
 
-/** Signs and sends transactions. */
 export interface TransactionSender {
   /**
    * Returns the account's next nonce, counting pending transactions. @param stored the account's unfinished transactions that this program

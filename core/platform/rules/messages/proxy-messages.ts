@@ -79,7 +79,6 @@ export function proxyShareLabel(context: GrantContext): BoxLabel {
   return { purpose: 'proxy-share', context: encodeGrantContext(context) };
 }
 
-/** Returns the bytes that a proxy signs for a fragment. */
 export function fragmentStatement(grantHash: Hex, headerHash: Hex, fragment: Uint8Array): Uint8Array {
   return new Encoder().text('vouchsafe:fragment:1').fixed(fromHex(grantHash), 32).fixed(fromHex(headerHash), 32).bytes(fragment).finish();
 }

@@ -61,7 +61,6 @@ const EXTERNAL_FUNDING_WEI = 10n ** 21n;
 const PORT_MAX = 65_535;
 const FINAL_POLL_MS = 2000;
 
-/** A validator has one port for clients and one for its peers. */
 interface ValidatorPorts {
   readonly rpc: number;
   readonly peers: number;

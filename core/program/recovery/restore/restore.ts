@@ -64,7 +64,6 @@ export interface RestoreOptions {
   readonly onProgress?: (progress: RestoreProgress) => void;
 }
 
-/** What the steps of one restore share. */
 interface Restoration {
   readonly openHome: OpenHome;
   readonly options: RestoreOptions;

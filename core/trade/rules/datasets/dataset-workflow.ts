@@ -40,7 +40,6 @@ import { identityOfDataset } from '../header-check.ts';
 import { innerKeyOf } from '../seals/inner-key.ts';
 import { type CommittedDataset, type DatasetState, type DatasetWork, datasetDocument, type ReadyDataset } from './dataset-record.ts';
 
-/** The file operations that the workflow needs. */
 export interface DatasetFiles {
   /**
    * Computes the commitment to the imported data. Returns its root hash, the length of the payload, and the hash of the payload's manifest.
@@ -222,7 +221,6 @@ async function fetchIdentityKey({ engine, pkg, keysOf }: DatasetPorts, work: Dat
   return { ...work, state: 'ready', identityKey: toHex(encodeIdentityKey(engine, key)) };
 }
 
-/** Decodes the dataset's identity key. */
 export function datasetKeyOf(engine: PairingEngine, dataset: ReadyDataset) {
   return decodeIdentityKey(engine, fromHex(dataset.identityKey));
 }

@@ -44,7 +44,6 @@ export function recentRange(cadence: Cadence, nowMs: number): PeriodRange {
   return { fromMs: rowStart(cadence, toMs - WINDOW_MS), toMs };
 }
 
-/** Returns the start of the row that holds this time. */
 export function rowStart(cadence: Cadence, ms: number): number {
   const { fromMs } = periodRange(cadence, periodAt(cadence, ms));
   return ms - ((ms - fromMs) % (cadence.every?.ms ?? 1));

@@ -27,7 +27,6 @@ interface Claim {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** A claim that an existing series holds. */
 interface SeriesClaim extends Claim {
   readonly name: string;
   readonly origin: string;
