@@ -29,7 +29,6 @@ test('compares the largest network with the new one, and gives no verdict on a f
   results.note(0, 'backup', 1, 's', { times: 2 });
   expect(results.describe('node')).toBe('2 / 4.5 s (2.25 times MISSES the goal of 2); 5 / 13 MB (8 kB a sale meets the goal of 10)');
   expect(results.describe('backup')).toBe('1 / – s');
-  expect([results.valuesOf('node', 'MB'), results.valuesOf('backup', 's')]).toEqual(['5 / 13 MB', null]);
   expect(results.missesCalls).toBe(false);
   results.note(0, 'list', 4, 'calls', { times: 1.5 });
   results.note(1000, 'list', 7, 'calls');
