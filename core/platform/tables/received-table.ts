@@ -35,7 +35,7 @@ export interface ExpectedTable {
   readonly asked: { readonly requirement: Requirement; readonly positions: readonly number[] } | null;
   /** Without it, a sealed payload is refused. With `sealedFor`, a payload that is not sealed is refused. */
   readonly origin?: ExpectedOrigin | undefined;
-  /** The size to which the buyer of an automatic purchase has agreed. A judge does not know it. */
+  /** A larger table fails before its root is computed. */
   readonly bound?: SizeBound | undefined;
 }
 

@@ -5,8 +5,8 @@
 
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex } from '../../base/bytes.ts';
+import { isFree } from '../../base/coins.ts';
 import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
-import { TOO_LARGE } from '../../dataset/table/size-limit.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
@@ -20,6 +20,7 @@ import { isAsPreviewed } from '../market/previews/previews.ts';
 import { conditionsOf } from '../market/requests/published-requests.ts';
 import { failedTestReason, falseColumnReason, TESTS_WITHOUT_COLUMNS } from '../rules/failed-tests.ts';
 import { statedIn } from '../rules/offer-description.ts';
+import { offeredBound } from '../rules/offered-size.ts';
 import type { Refusal, StoredSale } from '../rules/purchase-workflow.ts';
 import type { SaleFacts } from '../rules/seals/sale-facts.ts';
 import { loadOrigin, saveOrigin, savePositions } from './origin.ts';
@@ -50,14 +51,13 @@ export async function checkData(
   if (!wasReceived) {
     await saveOrigin(openHome, offerId, origin);
     await savePositions(openHome, offerId, asked?.positions ?? null);
-    const bound = sale.bound === undefined ? policy.bound : (sale.bound ?? undefined);
+    // The judges do not know the buyer's own bound, so only a free sale, which has no complaints, may fail because of it.
+    const bound = isFree(sale.price) ? policy.bound : offeredBound(offerText);
     const recorded = { datasetId, datasetRoot: BigInt(facts.datasetRoot), ciphertextHash };
     const expected = { origin: { owner, sealedFor: null }, ...opening.expected, ...recorded, asked, bound };
     const key = { ...outerKey, innerKey: sale.innerKey === null ? undefined : fromHex(sale.innerKey), ...opening.key };
     const verdict = await (await openHome.tables).receive(offerId, datasetId, key, expected, options);
-    // A bound that was not stored with the payment can come from records that a forged chain has restored.
-    const isDoubtful = sale.bound === undefined && sale.innerKey !== null;
-    if (!verdict.ok) return { reason: verdict.reason, mayComplain: verdict.reason !== TOO_LARGE || !isDoubtful };
+    if (!verdict.ok) return { reason: verdict.reason, mayComplain: true };
   }
 
   const checkClaims = async () => {

@@ -29,7 +29,7 @@ export interface Opening {
 
 /** An owner can replace an open offer, so the steps after the payment get the description that was sold. */
 export interface BuyerPolicy {
-  /** The size to which the buyer agrees now. A purchase stores it when it pays. */
+  /** The size to which the buyer has agreed. After the payment, it applies only to free data. */
   readonly bound?: SizeBound | undefined;
   /** Runs before the data is downloaded or paid. Throws if the data is larger than the buyer has agreed to. */
   requireAgreedSize(fileBytes: bigint): void;

@@ -74,7 +74,7 @@ async function startPurchase(openHome: ReadingHome, offerId: bigint): Promise<Bo
 }
 
 /** Reads a purchase's sale from the chain. @throws AppError `OFFER_WORDS_WRONG` */
-async function readSale(openHome: ReadingHome, work: BoughtWork) {
+async function readSale(openHome: ReadingHome, work: BoughtWork): Promise<PublishedSale> {
   const offerId = BigInt(work.offerId);
   const { request } = await requirePublishedRequest(openHome, work.requestId);
   const facts = await readSaleFacts(openHome, { ...work, offerId });
@@ -139,9 +139,7 @@ export async function advanceBoughtWork(
     choosePolicy(openHome, { work, requestDescription: requestText, offerDescription: offerText, isChosen: decided.buy });
   let published: Promise<PublishedSale> | undefined;
   const publishedSale = (work: BoughtWork) => {
-    published ??= openHome.index
-      .reading(() => readSale(openHome, work))
-      .then(async (sale) => ({ ...sale, bound: (await policyFor(work, sale.facts)).bound ?? null }));
+    published ??= openHome.index.reading(() => readSale(openHome, work));
     return published;
   };
   const { work, market } = await openHome.index.reading(async () => {

@@ -36,6 +36,7 @@ import { promisesTests } from '../../proofs/quality/promise.ts';
 import { conditionsOf } from '../market/requests/published-requests.ts';
 import { TESTS_WITHOUT_COLUMNS } from '../rules/failed-tests.ts';
 import { type RecordDeployment, readHeader } from '../rules/header-check.ts';
+import { offeredBound } from '../rules/offered-size.ts';
 import { Complaints, type ComplaintsOptions, type StoredComplaint } from './complaints.ts';
 import type { JudgedSale } from './sale-check.ts';
 
@@ -234,7 +235,7 @@ export class Judge {
         ciphertext,
         folder: join(workFolder, 'table'),
         key: { key, label: fileLabelOf(context), innerKey: complaint.innerKey === null ? undefined : fromHex(complaint.innerKey) },
-        expected: { datasetId, datasetRoot, asked, origin: { owner, sealedFor: null } },
+        expected: { datasetId, datasetRoot, asked, origin: { owner, sealedFor: null }, bound: offeredBound(facts.offerText) },
         promised,
         preview: bindingClaimIn(facts.offerText),
         claims: policy.claimsIn(facts.offerText),

@@ -27,7 +27,6 @@ import type { Fragment, IdentityKey } from '../../crypto/scheme-algebra.ts';
 import { decodeFragment, decodeGrant, decodeHeader, encodeIdentityKey } from '../../crypto/scheme-encodings.ts';
 import { grantHash } from '../../crypto/scheme-hashes.ts';
 import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
-import { sizeBoundSchema } from '../../dataset/table/size-limit.ts';
 import type { ChainDataRecord } from '../../platform/rules/chain/chain-reader.ts';
 import { whileOnline } from '../../platform/rules/chain/while-online.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
@@ -58,13 +57,11 @@ const storedSaleSchema = z.strictObject({
   market: hexOfLength(20),
   price: z.string().regex(/^[0-9]{1,78}$/),
   innerKey: complaintSchema.shape.innerKey,
-  /** The size to which the buyer agreed when it paid, or null for any size. Missing if the sale was stored after its payment. */
-  bound: sizeBoundSchema.nullable().exactOptional(),
 });
 /** All that the check of the data, and a complaint about it, need to know of a sale. */
 export type StoredSale = z.infer<typeof storedSaleSchema>;
 /** A sale as the chain shows it. Its seal is not checked. */
-export type PublishedSale = Required<Omit<StoredSale, 'innerKey'>>;
+export type PublishedSale = Omit<StoredSale, 'innerKey'>;
 
 const commonFields = z.strictObject({
   version: z.literal(2),
@@ -192,7 +189,7 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
 
   /** Stores the sale of a purchase that was paid without it, by an older release or on another computer. */
   const adopt = async (work: BoughtWork & EncodedHeader): Promise<BoughtWork> => {
-    const { bound: _, ...published } = await ports.readSale();
+    const published = await ports.readSale();
     const sale = { ...published, innerKey: await innerKeyOfSale(tools, work, published.facts) };
     const held = await hold(work, sale.facts);
     const isSame = held.header === work.header && held.context === work.context;
@@ -212,7 +209,7 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
     const { sale, datasetKey, reason } = work;
     if (sale === undefined) {
       // The older release that refused this data has used no inner key, so its check justifies giving none away.
-      const { bound: _, ...published } = await ports.readSale();
+      const published = await ports.readSale();
       return refuse(work, { ...published, innerKey: null }, { reason, mayComplain: true });
     }
     if (work.complaint === undefined) return undefined;
@@ -364,11 +361,9 @@ function endedAs(work: BoughtWork, outcome: MarketOutcome, received: boolean): B
   return { ...common, state: 'ended', outcome, received, ...readers, ...(sale && outcome === 'paid' && !received && { sale }) };
 }
 
-/** Returns a paid purchase at its first step. It forgets the agreed size, because the buyer may have agreed to more since. */
+/** Returns a paid purchase at its first step. */
 export function restarted(work: BoughtWork): BoughtWork {
-  if (work.sale === undefined) return { ...pickCommonFields(work), state: 'found' };
-  const { bound: _, ...sale } = work.sale;
-  return { ...pickCommonFields(work), state: 'found', sale };
+  return { ...pickCommonFields(work), state: 'found' };
 }
 
 async function ended(tools: TradeTools, work: BoughtWork, seen: SeenOffer, received: boolean): Promise<BoughtWork | undefined> {

@@ -41,20 +41,21 @@ function withNotes({ columns }: MadeTable, notes: string[]): MadeTable {
 }
 
 /** Subscribes to a new feed with a row for each minute, whose first period has these notes. Returns a reader of the subscription. */
-async function deliver(name: string, notes: string[]) {
+async function deliver(name: string, notes: string[], price = 0n) {
   vi.spyOn(ClosedPeriods.prototype, 'addDataset').mockImplementation(function (this: ClosedPeriods, feed, period, table) {
     return addDataset.call(this, feed, period, withNotes(table, notes));
   });
   download.mockClear();
   await sendLines(source, `${name} heat=20.5 ${fromMs / 1000}\n${name} heat=20.5 ${(fromMs + HOUR_MS) / 1000}`);
   const periods = { periodSeconds: 3600, every: { ms: 60_000, take: 'mean' }, fromMs, graceSeconds: 1, waitSeconds: 86_400 } as const;
-  const terms = { price: '0', admits: 'all', checkOnDelivery: true, pseudonymIndex: 0 } as const;
+  const terms = { price: String(price), admits: 'all', checkOnDelivery: true, pseudonymIndex: 0 } as const;
   const columns = [{ series: `${name}.heat` }];
   const { link } = await owner.call('feed.add', { name, source: 'plant', columns, between: [], ...periods, ...terms });
   const { subscriptionId } = await buyer.call('subscription.add', {
     listing: link,
     fromMs,
     untilMs: fromMs + 9 * HOUR_MS,
+    ...(price > 0n && { budget: String(price) }),
     pseudonymIndex: 0,
   });
   return {
@@ -97,4 +98,11 @@ test('a small file that unpacks to too many bytes is refused', async () => {
   const { shown } = await deliver('packed', Array(60).fill('x'.repeat(60_000)));
   await expect.poll(async () => JSON.stringify(await shown()), patiently).toMatch(/"paused"|"paid":1/);
   expect(await loadAllPurchases(net.buyer)).toContainEqual(expect.objectContaining({ reason: 'the table is larger than agreed' }));
+});
+
+test('an owner who states too few rows is found at fault', async () => {
+  vi.spyOn(await net.owner.tables, 'extent').mockResolvedValue({ rows: 60, period: null });
+  await deliver('understated', Array(61).fill('running'), 10n ** 18n);
+  const atFault = expect.objectContaining({ outcome: 'at-fault', hadComplaint: true });
+  await expect.poll(() => loadAllPurchases(net.buyer), patiently).toContainEqual(atFault);
 });

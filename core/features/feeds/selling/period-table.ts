@@ -9,7 +9,9 @@ import { type LocalizedText, listed, say } from '../../../base/sentence.ts';
 import { type Cursor, type JournalReader, NS_PER_MS, numberOfReading, type SeriesReadings } from '../../../dataset/readings/readings.ts';
 import { convertedTable, type MadeTable, readableTable, tableOfReadings } from '../../../dataset/readings/table-of-readings.ts';
 import { decimalText } from '../../../dataset/table/facts.ts';
+import { isWithinBound } from '../../../dataset/table/size-limit.ts';
 import { type PeriodRange, periodRange } from '../../periods/rules/periods.ts';
+import { largestDelivery } from '../../periods/rules/size-bound.ts';
 import type { PeriodPromise } from '../rules/coverage.ts';
 import { checkPeriod, type PeriodCheck } from '../rules/period-check.ts';
 import { type StoredFeed, seriesOf } from './records.ts';
@@ -46,6 +48,9 @@ export async function periodTable(
     const unconverted = tableOfReadings(columns, readings, { ...cadence, fromMs, skipsUnfit: unpromised !== undefined });
     if (unconverted === null) return null;
     const table = convertedTable(unconverted, columns);
+    // The judges would decide against an offer of a larger table.
+    if (!(await isWithinBound(readableTable(table), 0, largestDelivery)))
+      return { table: null, check: null, reason: say`The period has more than the ${largestDelivery.bytesMax} bytes that fit in a delivery.` };
     // A feed without conditions sends even a badly rounded period, because an extreme value is exactly what the partner wants to see.
     const reason = unpromised ? null : excessiveRoundingReason(unconverted, readings);
     return { table, check: await checkPeriod(readableTable(table), promised, period), reason };

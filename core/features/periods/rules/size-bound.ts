@@ -7,6 +7,7 @@ import { type Sentence, say } from '../../../base/sentence.ts';
 import { CELLS_MAX } from '../../../dataset/readings/table-of-readings.ts';
 import { CELL_BYTES, type SizeBound } from '../../../dataset/table/size-limit.ts';
 import type { Column } from '../../../dataset/table/table.ts';
+import { DELIVERY_BYTES_MAX } from '../../../platform/rules/market/delivery-claim.ts';
 import { type Cadence, periodRange } from './periods.ts';
 
 const MIB = 2 ** 20;
@@ -19,7 +20,7 @@ const ORIGINAL_CELL_BYTES = 256;
 const ORIGINAL_SPARE_BYTES = 1024 * MIB;
 
 /** The bound that holds for a period of any feed. An owner's program builds no table with more cells, and a row has at least two. */
-export const largestDelivery: SizeBound = { rowsMax: CELLS_MAX / 2, bytesMax: 256 * MIB };
+export const largestDelivery: SizeBound = { rowsMax: CELLS_MAX / 2, bytesMax: DELIVERY_BYTES_MAX };
 
 type Columns = readonly Pick<Column, 'kind'>[];
 

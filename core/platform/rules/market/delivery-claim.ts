@@ -8,6 +8,8 @@ import { tryParseJson } from '../../../base/json.ts';
 import { COLUMNS_MAX } from '../../../dataset/table/constants.ts';
 
 export const DELIVERY_VERSION = 1;
+/** The largest unpacked size of a period. An owner's program sells no larger one, and the judges enforce the limit. */
+export const DELIVERY_BYTES_MAX = 256 * 2 ** 20;
 /** What an offer claims about the period of a feed that it sells (docs/spec/subscriptions.md#deliveries). */
 export const deliverySchema = z.object({
   version: z.literal(DELIVERY_VERSION),

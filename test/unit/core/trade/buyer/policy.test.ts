@@ -8,6 +8,7 @@ import { type Hex, toHex } from '../../../../../core/base/bytes.ts';
 import { PRICE_MIN_WEI } from '../../../../../core/base/coins.ts';
 import { encodeSourceContext } from '../../../../../core/crypto/context.ts';
 import { formatIdentity } from '../../../../../core/crypto/identity.ts';
+import { ROWS_MAX } from '../../../../../core/dataset/table/constants.ts';
 import { TOO_LARGE } from '../../../../../core/dataset/table/size-limit.ts';
 import type { TradingHome } from '../../../../../core/platform/member/home/ports.ts';
 import type { BuyerPolicy, ChooseBuyerPolicy, Opening } from '../../../../../core/trade/buyer/policy.ts';
@@ -132,16 +133,30 @@ test.each([false, true])('does not confirm data that fails the check after deliv
 
 const bound = { rowsMax: 1, bytesMax: 2 };
 const priced = { ...sale, price: '1000000000000000000' };
+const extent = { rows: 60, period: null };
+const delivery = { version: 1, listing: id, period: 3, from: 4, to: 5, columns: id, units: [] };
 
-test('checks the size that was stored with the payment, and complains about larger data', async () => {
-  const work = { ...opened, sale: { ...priced, bound } };
-  const { run, receive } = purchaseAt(work, { bound: { rowsMax: 0, bytesMax: 0 } }, { reason: TOO_LARGE });
+test.each([
+  ['a dataset', { extent }, { rowsMax: 60 }],
+  ['a dataset without stated rows', {}, { rowsMax: ROWS_MAX }],
+  ['a delivery', { extent, delivery }, { rowsMax: 60, bytesMax: 256 * 2 ** 20 }],
+  ['a delivery without stated rows', { delivery }, { rowsMax: 0 }],
+])("complains about the size of %s by the offer's bound, and ignores the buyer's own", async (_, stated, offered) => {
+  const work = { ...opened, sale: { ...priced, facts: { ...facts, offerText: JSON.stringify(stated) } } };
+  const { run, receive } = purchaseAt(work, { bound }, { reason: TOO_LARGE });
   await expect(run()).rejects.toBe(keyAsked);
+  expect(receive.mock.calls[0]?.[3]).toMatchObject({ bound: offered });
+});
+
+test("refuses free data beyond the buyer's own bound, without a complaint", async () => {
+  const { run, receive } = purchaseAt(opened, { bound }, { reason: TOO_LARGE });
+  const refused = await run();
+  expect(refused.state).toBe('refused');
+  expect(refused).not.toHaveProperty('complaint');
   expect(receive.mock.calls[0]?.[3]).toMatchObject({ bound });
 });
 
 test.each<[string, StoredSale, Partial<BuyerPolicy>, { isStored?: boolean; reason?: string }]>([
-  ['a size that was not stored with the payment', priced, { bound }, { reason: TOO_LARGE }],
   ['a policy that cannot open the data', priced, { open: async () => ({ reason: 'no key' }) }, {}],
   [
     'other data that was stored under the same offer',

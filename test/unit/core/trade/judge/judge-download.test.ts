@@ -52,7 +52,7 @@ const responding =
 type Liar = (dataset: RecordedDataset, other: RecordedDataset) => RequestListener;
 
 /** Judges the sale of a file of random bytes. The first proxy is `liar`, and the second is honest. */
-async function judgeSale(liar: Liar, change: Partial<JudgeOptions>) {
+async function judgeSale(liar: Liar, change: Partial<JudgeOptions>, offerText = '') {
   const { engine, publicParameters, clock } = world;
   const trade = new MemoryTrade();
   const dataset = recordDataset(world, publicParameters);
@@ -76,7 +76,7 @@ async function judgeSale(liar: Liar, change: Partial<JudgeOptions>) {
   const asked = askOnChain(world, trade);
   const offerId = setOffer(trade, dataset, asked, 'sold', trade.now + DAY);
   const listed = { ...paperNetwork, contracts: { ...paperNetwork.contracts, ...network } } as unknown as Network;
-  const facts = saleFactsOf(listed, dataset.record, { words: '', requirementHash: 1n }, { offerId, answer: 0n, words: '' });
+  const facts = saleFactsOf(listed, dataset.record, { words: '', requirementHash: 1n }, { offerId, answer: 0n, words: offerText });
   const complaint = { datasetKey: datasetKeyOf(world, dataset), innerKey: null };
   const complaints = { stored: async () => ({ complaint, facts, market: market.address }) } as unknown as Complaints;
   const options = {
@@ -126,6 +126,14 @@ const failing: Liar = () => (_, response) => response.end();
 test('a check that ends without a result, as at the memory limit, gives no verdict', async () => {
   const policy = { ...judgePolicy, thread: new URL('data:text/javascript,process.exit(1)') };
   await expect(judgeSale(failing, { policy })).rejects.toThrow('without a verdict');
+});
+
+test('the check gets the rows that the offer states as its bound', async () => {
+  const script = `import { parentPort, workerData } from 'node:worker_threads';
+    parentPort.postMessage({ ok: false, step: 3, reason: String(workerData.expected.bound?.rowsMax) });`;
+  const policy = { ...judgePolicy, thread: new URL(`data:text/javascript,${encodeURIComponent(script)}`) };
+  const offerText = JSON.stringify({ extent: { rows: 60, period: null } });
+  expect(await judgeSale(failing, { policy }, offerText)).toMatchObject({ reason: '60' });
 });
 
 test("the policy's thread gets the claims that the policy has read, and decides", async () => {

@@ -88,7 +88,7 @@ async function sold(behaviours: readonly ProxyBehaviour[]) {
   });
   const facts = await seal(untagged);
   /** What the chain shows. */
-  const published = { facts, market: market.address, price: '1000', bound: null };
+  const published = { facts, market: market.address, price: '1000' };
   const sale: StoredSale = { ...published, innerKey };
 
   const proxies = behaviours.map((behaviour, position): SaleProxy => {

@@ -91,6 +91,16 @@ test.each([
   expect([made?.table?.columns[1]?.rounded, made?.reason === null]).toEqual([true, isForSale]);
 });
 
+test('a period whose texts exceed the size of a delivery is not for sale', async () => {
+  const values: string[] = Array(9000).fill('€'.repeat(10_000));
+  const timesNs = BigInt64Array.from(values, (_, row) => BigInt(row * 1e8));
+  const holding: JournalReader = { ...journal, read: async () => [{ name: 'oven', timesNs, values }] };
+  const planned = await plan({});
+  const columns = planned.columns.map((column) => ({ ...column, kind: 'text' as const, unit: '' }));
+  const made = await periodTable(holding, { ...planned, columns }, planned.promised, 0);
+  expect(english(made?.reason ?? '')).toContain('fit in a delivery');
+});
+
 test.each<[string, Partial<FeedChoice>]>([
   ['no series "ovn"', { columns: [{ series: 'ovn' }] }],
   ['two columns with the title', { columns: [{ series: 'oven', title: 'Time' }] }],
