@@ -30,7 +30,7 @@ import { type Delivered, describeDelivery, withTableLock, writeDeliveries } from
 import { type Destination, targetOf } from './destination.ts';
 import { type FleetRequirements, misfitIn, suppliedColumns } from './fleet-rules.ts';
 import type { DeliveryScanner } from './parts.ts';
-import { refusalOfSealed } from './purchases/agreed.ts';
+import { refusalOfUnclaimed } from './purchases/agreed.ts';
 import { refusalOfKept } from './purchases/kept-deliveries.ts';
 import type { SubscriptionRecord } from './record.ts';
 import { coveredRange, paymentsCovered, refusalOfPaid, type SubscriptionSnapshot } from './rules/buyer-rules.ts';
@@ -459,5 +459,5 @@ async function refusalOfSale(
     assert(indexed !== undefined, 'a paid delivery must have an offer');
     return feedOffer(tables, indexed, subscriptionId);
   });
-  return refusalOfPaid(offer, snapshot, listing) ?? refusalOfSealed(openHome, offer, listing, options);
+  return refusalOfPaid(offer, snapshot, listing) ?? refusalOfUnclaimed(openHome, offer, listing, options);
 }

@@ -84,7 +84,7 @@ export function subscribedIn({ subscriptionId, listing, owner, first, limits, is
     version: listing.version,
     cadence: feed.cadence,
     recordWithinSeconds: feed.recordWithinSeconds,
-    columns: listing.sealedData ? columnsHash(claimedColumns(listing)) : feed.columns,
+    columns: columnsHash(claimedColumns(listing)),
     limits: { ...limits, budget: limits.budget === null ? null : BigInt(limits.budget) },
   };
 }

@@ -41,14 +41,14 @@ function withNotes({ columns }: MadeTable, notes: string[]): MadeTable {
 }
 
 /** Subscribes to a new feed with a row for each minute, whose first period has these notes. Returns a reader of the subscription. */
-async function deliver(name: string, notes: string[], price = 0n) {
+async function deliver(name: string, notes: string[], price = 0n, admits: 'all' | 'link' = 'all') {
   vi.spyOn(ClosedPeriods.prototype, 'addDataset').mockImplementation(function (this: ClosedPeriods, feed, period, table) {
     return addDataset.call(this, feed, period, withNotes(table, notes));
   });
   download.mockClear();
   await sendLines(source, `${name} heat=20.5 ${fromMs / 1000}\n${name} heat=20.5 ${(fromMs + HOUR_MS) / 1000}`);
   const periods = { periodSeconds: 3600, every: { ms: 60_000, take: 'mean' }, fromMs, graceSeconds: 1, waitSeconds: 86_400 } as const;
-  const terms = { price: String(price), admits: 'all', checkOnDelivery: true, pseudonymIndex: 0 } as const;
+  const terms = { price: String(price), admits, checkOnDelivery: true, pseudonymIndex: 0 } as const;
   const columns = [{ series: `${name}.heat` }];
   const { link } = await owner.call('feed.add', { name, source: 'plant', columns, between: [], ...periods, ...terms });
   const { subscriptionId } = await buyer.call('subscription.add', {
@@ -102,7 +102,7 @@ test('a small file that unpacks to too many bytes is refused', async () => {
 
 test('an owner who states too few rows is found at fault', async () => {
   vi.spyOn(await net.owner.tables, 'extent').mockResolvedValue({ rows: 60, period: null });
-  await deliver('understated', Array(61).fill('running'), 10n ** 18n);
+  await deliver('understated', Array(61).fill('running'), 10n ** 18n, 'link');
   const atFault = expect.objectContaining({ outcome: 'at-fault', hadComplaint: true });
   await expect.poll(() => loadAllPurchases(net.buyer), patiently).toContainEqual(atFault);
 });

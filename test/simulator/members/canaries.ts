@@ -113,7 +113,7 @@ export const canaries: readonly Canary[] = [
     name: 'a sealed offer claims its columns',
     edit: {
       file: 'core/features/listings/rules/delivery.ts',
-      find: 'listing.sealedData ? [] : listing.columns',
+      find: "listing.admits === 'link' ? [] : listing.columns",
       replace: 'listing.columns',
     },
     options: SEALED_FEED,

@@ -24,6 +24,7 @@ const promised: Promised = {
   conditions: { version: 2, slots: [{ asks: 'heat', kind: 'number', unit: '', claims: [] }], keywords: [] },
   columns: [{ kind: 'number', title: 'heat', unit: '' }],
   moreColumns: 0,
+  admits: 'all',
 };
 
 interface Transaction {

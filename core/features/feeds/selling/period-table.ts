@@ -50,7 +50,11 @@ export async function periodTable(
     const table = convertedTable(unconverted, columns);
     // The judges would decide against an offer of a larger table.
     if (!(await isWithinBound(readableTable(table), 0, largestDelivery)))
-      return { table: null, check: null, reason: say`The period has more than the ${largestDelivery.bytesMax} bytes that fit in a delivery.` };
+      return {
+        table: null,
+        check: null,
+        reason: say`The period has more than the ${largestDelivery.bytesMax} bytes that fit in a delivery.`,
+      };
     // A feed without conditions sends even a badly rounded period, because an extreme value is exactly what the partner wants to see.
     const reason = unpromised ? null : excessiveRoundingReason(unconverted, readings);
     return { table, check: await checkPeriod(readableTable(table), promised, period), reason };

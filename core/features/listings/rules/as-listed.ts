@@ -23,7 +23,7 @@ const provedShape = z.array(z.object({ position: z.int().min(0), title: z.string
  * A purchase begins only if the offer's proof really covers these columns.
  */
 export type Proved = Readonly<z.infer<typeof provedShape>>;
-export type Promised = ListedPromise & Pick<Listing, 'columns' | 'moreColumns' | 'sealedData'>;
+export type Promised = ListedPromise & Pick<Listing, 'columns' | 'moreColumns' | 'admits' | 'sealedData'>;
 
 /** Reads the proved columns from an offer's JSON description. Returns an empty list if the description is malformed. */
 export function provedIn(description: string): Proved {

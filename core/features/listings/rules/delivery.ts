@@ -37,16 +37,13 @@ export function fitsInOffers(columns: readonly ListedColumn[]): boolean {
 
 /**
  * Returns the columns that a feed's offers claim in public.
- * A sealed (end-to-end encrypted) feed claims none, because its titles and units are secret too.
+ * An unlisted feed, and so a share, claims none, because any member could read the units and test a guess of the titles.
  */
-export function claimedColumns(listing: {
-  readonly columns: readonly ListedColumn[];
-  readonly sealedData?: true;
-}): readonly ListedColumn[] {
-  return listing.sealedData ? [] : listing.columns;
+export function claimedColumns(listing: { readonly columns: readonly ListedColumn[]; readonly admits: string }): readonly ListedColumn[] {
+  return listing.admits === 'link' ? [] : listing.columns;
 }
 
-/** Whether the claimed columns are a prefix of `columns`. This is the case for a period from before further columns were added. */
+/** Whether the claim has all of `columns`, or the first of them, as for a period from before further columns were added. */
 export function claimsFirstColumns(delivery: Delivery, columns: readonly ListedColumn[]): boolean {
   return delivery.units.length > 0 && delivery.columns === columnsHash(seriesIn(columns).slice(0, delivery.units.length));
 }

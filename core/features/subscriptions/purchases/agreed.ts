@@ -75,16 +75,16 @@ export async function sealedListingOf(openHome: LocalHome, requestId: Hex, publi
 }
 
 /**
- * Checks the columns of a sealed (end-to-end encrypted) delivery after it is decrypted, because a sealed offer does not list them on the
- * chain (rule B14). Returns a reason if they differ from those of `listing`, and otherwise null.
+ * Checks the columns of a delivery whose offer claims none, as that of an unlisted feed (rule B14).
+ * Returns a reason if they differ from those of `listing`, and otherwise null.
  */
-export async function refusalOfSealed(
+export async function refusalOfUnclaimed(
   openHome: LocalHome,
   { offerId, delivery }: FeedOffer,
   listing: Listing,
   options: TransferOptions,
 ): Promise<Sentence | null> {
-  if (!listing.sealedData || delivery === null) return null;
+  if (delivery === null || delivery.units.length > 0) return null;
   const tables = await openHome.tables;
   // A period from before a column was added lacks that column.
   const columns = listing.columns.slice(0, Math.max(2, (await tables.received(offerId)).columns.length));

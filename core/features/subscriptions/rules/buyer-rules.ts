@@ -145,7 +145,7 @@ export const purchaseRules = {
   B4: ({ offer: { delivery, proved } }, { subscribed }) => {
     const range = delivery && periodRange(subscribed.cadence, delivery.period);
     const hasColumns =
-      delivery !== null && (delivery.columns === subscribed.columns || claimsFirstColumns(delivery, claimedColumns(subscribed.promised)));
+      delivery !== null && (delivery.columns === subscribed.columns || claimsFirstColumns(delivery, subscribed.promised.columns));
     const holds = hasColumns && delivery.from === range?.fromMs && delivery.to === range.toMs;
     return (
       unless(holds, say`The offer names other times or columns than this period of the feed has.`) ??

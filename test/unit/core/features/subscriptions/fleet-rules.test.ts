@@ -43,7 +43,16 @@ const template = withColumn(original, oil);
 const invited = { template, customer: 'Acme' };
 
 function listingWith(series: readonly object[], more: object = {}): Listing {
-  const usual = { listingId: id('02'), version: 1, price: '0', terms: null, sealedData: true, everyReading: false, moreColumns: 0 };
+  const usual = {
+    listingId: id('02'),
+    version: 1,
+    price: '0',
+    terms: null,
+    admits: 'link',
+    sealedData: true,
+    everyReading: false,
+    moreColumns: 0,
+  };
   const columns = [{ title: 'time', unit: 's', kind: 'time' }, ...series];
   return {
     ...usual,

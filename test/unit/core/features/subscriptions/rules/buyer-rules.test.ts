@@ -8,7 +8,7 @@ import {
   type Promised,
   refusalOfOrdered,
 } from '../../../../../../core/features/listings/rules/as-listed.ts';
-import { deliveryOf } from '../../../../../../core/features/listings/rules/delivery.ts';
+import { claimedColumns, deliveryOf } from '../../../../../../core/features/listings/rules/delivery.ts';
 import type { Listing } from '../../../../../../core/features/listings/rules/listing.ts';
 import {
   isOver,
@@ -17,6 +17,7 @@ import {
   paymentsCovered,
   periodsLeft,
   refusalOf,
+  refusalOfPaid,
   requestStep,
   type SubscriptionSnapshot,
 } from '../../../../../../core/features/subscriptions/rules/buyer-rules.ts';
@@ -37,6 +38,7 @@ const promised: Promised = {
     { kind: 'number', title: 'heat', unit: 'K' },
   ],
   moreColumns: 0,
+  admits: 'all',
 };
 const subscribed = {
   subscriptionId: id('01'),
@@ -172,6 +174,17 @@ test('orders and subscriptions refuse an offer whose proof is about the wrong co
   expect(refusalOf(open, on(1, [0, 28]))).toBeNull();
   expect(decoys.filter((proved) => refusalOf({ ...open, proved }, on(1, [0, 28])) === null)).toEqual([]);
   expect([...decoys, 'none'].filter((columns) => !objects({}, { columns }))).toEqual([]);
+});
+
+test("an unlisted feed's offer claims no columns, and its subscriber also takes an offer that claims the listed ones", () => {
+  const unlisted = { ...promised, admits: 'link' } as const;
+  const isTaken = (listing: Promised, claimed: Parameters<typeof deliveryOf>[3]) => {
+    const delivery = deliveryOf(id('02'), 0, { fromMs: 0, toMs: 1000 * DAY }, claimed);
+    return refusalOfPaid({ ...open, delivery }, on(1, [0, 28]), listing) === null;
+  };
+  expect(claimedColumns(unlisted)).toEqual([]);
+  expect([[], promised.columns, [{ title: 'other', unit: 'K' }]].map((claimed) => isTaken(unlisted, claimed))).toEqual([true, true, false]);
+  expect(isTaken(promised, [])).toBe(false);
 });
 
 test('buys a period that was recorded at its deadline, but not one second later', () => {

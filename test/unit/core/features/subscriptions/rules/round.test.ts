@@ -18,7 +18,7 @@ const subscribed: Subscribed = {
   ...common,
   listingId: id('02'),
   columns: id('04'),
-  promised: { conditions: { version: 2, slots: [], keywords: [] }, columns: [], moreColumns: 0 },
+  promised: { conditions: { version: 2, slots: [], keywords: [] }, columns: [], moreColumns: 0, admits: 'all' },
   cadence: { periodSeconds: DAY, zone: null, every: null },
   isFree: false,
   first: 0,

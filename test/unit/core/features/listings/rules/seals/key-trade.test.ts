@@ -77,7 +77,7 @@ function snapshotWith(others: readonly Partial<FeedOffer>[], nowSeconds = 0): Su
     ...common,
     listingId: request.listingId,
     columns: id(),
-    promised: { conditions: { version: 2, slots: [], keywords: [] }, columns: [], moreColumns: 0 },
+    promised: { conditions: { version: 2, slots: [], keywords: [] }, columns: [], moreColumns: 0, admits: 'link' },
     cadence: { periodSeconds: 3600, zone: null, every: null },
     isFree: true,
     first: 0,
