@@ -53,7 +53,7 @@ export const hasChannel = ({ channels }: StoredListing, shareId: Hex): boolean =
  * Makes the listings of a restored backup wait for their owner, who may have corrected readings or refused an approved buyer since then.
  * A feed for partners notes the backup's time, unless it is unconfirmed since an earlier restore.
  */
-export async function noteRestoredFeeds(documents: Documents, backupAtMs: number): Promise<void> {
+export async function noteRestoredListings(documents: Documents, backupAtMs: number): Promise<void> {
   // An unreadable listing must not prevent the restore. It sends nothing, and the program reports it when it opens the home.
   for (const stored of await recordReader(documents, () => undefined).records(listingDocument)) {
     const { listingId, partnersOnly, feed, ended } = newestListing(stored);

@@ -15,7 +15,7 @@ import { fromHex, type Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { mapConcurrently } from '../../base/task-queue.ts';
 import { type DocumentLock, openDocument, type PassphraseCost, requireAcceptablePassphrase } from '../../crypto/sealed-document.ts';
-import { listingDocument, noteRestoredFeeds } from '../../features/listings/listing-records.ts';
+import { listingDocument, noteRestoredListings } from '../../features/listings/listing-records.ts';
 import { cancelOpenAdmissions } from '../../network/authority/pkg/admission-store.ts';
 import { type KnownBackup, noteBackup } from '../../network/authority/pkg/backups.ts';
 import { removeAuditors } from '../../network/authority/pkg/reader-store.ts';
@@ -297,7 +297,7 @@ export async function restoreBackup(
     const cancelledInvitations = await cancelAdmissions(kind, partial, manifest);
     await mapConcurrently(foldersOf(manifest), flushesAtOnce, (folder) => flushFolder(join(partial, folder)));
     // This can migrate the home, which may remove some of the folders above.
-    if (kind === 'person') await noteBackupInFeeds(partial, manifest);
+    if (kind === 'person') await noteBackupInListings(partial, manifest);
     if (isNode(partial)) await writing(partial, () => mkdir(join(partial, 'artifacts'), { recursive: true, mode: 0o700 }));
     if (!options.sameValidators && (await canReplaceValidators(partial))) await renewValidators(partial, lock);
     else await resetVoteLogs(partial, manifest);
@@ -335,11 +335,11 @@ async function cancelAdmissions(kind: BackupSummary['kind'], folder: string, man
   });
 }
 
-async function noteBackupInFeeds(folder: string, { files, homeKey, createdAtMs }: BackupManifest): Promise<void> {
+async function noteBackupInListings(folder: string, { files, homeKey, createdAtMs }: BackupManifest): Promise<void> {
   if (!files.some(({ path }) => documentAt(path)?.name.startsWith(listingDocument.prefix))) return;
   await closing(await HomeStore.openWithKey({ folder, key: fromHex(homeKey) }), async (store) => {
     await ensureCurrentFormat(store);
-    await noteRestoredFeeds(homeDocuments(store), createdAtMs);
+    await noteRestoredListings(homeDocuments(store), createdAtMs);
   });
 }
 
