@@ -19,7 +19,7 @@ export const listingCodes = {
   LISTING_NEEDS_LINK: 'The listing can be opened only with its complete link.',
   LISTING_NOT_MET: 'The dataset does not meet the conditions that its listing would promise.',
   LISTING_RECORDS_LATER: 'The feed does not promise to record its periods as soon as you require.',
-  LISTING_SUSPENDED: 'The listing or share delivers nothing until you decide about its original file or its corrected readings.',
+  LISTING_SUSPENDED: 'The listing or share delivers nothing until you decide about its original file, a correction or a restore.',
   LISTING_UNKNOWN: 'No listing has this id or link.',
   LISTING_UNREADABLE: 'The listing is invalid or needs a newer Vouchsafe, or its copies on the storage nodes differ.',
   LISTING_WITH_TESTS: 'A share or a template cannot have quality tests, and a buyer cannot add tests to its order.',
