@@ -25,7 +25,7 @@ type OtherOption = ListFlag | 'codes' | 'kinds' | 'units' | 'names' | 'matches' 
 type TextFlag = Exclude<FlagName, OtherOption> | 'dates';
 export type ImportFlags = Readonly<Partial<Record<TextFlag, string> & Record<ListFlag, readonly string[]> & { skipDamaged: true }>>;
 
-type FlagName = Exclude<keyof ImportOptions, 'defaultsToUtc' | 'decided' | 'explicit' | 'isEachFileSensor'>;
+type FlagName = Exclude<keyof ImportOptions, 'defaultsToUtc' | 'needsStart' | 'decided' | 'explicit' | 'isEachFileSensor'>;
 
 const usageMessages: Readonly<Record<FlagName, string>> = {
   encoding: `--encoding takes ${encodings.join(', ')}`,

@@ -70,7 +70,7 @@ export function beyondSentences({ files = [], sheets, columns, lines, isExcerpt,
 /** These options may change values, but neither the titles nor the times of a table. */
 const aboutValues = ['units', 'kinds', 'outliers', 'readings', 'missing', 'decimalMark', 'cellValues', 'factors', 'codes'];
 /** These are only checked against the file, or repeat a default. */
-const aboutChecks = ['otherMarkIn', 'thousandsIn', 'columns', 'overruledZone', 'explicit', 'defaultsToUtc'];
+const aboutChecks = ['otherMarkIn', 'thousandsIn', 'columns', 'overruledZone', 'explicit', 'defaultsToUtc', 'needsStart'];
 
 /**
  * Returns a key for comparing two imports of one file. Imports with the same key have the same column titles and times.

@@ -128,6 +128,8 @@ export const importOptionsSchema = decidableOptions.extend({
   shortRows: z.union([z.enum(['last', 'skip']), texts]).exactOptional(),
   /** The date and time at which the measurement started. It is needed if the file gives only the time elapsed since the start. */
   start: text.refine((start) => /^\d{4}-/.test(start) && new TimeScanner().date(start, 'year-first')).exactOptional(),
+  /** An earlier file needed `start`, so this file is refused if it ends up without times. */
+  needsStart: z.literal(true).exactOptional(),
   /** The time between two rows of a file without times, such as `10 ms` or `50 Hz`. The first row is at `start`. */
   interval: text.refine((interval) => intervalOf(interval) !== null).exactOptional(),
   /**

@@ -17,6 +17,7 @@ import { type Decided, type ImportOptions, withOptions } from './options.ts';
 import { ask, type Question } from './plan.ts';
 import { type DecidedColumn, describeColumns, isNearReadings, numberColumnsOf, orderedDate, overruledZoneOf } from './preset-options.ts';
 import type { ColumnRecipe, Reading } from './recipe.ts';
+import { optionNotApplicable } from './refusals.ts';
 import { orderOf } from './time/date-order.ts';
 
 type Name = keyof Decided;
@@ -39,6 +40,8 @@ export async function readFitting(options: ImportOptions, read: (options: Import
     decided = without(decided, layoutNames);
     reading = await read(withDecisions(options, decided));
   }
+  if (options.needsStart && reading.time === null && options.time?.length !== 0)
+    throw optionNotApplicable(say`Like the earlier file, this file needs a start time.`, say`Enter the start time of the first row.`);
   const contradicted = contradictedIn(reading, decided);
   const texts = textsWithNumbers(reading, decided);
   const stated = overruledZoneOf(reading.recipe);

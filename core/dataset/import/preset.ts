@@ -14,8 +14,10 @@ export interface Preset {
   readonly accepted?: readonly string[];
 }
 
+/** Returns the options for a further file. They leave out the start time, because it is true only of the first file. */
 export function optionsOfPreset(preset: Pick<Preset, 'answers'> | undefined): ImportOptions {
-  return preset?.answers ?? {};
+  const { start, ...options }: ImportOptions = preset?.answers ?? {};
+  return start === undefined ? options : { ...options, needsStart: true };
 }
 
 /** Returns the newest preset for this header. A file without column names matches no preset. */

@@ -10,7 +10,7 @@ import { tryParseJson } from '../../base/json.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { topicsOf } from '../../dataset/import/doubts.ts';
 import { type ImportOptions, importOptionsSchema, withOptions } from '../../dataset/import/options.ts';
-import type { Preset } from '../../dataset/import/preset.ts';
+import { optionsOfPreset, type Preset } from '../../dataset/import/preset.ts';
 import { keyOf } from '../../dataset/import/topics.ts';
 import { line } from '../../platform/operations/shapes.ts';
 import { type Documents, documentFamily, singleDocument } from '../../platform/rules/documents/documents.ts';
@@ -49,8 +49,9 @@ export async function savePreset(documents: Documents, preset: Preset): Promise<
 export async function extendPresets(documents: Documents, given: ImportOptions, report: ImportReport): Promise<void> {
   const { decided } = report.answers;
   if (decided === undefined || report.questions.some(({ topic }) => topic[0] === 'misfit')) return;
+  const reused = (answers: ImportOptions) => withOptions(optionsOfPreset({ answers }), {});
   const hasRead = ({ header, answers }: Preset) =>
-    isDeepStrictEqual(header, report.header) && isDeepStrictEqual(withOptions(answers, {}), withOptions(given, {}));
+    isDeepStrictEqual(header, report.header) && isDeepStrictEqual(reused(answers), reused(given));
   const stored = await importPresets(documents);
   const extended = stored.map((preset) => (hasRead(preset) ? { ...preset, answers: { ...preset.answers, decided } } : preset));
   if (!isDeepStrictEqual(extended, stored)) await saveAll(documents, extended);

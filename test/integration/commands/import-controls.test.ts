@@ -59,8 +59,10 @@ test.each(Object.keys(flags) as LayoutFile[])("%s is read right with options, an
 
   expect(await run('ben', 'dataset', 'preset', 'load', presetFile)).toMatchObject({ name });
   expect(await run('ben', 'dataset', 'inspect', path)).toMatchObject({ preset: name });
-  expectRightAnswer(name, await run('ben', 'dataset', 'inspect', path, '--preset', name));
-  expect(await run('ben', 'dataset', 'import', path, '--preset', name)).toMatchObject({ rows: own.rows, columns: own.columns });
+  // A preset does not reuse the start time.
+  const withPreset = ['--preset', name, ...(flags[name].includes('--start') ? ['--start', '2026-04-14T08:00:00'] : [])];
+  expectRightAnswer(name, await run('ben', 'dataset', 'inspect', path, ...withPreset));
+  expect(await run('ben', 'dataset', 'import', path, ...withPreset)).toMatchObject({ rows: own.rows, columns: own.columns });
 });
 
 test('further readings are added with the stored options', async () => {

@@ -7,6 +7,7 @@ import { english } from '../../../../../../core/base/sentence.ts';
 import { readingKey } from '../../../../../../core/dataset/import/beyond-table.ts';
 import { openDoubts } from '../../../../../../core/dataset/import/doubts.ts';
 import type { ImportOptions } from '../../../../../../core/dataset/import/options.ts';
+import { optionsOfPreset } from '../../../../../../core/dataset/import/preset.ts';
 import { optionsForPreset } from '../../../../../../core/dataset/import/preset-options.ts';
 import { inspectTable } from '../../../../../../core/platform/tables/import/inspect.ts';
 
@@ -104,4 +105,15 @@ test('says so if the chosen order of day and month cannot read the times', async
 test('a renamed column of dates still lacks its zone', async () => {
   const { recipe } = await read(iso('due;n', '2026-05-01 10:00;1', '2026-05-02 10:00;2'), { names: { due: 'deadline' } });
   expect(recipe.bareDates).toEqual(['deadline']);
+});
+
+test.each([
+  ['oil\n1\n2\n', { interval: '1s' }],
+  ['Time [s],oil\n0,1\n1,2\n2,4\n', {}],
+  ['Time [s],oil\n0,1\n1,2\n2,4\n', { time: ['Time [s]'] }],
+])('a later file like %j needs its own start time (%j)', async (text, more) => {
+  const given = { start: '2026-01-30T08:00:00Z', ...more };
+  const options = optionsOfPreset({ answers: optionsForPreset(await read(text, given), given) });
+  await expect(read(text, options)).rejects.toThrow('start time');
+  expect((await read(text, { ...options, start: '2026-02-01T08:00:00Z' })).time?.first).toContain('2026-02-01');
 });
