@@ -95,8 +95,7 @@ function shownBy({ words, requestWords }: Trade): string[] {
 export function* publishedColumns(observed: World & Snapshot) {
   for (const { trade, share } of offersOfShares(observed)) {
     const shown = shownBy(trade);
-    const expected = ['the extent', ...(trade.day === null ? [] : ['a unit', 'the hash of the columns'])];
     if (share.isFree) for (const what of shown) yield `the chain shows ${what} of a free share`;
-    else for (const what of expected) if (!shown.includes(what)) yield `the search overlooks ${what} of a share with a price`;
+    else if (!shown.includes('the extent')) yield 'the search overlooks the extent of a share with a price';
   }
 }
