@@ -13,6 +13,7 @@ import { nameAtPayment } from '../../trade/buyer/origin.ts';
 import { statedIn } from '../../trade/rules/offer-description.ts';
 import { EMPTY_ROOT } from '../feeds/rules/revisions.ts';
 import type { GrowingTarget, PaidDelivery, WrittenCheck } from '../feeds/tables/shapes.ts';
+import { requireMounted } from './mount-point.ts';
 import { describeKept } from './purchases/kept-deliveries.ts';
 import { describeMessage } from './purchases/stored-messages.ts';
 import type { PaidPeriod } from './rules/feed-books.ts';
@@ -36,10 +37,13 @@ interface WriteOptions extends TransferOptions {
  */
 export function withTableLock<Result>(
   openHome: LocalHome,
-  { bucket, path }: GrowingTarget,
+  { bucket, path, mountPoint }: GrowingTarget,
   work: (tables: Tables) => Promise<Result>,
 ): Promise<Result> {
-  return mutex(bucket === null ? 'disk' : path, async () => work(await openHome.tables));
+  return mutex(bucket === null ? 'disk' : path, async () => {
+    if (mountPoint !== undefined) await requireMounted(mountPoint);
+    return work(await openHome.tables);
+  });
 }
 
 /**

@@ -2,7 +2,7 @@
  * Describes and validates the destination to which a buyer's feed data is written: a Delta table in a folder or an S3 bucket, or a CSV
  * file. A subscription has its own destination, unless its feed belongs to a fleet, whose machines all write into one table.
  */
-import { isAbsolute } from 'node:path';
+import { dirname, isAbsolute } from 'node:path';
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
@@ -22,6 +22,7 @@ import { cannotBuy } from '../listings/orders/accepted-listing.ts';
 import type { Listing } from '../listings/rules/listing.ts';
 import { withTableLock } from './delivery-table.ts';
 import type { FleetRequirements } from './fleet-rules.ts';
+import { mountPointOf } from './mount-point.ts';
 
 /** The fleet to which a feed belongs, and the name of the feed's machine in it. */
 export interface FleetMembership extends FleetRequirements {
@@ -41,6 +42,7 @@ export interface Destination {
   readonly compact?: boolean | undefined;
   readonly bucket?: BucketAccess | null | undefined;
   readonly keepDays?: number | undefined;
+  readonly mountPoint?: string | undefined;
   /** Set if this is the table of a fleet. */
   readonly fleet?: FleetMembership;
 }
@@ -73,10 +75,10 @@ export function fleetTable({ tableId, template, checkColumns, replacesPeriods }:
  * Returns what the table writer needs to know about a feed's table, or null if the user has chosen no table.
  * `into` is the table's path or bucket address.
  */
-export function targetOf(listing: Listing, { into, compact = false, bucket = null, fleet }: Destination): GrowingTarget | null {
+export function targetOf(listing: Listing, { into, compact = false, bucket = null, mountPoint, fleet }: Destination): GrowingTarget | null {
   if (into === null) return null;
   const content = fleet === undefined ? feedTable(listing) : fleetTable(fleet, fleet.machine);
-  return { ...content, listingId: listing.listingId, path: into, compact, bucket };
+  return { ...content, listingId: listing.listingId, path: into, compact, bucket, mountPoint };
 }
 
 /**
@@ -104,11 +106,12 @@ export async function chooseDestination(
     );
 
   if (into === null) return { into, compact: false, bucket };
-  const target = { ...content, path: into, bucket, compact: unchanged?.compact ?? false };
+  const target = { ...content, path: into, bucket, compact: unchanged?.compact ?? false, mountPoint: unchanged?.mountPoint };
   const compact = await withTableLock(openHome, target, (tables) =>
     tables.chooseTable(target, choice.compact ?? null, { signal: closing }),
   );
-  return { into, compact, bucket, keepDays };
+  const mountPoint = bucket === null ? await mountPointOf(isCsvPath(into) ? dirname(into) : into) : undefined;
+  return { into, compact, bucket, keepDays, mountPoint };
 }
 
 export function checkedPath(path: string): string {

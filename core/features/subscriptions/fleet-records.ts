@@ -98,12 +98,12 @@ export class FleetRecords {
   #set(records: readonly FleetRecord[]): void {
     this.all = records.toSorted((left, right) => right.sinceMs - left.sinceMs);
     this.#destinations.clear();
-    for (const { version: _, sinceMs: __, machines, into, compact, bucket, keepDays, ...shared } of records)
+    for (const { version: _, sinceMs: __, machines, into, compact, bucket, keepDays, mountPoint, ...shared } of records)
       for (const machine of machines)
         for (const listingId of listingsOf(machine)) {
           const firstPeriod = listingId === machine.listingId ? machine.firstPeriod : undefined;
           const fleet = { ...shared, machine: machine.name, customer: machine.customer, firstPeriod };
-          this.#destinations.set(listingId, { into, compact, bucket, keepDays, fleet });
+          this.#destinations.set(listingId, { into, compact, bucket, keepDays, mountPoint, fleet });
         }
   }
 }

@@ -165,8 +165,8 @@ export class Subscriptions implements Feature<'subscription.'> {
       if (!isSameTime || (budget === null ? null : String(budget)) !== record.limits.budget || !isSameTable) throw subscribedAlready(known);
       if (!recordsWithin(known.record.listing.feed, request.recordWithinSeconds)) throw subscribedAlready(known);
 
-      const { compact, bucket, keepDays } = record;
-      if (fleet === undefined) await known.save({ compact, bucket, ...(request.keepDays !== undefined && { keepDays }) });
+      const { compact, bucket, keepDays, mountPoint } = record;
+      if (fleet === undefined) await known.save({ compact, bucket, mountPoint, ...(request.keepDays !== undefined && { keepDays }) });
       await known.task.mutex(() => reconcileRequests(known, caller));
       return known;
     }

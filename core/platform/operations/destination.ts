@@ -56,7 +56,12 @@ export const destinationFields = {
   keepDays: keepDays.nullish(),
 };
 
-export const storedDestination = { compact: z.boolean().optional(), bucket: bucketAccess.nullish(), keepDays: keepDays.optional() };
+export const storedDestination = {
+  compact: z.boolean().optional(),
+  bucket: bucketAccess.nullish(),
+  keepDays: keepDays.optional(),
+  mountPoint: z.string().optional(),
+};
 
 export const destinationView = {
   compact: z.boolean(),
@@ -69,6 +74,15 @@ export const isBucketAddress = (text: string) => /^s3:\/\//i.test(text);
 
 export function invalidDestination(what: Sentence, remedy: Sentence = say`Correct it and try again.`): AppError {
   return new AppError('DESTINATION_INVALID', { what, consequence: 'Nothing was changed.', remedy });
+}
+
+export function notMounted(mountPoint: string, cause?: unknown): AppError {
+  const text = {
+    what: say`The table's drive is not mounted at ${mountPoint}.`,
+    consequence: 'The deliveries are kept in Vouchsafe, and are written later.',
+    remedy: 'Mount the drive, or choose another destination.',
+  };
+  return new AppError('DISK_NOT_WRITABLE', text, { cause });
 }
 
 /**

@@ -38,6 +38,8 @@ export type WrittenCheck = z.infer<typeof writtenCheck>;
 export const growingTarget = z.object({
   path,
   bucket: bucketAccess.nullable(),
+  /** Where the table's drive was mounted when the table was chosen. */
+  mountPoint: z.string().optional(),
   listingId: hexOfLength(32),
   /**
    * Set for a fleet's table, which belongs to `tableId` instead of one listing.

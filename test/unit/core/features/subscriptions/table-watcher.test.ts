@@ -1,9 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { checkTable, deliveriesHeld } from '../../../../../core/features/feeds/tables/growing-table.ts';
 import { type GrowingTarget, machineKey, periodFileName } from '../../../../../core/features/feeds/tables/shapes.ts';
+import { withTableLock } from '../../../../../core/features/subscriptions/delivery-table.ts';
+import { mountPointOf } from '../../../../../core/features/subscriptions/mount-point.ts';
 import type { SubscriptionRecord } from '../../../../../core/features/subscriptions/record.ts';
 import { TableWatcher } from '../../../../../core/features/subscriptions/table-watcher.ts';
 import type { MemberContext } from '../../../../../core/platform/member/work/member-context.ts';
@@ -62,4 +64,20 @@ test('lets one machine retry a table that cannot be read, and wakes it once the 
   await check();
   expect(woken()).toEqual(machines.slice(0, 1));
   for (const machine of machines.toReversed()) expect(await ask(machine)).toMatchObject({ missing: [FIRST] });
+});
+
+test.each(['', 'press', 'plant/press.csv'])('does not write the table "%s" into an empty mount point', async (name) => {
+  const mountPoint = mkdtempSync(join(tmpdir(), 'mount-'));
+  onTestFinished(() => rmSync(mountPoint, { recursive: true }));
+  const target = { ...targetAt(join(mountPoint, name)), mountPoint };
+  const write = () => withTableLock({} as MemberContext['openHome'], target, () => deliver(target, [FIRST]));
+  await expect(write()).rejects.toThrow('not mounted');
+  expect(readdirSync(mountPoint)).toEqual([]);
+  writeFileSync(join(mountPoint, '.directory'), '');
+  await write();
+  expect(await deliveriesHeld(target, [FIRST])).toMatchObject({ held: 1 });
+});
+
+test.runIf(process.platform === 'linux')('finds the mount point above a folder', async () => {
+  expect([await mountPointOf('/proc/self'), await mountPointOf('/')]).toEqual(['/proc', undefined]);
 });
