@@ -1,9 +1,13 @@
 /** A customer sends only what it has agreed to, repairs losses, and can see what it has sent. The tests build on each other. */
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { english } from '../../../core/base/sentence.ts';
 import { deleteSlot, listSlots } from '../../../core/features/channels/slots.ts';
+import { PeriodDocuments } from '../../../core/features/feeds/selling/period-documents.ts';
+import { periodDocument } from '../../../core/features/feeds/selling/records.ts';
 import { unlockMemberHome } from '../../../core/program/home/home-opening.ts';
+import { openProgram } from '../../../core/program/member/program.ts';
 import { type ChannelFleet, startChannelFleet } from '../../kit/feeds/channel-fleet.ts';
 import { lock } from '../../kit/feeds/share-scene.ts';
 
@@ -23,6 +27,26 @@ async function countWaiting({ deletes = false } = {}): Promise<number> {
     return slots.length;
   } finally {
     await openHome.close();
+  }
+}
+
+/** Runs a home whose periods have all expired, until it keeps exactly these hours and has shown these warnings. */
+async function expectAfterRetention(home: string, expected: { hours: number[]; warnings: number }): Promise<void> {
+  using _ = vi.spyOn(PeriodDocuments.prototype, 'expired').mockImplementation(async function (this: PeriodDocuments) {
+    return [...this.numbers];
+  });
+  const notify = vi.fn();
+  const openHome = await unlockMemberHome({ home, lock });
+  const program = await openProgram(openHome, { notify, log: vi.fn(), logHealth: vi.fn(), translate: english });
+  const read = async () => ({
+    hours: (await openHome.records(periodDocument)).map(({ period }) => period - fleet.firstHour).sort(),
+    warnings: notify.mock.calls.filter(([event, notice]) => event === 'notice' && english(notice.title).startsWith('Check how long')).length,
+  });
+  try {
+    await program.begin();
+    await expect.poll(read, patiently).toEqual(expected);
+  } finally {
+    await program.close();
   }
 }
 
@@ -88,11 +112,15 @@ test('sends a message again that was lost while the program was stopped', async 
   expect(await supplied('sent', '--from', timeOf(2))).toMatchObject([{ state: 'delivered' }]);
 });
 
-test('an end warns of unconfirmed hours, and deletes their messages even if no program runs', async () => {
+test('the retention keeps an hour that the maker has not confirmed', async () => {
   await fleet.maker.stop();
   await fleet.send(3, 50);
   await expect.poll(() => countWaiting(), patiently).toBe(1);
   await fleet.customer.stop();
+  await expectAfterRetention(fleet.customer.home, { hours: [3], warnings: 0 });
+});
+
+test('an end warns of unconfirmed hours, and deletes their messages even if no program runs', async () => {
   const { errors } = await fleet.customer.run('fleet', 'supplied', 'end', 'presses', 'press1');
   expect(errors).toContain('Periods that the maker has not confirmed: 1.');
   expect(await countWaiting()).toBe(0);

@@ -23,7 +23,6 @@ import { channelShareIds } from './recall.ts';
 type Ports = Pick<FeedPorts, 'member' | 'selling'>;
 
 const OVERDUE_MS = 2 * 3_600_000;
-const WARNING_DAYS = 7;
 
 export const refusalReasons: Readonly<Record<MessageRefusal, Sentence>> = {
   invalid: say`The maker could not verify the data.`,
@@ -84,37 +83,34 @@ async function requestedPeriods({ member: { openHome }, selling }: Ports, { stor
   return latest?.order.subscription ?? { first: 0, last: Infinity };
 }
 
-/** Returns the problem of a feed's channel, or null. Only the warning of a deletion has the state `stopped`. */
-export async function examineChannel(ports: Ports, feed: Feed, nowMs: number): Promise<Finding | null> {
-  const stored = await requireListing(ports.member.openHome, feed.stored.listingId);
+/** Returns the running share of a feed that has a channel, if there is one. */
+async function findChannelShare({ member }: Ports, feed: Feed): Promise<OwnShare | undefined> {
+  const stored = await requireListing(member.openHome, feed.stored.listingId);
   const share = sharesOf(stored).find(({ shareId }) => hasChannel(stored, shareId) && !hasShareEnded(newestListing(stored), shareId));
-  if (share === undefined) return null;
-  const finding = await examineBacklog(feed, await readBacklog(ports, feed, { stored, share }), nowMs);
-  const error = ports.selling.sendingError(share.shareId);
-  return error === undefined || finding?.state === 'stopped' ? finding : errorFinding(viewOfError(error), 'late');
+  return share && { stored, share };
+}
+
+export async function unacknowledgedPeriods(ports: Ports, feed: Feed): Promise<readonly number[]> {
+  const own = await findChannelShare(ports, feed);
+  return own === undefined ? [] : (await readBacklog(ports, feed, own)).unacknowledged;
+}
+
+/** Returns the problem of a feed's channel, or null. Its state is always `late`, because the periods wait at home. */
+export async function examineChannel(ports: Ports, feed: Feed, nowMs: number): Promise<Finding | null> {
+  const own = await findChannelShare(ports, feed);
+  if (own === undefined) return null;
+  const error = ports.selling.sendingError(own.share.shareId);
+  return error === undefined ? examineBacklog(feed, await readBacklog(ports, feed, own), nowMs) : errorFinding(viewOfError(error), 'late');
 }
 
 interface ExaminedFeed {
-  readonly stored: Pick<Feed['stored'], 'cadence' | 'keepDays'>;
-  readonly closed: Pick<Feed['closed'], 'numbers' | 'expired'>;
+  readonly stored: Pick<Feed['stored'], 'cadence'>;
+  readonly closed: Pick<Feed['closed'], 'numbers'>;
 }
 
-export async function examineBacklog({ stored, closed }: ExaminedFeed, backlog: Backlog, nowMs: number): Promise<Finding | null> {
+export function examineBacklog({ stored, closed }: ExaminedFeed, backlog: Backlog, nowMs: number): Finding | null {
   const { unacknowledged, refused, sinceMs } = backlog;
-  const { cadence, keepDays } = stored;
   if (nowMs - sinceMs >= OVERDUE_MS) {
-    const days = Math.min(WARNING_DAYS, keepDays / 2);
-    const expiring = new Set(await closed.expired({ cadence, keepDays: keepDays - days }, nowMs));
-    const count = unacknowledged.filter((period) => expiring.has(period)).length;
-    if (count > 0) {
-      const why = say`Periods that the maker has not confirmed, and that this computer will soon delete: ${count}.`;
-      return {
-        state: 'stopped',
-        cause: 'overdue',
-        why,
-        remedy: say`Ask the maker to start Vouchsafe, or let the feed keep its periods longer.`,
-      };
-    }
     const why = say`Periods that the maker has not confirmed: ${unacknowledged.length}. The oldest has waited since ${new Date(sinceMs)}.`;
     const remedy = say`Vouchsafe keeps them, and sends them when it can. If this lasts, ask the maker whether its Vouchsafe is running.`;
     return { state: 'late', cause: 'overdue', why, remedy };
@@ -124,7 +120,7 @@ export async function examineBacklog({ stored, closed }: ExaminedFeed, backlog: 
   const waiting = new Set(unacknowledged);
   const latest = refused.at(-1);
   if (latest === undefined || closed.numbers.some((period) => period > latest.period && !waiting.has(period))) return null;
-  const start = new Date(periodRange(cadence, latest.period).fromMs);
+  const start = new Date(periodRange(stored.cadence, latest.period).fromMs);
   const why = say`The maker has refused the period from ${start}. ${refusalReasons[latest.cause]}`;
   return { state: 'late', cause: 'error', why, remedy: say`If further periods are refused, call the maker.` };
 }

@@ -49,6 +49,8 @@ export interface FeedPorts {
   readonly fetchDataset: FetchDataset;
   /** Returns the problem of the feed's channel, or null. */
   readonly examineChannel: (feed: Feed, nowMs: number) => Promise<Finding | null>;
+  /** Lists the periods that still have to reach the maker through the feed's channel. The retention keeps them. */
+  readonly unacknowledgedPeriods: (feed: Feed) => Promise<readonly number[]>;
 }
 
 /**
@@ -311,7 +313,10 @@ export class Feed {
     const { member } = this.#ports;
     const atMs = member.openHome.clock.nowMs();
     if (this.#adoption !== undefined && (this.#adoption.isComplete || Math.abs(atMs - this.#adoption.atMs) < SLOW_MS)) return;
-    const context = { member, feed: this.#stored, closed: this.closed, onRestored: () => this.#suspendRetention() };
+    const onRestored = async () => {
+      if (this.#adoption === undefined) await this.#suspendRetention();
+    };
+    const context = { member, feed: this.#stored, closed: this.closed, onRestored };
     this.#adoption = { atMs, isComplete: await adoptPeriods({ ...context, fetchDataset: this.#ports.fetchDataset }) };
     await this.#removeExpired();
     this.#announce();
@@ -396,7 +401,7 @@ export class Feed {
     const { openHome, host } = this.#ports.member;
     const { name, keepDays, keepAllUntilMs = 0 } = this.#stored;
     const nowMs = openHome.clock.nowMs();
-    if (this.#adoption !== undefined || nowMs < keepAllUntilMs) return;
+    if (nowMs < keepAllUntilMs) return;
     const untilMs = nowMs + RETENTION_PAUSE_MS;
     await this.#save({ ...this.#stored, keepAllUntilMs: untilMs });
     host.notify('notice', {
@@ -412,7 +417,10 @@ export class Feed {
     if (trustedMs < (this.#stored.keepAllUntilMs ?? 0)) return;
     // `ClockWatch` cannot detect every jump of the system clock, so a period must also have expired by the chain's time.
     const chainMs = 1000 * (member.openHome.index.status().blockSeconds ?? 0);
-    const expired = await this.closed.expired(this.#stored, Math.min(trustedMs, chainMs));
+    const old = await this.closed.expired(this.#stored, Math.min(trustedMs, chainMs));
+    if (old.length === 0) return;
+    const awaited = new Set(await this.#ports.unacknowledgedPeriods(this));
+    const expired = old.filter((period) => !awaited.has(period));
     const newest = expired.at(-1);
     if (newest === undefined) return;
     await this.#save({ ...this.#stored, goneBefore: Math.max(this.#stored.goneBefore, newest + 1) });

@@ -45,8 +45,8 @@ export function feedSubject(ports: FeedPorts, feed: Feed): Subject {
       if (state !== 'running') return idleFeed[state];
       if (await awaitsConfirmation(ports, feed)) return unconfirmedRestore;
       const finding = feedHealth(await healthFacts(ports, feed, nowMs), nowMs);
-      const ofChannel = await ports.examineChannel(feed, nowMs);
-      if (ofChannel !== null && (finding.state === 'working' || ofChannel.state === 'stopped')) return ofChannel;
+      const ofChannel = finding.state === 'working' ? await ports.examineChannel(feed, nowMs) : null;
+      if (ofChannel !== null) return ofChannel;
       return (finding.cause === 'flowing' ? await withheldFinding(feed, nowMs) : null) ?? finding;
     },
     readMachineState: () => readMachineState(ports, feed),

@@ -32,7 +32,7 @@ import { type SuppliedMachine, suppliedMachines } from './record.ts';
 import type { Supply, SupplyContext } from './supply.ts';
 
 const CHANGES_IN_ERROR = 3;
-const publicIfRecorded = say`They can see when the machine ran only if each period is recorded on the chain. That happens if the maker asks for it. The operator always sees when data is sent.`;
+const publicIfRecorded = say`They can see when the machine ran only if each period is recorded on the chain. That happens if the maker asks for it and you agree. The operator always sees when data is sent.`;
 const lateReadingsNote = say`If readings are missing, Vouchsafe sends the period without them, and sends it again when they arrive. If the maker's table cannot replace periods, it instead waits up to ${intervalText(1000 * gapWaitSetting.default)} for them, and sends the period once.`;
 
 export const invalid = (what: Sentence, remedy?: Sentence) => shareError('SUPPLY_INVALID', what, remedy);

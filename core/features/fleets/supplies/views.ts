@@ -105,7 +105,7 @@ async function describeMachine({ member, feeds, selling }: SupplyContext, supply
   const [ports, sendingFeed] = feeds.find(listingId);
   const { stored: feed, revisions } = sendingFeed;
   const backlog = await readBacklog(ports, sendingFeed, { stored, share });
-  const finding = await examineBacklog(sendingFeed, backlog, member.openHome.clock.nowMs());
+  const finding = examineBacklog(sendingFeed, backlog, member.openHome.clock.nowMs());
   const delivery = blockedBy(lostColumnError(feed, newestListing(stored))) ?? withBacklog(view.delivery, finding);
   const state = await supply.stateOfMachine(machine);
   const isLive = state !== 'ended';
@@ -163,6 +163,6 @@ function blockedBy(error: AppError | null): ShareDeliveryView | null {
 /** A share's delivery follows only its newest period, so an older one can be stuck behind it. A known cause of a delay stays. */
 function withBacklog(delivery: ShareDeliveryView | null, finding: Finding | null): ShareDeliveryView | null {
   if (delivery === null || finding === null) return delivery;
-  if (finding.state !== 'stopped' && !['flowing', 'delivered', 'partner', 'owner', 'overdue'].includes(delivery.cause)) return delivery;
+  if (!['flowing', 'delivered', 'partner', 'owner', 'overdue'].includes(delivery.cause)) return delivery;
   return { state: 'blocked', cause: finding.cause === 'error' ? 'error' : 'partner', why: finding.why, remedy: finding.remedy ?? null };
 }
