@@ -15,6 +15,7 @@ import { fromHex, type Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { mapConcurrently } from '../../base/task-queue.ts';
 import { type DocumentLock, openDocument, type PassphraseCost, requireAcceptablePassphrase } from '../../crypto/sealed-document.ts';
+import { markFeedsRestored } from '../../features/feeds/selling/records.ts';
 import { listingDocument, noteRestoredListings } from '../../features/listings/listing-records.ts';
 import { cancelOpenAdmissions } from '../../network/authority/pkg/admission-store.ts';
 import { type KnownBackup, noteBackup } from '../../network/authority/pkg/backups.ts';
@@ -340,6 +341,7 @@ async function noteBackupInListings(folder: string, { files, homeKey, createdAtM
   await closing(await HomeStore.openWithKey({ folder, key: fromHex(homeKey) }), async (store) => {
     await ensureCurrentFormat(store);
     await noteRestoredListings(homeDocuments(store), createdAtMs);
+    await markFeedsRestored(homeDocuments(store));
   });
 }
 

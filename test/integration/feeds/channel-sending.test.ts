@@ -6,6 +6,7 @@ import { english } from '../../../core/base/sentence.ts';
 import { deleteSlot, listSlots } from '../../../core/features/channels/slots.ts';
 import { PeriodDocuments } from '../../../core/features/feeds/selling/period-documents.ts';
 import { periodDocument } from '../../../core/features/feeds/selling/records.ts';
+import { openForBackup, restoreBackup, saveBackup } from '../../../core/program/backup/backup.ts';
 import { unlockMemberHome } from '../../../core/program/home/home-opening.ts';
 import { openProgram } from '../../../core/program/member/program.ts';
 import { type ChannelFleet, startChannelFleet } from '../../kit/feeds/channel-fleet.ts';
@@ -40,7 +41,8 @@ async function expectAfterRetention(home: string, expected: { hours: number[]; w
   const program = await openProgram(openHome, { notify, log: vi.fn(), logHealth: vi.fn(), translate: english });
   const read = async () => ({
     hours: (await openHome.records(periodDocument)).map(({ period }) => period - fleet.firstHour).sort(),
-    warnings: notify.mock.calls.filter(([event, notice]) => event === 'notice' && english(notice.title).startsWith('Check how long')).length,
+    warnings: notify.mock.calls.filter(([event, notice]) => event === 'notice' && english(notice.title).startsWith('Check how long'))
+      .length,
   });
   try {
     await program.begin();
@@ -112,11 +114,18 @@ test('sends a message again that was lost while the program was stopped', async 
   expect(await supplied('sent', '--from', timeOf(2))).toMatchObject([{ state: 'delivered' }]);
 });
 
-test('the retention keeps an hour that the maker has not confirmed', async () => {
+test('a restored backup warns before its retention deletes anything', async () => {
   await fleet.maker.stop();
   await fleet.send(3, 50);
   await expect.poll(() => countWaiting(), patiently).toBe(1);
   await fleet.customer.stop();
+  const backup = fleet.scene.at('backup');
+  await saveBackup(await openForBackup(fleet.customer.home, lock), backup, lock.passphrase, { cost: lock.cost, readings: false });
+  await restoreBackup(backup, lock.passphrase, fleet.scene.at('restored'), lock);
+  await expectAfterRetention(fleet.scene.at('restored'), { hours: [0, 1, 2, 3], warnings: 1 });
+});
+
+test('the retention keeps an hour that the maker has not confirmed', async () => {
   await expectAfterRetention(fleet.customer.home, { hours: [3], warnings: 0 });
 });
 

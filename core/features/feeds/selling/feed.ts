@@ -403,7 +403,8 @@ export class Feed {
     const nowMs = openHome.clock.nowMs();
     if (nowMs < keepAllUntilMs) return;
     const untilMs = nowMs + RETENTION_PAUSE_MS;
-    await this.#save({ ...this.#stored, keepAllUntilMs: untilMs });
+    const { isRestored: _, ...stored } = this.#stored;
+    await this.#save({ ...stored, keepAllUntilMs: untilMs });
     host.notify('notice', {
       about: { kind: 'feed', id: name, side: 'owner' },
       title: say`Check how long the restored feed "${name}" keeps its periods`,
@@ -419,6 +420,7 @@ export class Feed {
     const chainMs = 1000 * (member.openHome.index.status().blockSeconds ?? 0);
     const old = await this.closed.expired(this.#stored, Math.min(trustedMs, chainMs));
     if (old.length === 0) return;
+    if (this.#stored.isRestored) return this.#suspendRetention();
     const awaited = new Set(await this.#ports.unacknowledgedPeriods(this));
     const expired = old.filter((period) => !awaited.has(period));
     const newest = expired.at(-1);

@@ -12,7 +12,7 @@ import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { conversionSchema } from '../../../dataset/readings/series-conversion.ts';
 import { takes } from '../../../dataset/table/cut-choice.ts';
 import { localizedText } from '../../../platform/operations/shapes.ts';
-import { type Documents, documentFamily } from '../../../platform/rules/documents/documents.ts';
+import { type Documents, documentFamily, recordReader } from '../../../platform/rules/documents/documents.ts';
 import { requirementSchemaFor } from '../../../proofs/conditions/requirement.ts';
 import { datasetDocument } from '../../../trade/rules/datasets/dataset-record.ts';
 import { cadenceSchema, periodRange } from '../../periods/rules/periods.ts';
@@ -79,6 +79,8 @@ const feedSchema = z.strictObject({
   goneBefore: z.int(),
   /** No old periods are deleted before this time. */
   keepAllUntilMs: z.int().optional(),
+  /** Set by the restore of a backup, until the feed has warned its owner that the backup's retention applies. */
+  isRestored: z.literal(true).optional(),
   /** The owner has agreed that the listing gets a preview chart from a period that closes later. */
   chartLater: z.literal(true).optional(),
   /** The block up to which the chain has been searched for this feed's datasets. */
@@ -163,6 +165,12 @@ export const periodDocument = documentFamily('period-', periodSchema);
 export type ClosedPeriod = z.infer<typeof periodSchema>;
 
 export const feedDocument = documentFamily('feed-', feedSchema);
+
+/** Marks the feeds of a restored home. An unreadable feed deletes nothing, so it must not prevent the restore. */
+export async function markFeedsRestored(documents: Documents): Promise<void> {
+  for (const feed of await recordReader(documents, () => undefined).records(feedDocument))
+    await documents.save(feedDocument(feed.listingId), { ...feed, isRestored: true });
+}
 
 /** Returns how many periods end within a feed's retention time. The history with which it began comes on top. */
 export function periodsInRetention({ keepDays, cadence }: Pick<StoredFeed, 'keepDays' | 'cadence'>): number {
