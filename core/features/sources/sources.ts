@@ -26,6 +26,7 @@ import type { MachineSettings } from './connectors/source-kind.ts';
 import type { SourceOrder } from './connectors/source-process.ts';
 import { type Demand, type SourceReport, sourceHealth } from './health-rules.ts';
 import { Journal, type JournalContents } from './journal/journal-reader.ts';
+import { diskRoomBytes } from './journal/journal-writer.ts';
 import type { machineOperations } from './operations/machines.ts';
 import type { SourceView, sourceOperations } from './operations/sources.ts';
 import { isOpenDoubt, problemsOf, questionError, type SettledJournal, settledJournal, withRepairs } from './questions.ts';
@@ -39,6 +40,9 @@ const WATCH_MS = 5000;
 const REPORT_MS = 1000;
 /** The minimum time between two notices about the same kind of question. */
 const NOTICE_MS = 6 * 3_600_000;
+/** The owner is notified when a journal has used 80 % of its room, and again only after it was below 60 %. */
+const NEARLY_FULL = 0.8;
+const STILL_FULL = 0.6;
 
 interface Running {
   readonly child: SourceChild;
@@ -46,6 +50,7 @@ interface Running {
   order: string;
   readonly startedMs: number;
   hasNewProblems: boolean;
+  hasNewReadings?: boolean;
   /** The pins (stable paths of the chosen variables) that the process has found, until they are saved. */
   pinned?: unknown;
   readonly notifiedMs: Map<string, number>;
@@ -351,6 +356,7 @@ export class Sources implements Feature<OperationNames> {
     if (!this.#hasBegun) return undefined;
     const watch: SourceWatch = {
       onArrival: () => {
+        running.hasNewReadings = true;
         this.#member.changed('sources');
         for (const listener of this.#listeners) listener(source.name);
       },
@@ -382,13 +388,14 @@ export class Sources implements Feature<OperationNames> {
     this.#member.changed('sources');
   }
 
-  /** The periodic task: sends new import presets to the processes, reports new questions, and saves new pins. */
+  /** The periodic task: sends new import presets to the processes, reports new questions and full journals, and saves new pins. */
   async #watch(): Promise<NextRun> {
     for (const source of await storedSources(this.#documents)) {
       await this.#run(source);
       const running = this.#running.get(source.id);
       if (running?.hasNewProblems) await this.#notifyQuestions(source, running);
       if (source.isAgeLimitLifted) await this.#notifyLiftedLimit(source);
+      else if (running?.hasNewReadings) await this.#notifyNearlyFull(source, running);
     }
     for (const source of await storedSources(this.#documents)) await this.#savePins(source);
     return WATCH_MS;
@@ -403,6 +410,22 @@ export class Sources implements Feature<OperationNames> {
         body: say`It deletes its oldest readings only when it holds ${Math.ceil(keepBytes / 1e6)} MB. You can change the source's limits.`,
       });
     await this.#save(source);
+  }
+
+  async #notifyNearlyFull(source: StoredSource, running: Running): Promise<void> {
+    const { name, keepBytes, isNearlyFull: wasNearlyFull = false } = source;
+    running.hasNewReadings = false;
+    const { bytes } = await this.#journal(source).contents();
+    const limitBytes = Math.min(keepBytes, bytes + Math.max(0, diskRoomBytes(this.#member.openHome.home)));
+    const isNearlyFull = bytes > limitBytes * (wasNearlyFull ? STILL_FULL : NEARLY_FULL);
+    if (isNearlyFull === wasNearlyFull) return;
+    if (isNearlyFull)
+      this.#member.host.notify('notice', {
+        about: { kind: 'source', id: name, side: 'owner' },
+        title: say`The source "${name}" is nearly full`,
+        body: say`Its size limit and the disk leave room for ${Math.ceil(limitBytes / 1e6)} MB. Beyond that, new readings may replace the oldest. To keep them all, raise the limit or free disk space.`,
+      });
+    await this.#save({ ...source, isNearlyFull });
   }
 
   async #notifyQuestions(source: StoredSource, running: Running): Promise<void> {

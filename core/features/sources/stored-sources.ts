@@ -76,6 +76,8 @@ const storedSource = z.object({
   /** Set from the migration that has lifted the age limit, until the owner was notified. */
   isAgeLimitLifted: z.literal(true).optional(),
   keepBytes: z.int(),
+  /** Whether the owner was notified that the journal is nearly full. */
+  isNearlyFull: z.boolean().optional(),
   uses: z.array(
     z.strictObject({ feed: z.string(), name: z.string().optional(), cursor: z.int().min(0), sold: z.array(soldSeries).optional() }),
   ),

@@ -94,6 +94,8 @@ export class JournalWriter {
   readonly #problems = new Problems();
   readonly #finished: FinishedSegment[] = [];
   #finishedBytes = 0;
+  /** The journal's size when the disk became low. */
+  #diskLimitBytes: number | null = null;
   /** The latest time at which an earlier process wrote. A clock with an empty battery can start years before it. */
   #newestMs = 0;
   #number = 0;
@@ -218,9 +220,20 @@ export class JournalWriter {
     return true;
   }
 
+  /**
+   * While the disk is low, the journal keeps its size, and new readings replace the oldest that no feed needs.
+   * It does not shrink, so another program that fills the disk cannot empty it. A folder's files can wait, so they replace nothing.
+   */
+  #requireDiskRoom(): void {
+    const isLow = diskRoomBytes(this.#location.folder) < 0;
+    this.#diskLimitBytes = isLow ? (this.#diskLimitBytes ?? this.#finishedBytes) : null;
+    const isFull = () => this.#finishedBytes >= (this.#diskLimitBytes ?? Infinity);
+    if (!this.series.isFolder) this.#dropWhile(isFull);
+    if (isFull()) throw Object.assign(new Error('no room'), { code: 'ENOSPC' });
+  }
+
   #begin(): OpenSegment {
-    const { bavail, blocks, bsize } = statfsSync(this.#location.folder);
-    if (bavail * bsize < Math.min(RESERVE_BYTES, (blocks * bsize) / 20)) throw Object.assign(new Error('no room'), { code: 'ENOSPC' });
+    this.#requireDiskRoom();
     // Each feed saves its position in the journal, and a backup may contain these positions without the journal.
     // We derive the segment's number from the time, so new segments come after the saved positions even after a restore.
     const byTime = Math.min(Math.floor(this.#clocks.wallMs() / 10_000), 2 ** 28 + 2 ** 27);
@@ -326,6 +339,12 @@ export class JournalWriter {
       throw error;
     }
   }
+}
+
+/** Returns how much journals may still grow on the folder's disk. It is negative if the reserve is in use. */
+export function diskRoomBytes(folder: string): number {
+  const { bavail, blocks, bsize } = statfsSync(folder);
+  return bavail * bsize - Math.min(RESERVE_BYTES, (blocks * bsize) / 20);
 }
 
 function flushFolder(folder: string): void {

@@ -174,3 +174,11 @@ test('has no age limit until the owner sets one, and reports a lifted limit once
   await scene.until(async () => (await stored()).every(({ isAgeLimitLifted }) => !isAgeLimitLifted));
   expect(scene.notices.filter(({ title }) => english(title).includes('more than 30 days'))).toHaveLength(1);
 }, 60_000);
+
+test('notifies once before the size limit deletes readings', async () => {
+  const { write } = await scene.listener('small', { keepBytes: 50_000 });
+  const notices = () => scene.notices.filter(({ title }) => english(title).includes('nearly full'));
+  await write(Array.from({ length: 1900 }, (_, at) => `m v=${at} ${S + at}`).join('\n'));
+  await scene.until(async () => (await storedSources(scene.documents)).some(({ isNearlyFull }) => isNearlyFull));
+  expect([notices().length, (await scene.call('source.get', { name: 'small' })).readings]).toEqual([1, 1900]);
+}, 60_000);

@@ -1,9 +1,10 @@
 /** Tests the journal's writer and reader on real files. */
 
-import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import fs, { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { ReadingValue } from '../../../../../../core/dataset/readings/readings.ts';
 import { Journal } from '../../../../../../core/features/sources/journal/journal-reader.ts';
 import { JournalWriter, type Retention } from '../../../../../../core/features/sources/journal/journal-writer.ts';
@@ -154,6 +155,30 @@ test('stays within its size, and refuses readings while a feed needs all of it',
   await fill();
   expect((await values())?.at(-1)).toBe(taken - 1);
   expect((await reader.contents()).bytes).toBeLessThan(4000);
+});
+
+test('on a low disk, new readings replace as many old ones, unless a feed needs those', async () => {
+  const { write, writer, values } = scene({ neededFrom: 0 });
+  const writeSegment = async (value: number) => {
+    await write(['a', value, value]);
+    writer.finishSegment();
+  };
+  for (const value of [1, 2, 3]) await writeSegment(value);
+  const disk = vi.spyOn(fs, 'statfsSync').mockReturnValue({ bsize: 1, blocks: 8e9, bavail: 1e8 } as fs.StatsFs);
+  const freeDisk = () => {
+    disk.mockRestore();
+    syncBuiltinESMExports();
+  };
+  onTestFinished(freeDisk);
+  syncBuiltinESMExports();
+  await expect(writeSegment(4)).rejects.toMatchObject({ code: 'DISK_FULL' });
+
+  writer.retention = { ...writer.retention, neededFrom: null };
+  for (const value of [4, 5]) await writeSegment(value);
+  expect(await values()).toEqual([3, 4, 5]);
+  freeDisk();
+  await writeSegment(6);
+  expect(await values()).toEqual([3, 4, 5, 6]);
 });
 
 test("a restored backup's cursor lies before all readings of the new journal", async () => {
