@@ -17,6 +17,8 @@ export const SHORT_JUMP_MS = DAY_MS;
 export const UPTIME_ERROR_MS = 2_000;
 /** Without a date, a program waits for one until this uptime. After a power cut, a router needs a few minutes before NTP works. */
 export const DATE_WAIT_MS = 5 * 60_000;
+/** A running computer's clock may differ this much from the network's too. */
+export const HARMLESS_STEP_MS = 5 * 60_000;
 
 export interface ClockReading {
   readonly wallMs: number;

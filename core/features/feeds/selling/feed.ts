@@ -8,7 +8,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { isAppError } from '../../../base/app-error.ts';
-import { DATE_WAIT_MS } from '../../../base/clock-jump.ts';
+import { DATE_WAIT_MS, HARMLESS_STEP_MS } from '../../../base/clock-jump.ts';
 import { DAY_MS } from '../../../base/durations.ts';
 import { steadyMs } from '../../../base/ports.ts';
 import { say } from '../../../base/sentence.ts';
@@ -253,9 +253,11 @@ export class Feed {
 
   /** After a boot without the date, the source holds its readings back. The step that sets the clock must not use up the grace either. */
   #extendGrace(): void {
-    const { clock } = this.#ports.member.openHome;
+    const { clock, connection, index } = this.#ports.member.openHome;
     this.#isDateUnset = this.#clockWatch.isDateUnset();
-    if (this.#isDateUnset && steadyMs(clock) >= DATE_WAIT_MS) return;
+    // A later step may prove the readings' times wrong, so periods stay open while the network is away or its time is ahead.
+    const isBehind = 1000 * (index.status().blockSeconds ?? 0) > clock.nowMs() + HARMLESS_STEP_MS;
+    if (this.#isDateUnset && steadyMs(clock) >= DATE_WAIT_MS && connection.view().chain.state === 'working' && !isBehind) return;
     this.#begunAtMs = clock.nowMs();
     this.open.listenFrom(this.#begunAtMs);
   }

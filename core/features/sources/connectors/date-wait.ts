@@ -3,12 +3,10 @@
  * usual, but holds its input back. The step that sets the clock is measured against the uptime, and added to the times that the source has
  * stamped. The wait is bounded in time and size, because some plants never set the clock.
  */
-import { DATE_WAIT_MS, UPTIME_ERROR_MS } from '../../../base/clock-jump.ts';
+import { DATE_WAIT_MS, HARMLESS_STEP_MS, UPTIME_ERROR_MS } from '../../../base/clock-jump.ts';
 import { type Clock, steadyMs } from '../../../base/ports.ts';
 
 export const HELD_BYTES_MAX = 32 * 2 ** 20;
-/** A running computer's clock may differ this much from the network's too. */
-const HARMLESS_STEP_MS = 5 * 60_000;
 
 export class DateWait {
   readonly bootId: string;
