@@ -48,15 +48,13 @@ const shares: readonly AllowedPlace[] = [
   },
   { file: /^shared\.csv$/, secret: /^the title of the sealed dataset$/, reason: "the owner's own file names its columns", mustHold: true },
   { file: /^views\//, secret: /^the (title|unit) of /, reason: 'the owner and the partner see their columns', mustHold: true },
-  ...['unit', 'column hash'].map(
-    (what): AllowedPlace => ({
-      file: /^traffic\/group-\d-\d-\d+-request$/,
-      secret: new RegExp(`^the ${what} of the priced feed$`),
-      reason: `the control: an offer with a price takes its ${what} to the chain`,
-      mustHold: true,
-    }),
-  ),
-  { file: /^/, secret: /^the (unit|column hash) of the priced feed$/, reason: 'everybody who reads the chain gets an offer with a price' },
+  {
+    file: /^traffic\/group-\d-\d-\d+-request$/,
+    secret: /^the hash of no columns$/,
+    reason: 'the control: the offer of a shared feed has this hash in place of its columns, and takes it to the chain',
+    mustHold: true,
+  },
+  { file: /^/, secret: /^the hash of no columns$/, reason: 'everybody who reads the chain gets the offers' },
 ];
 
 export const allowedPlaces: readonly AllowedPlace[] = [

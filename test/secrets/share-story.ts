@@ -1,5 +1,5 @@
 /**
- * A plant shares a dataset and two feeds with a newcomer, who joins with an admission. One feed has a price, so its offers name their columns, and it serves as a control.
+ * A plant shares a dataset and two feeds with a newcomer, who joins with an admission. One feed has a price.
  * The plant then sends a machine's hour through a channel.
  * The programs' logs and errors go to `logs/shares`. Their events and responses, which the app passes to its window, go to `views`.
  */
@@ -86,6 +86,7 @@ export async function playShares(place: Place): Promise<Secret[]> {
       await channelKey(plant.openHome, maker.openHome, machineListing),
       ...(await newsTickets(plant.openHome)),
       ...columnSecrets(),
+      text('the hash of no columns', columnsHash([]).slice(2)),
     ];
   } finally {
     for (const program of programs) await program.close();
