@@ -1,6 +1,7 @@
 /** SQL that gives a storage node's database format 10, as version 0.4.0 wrote it. */
 export const toStorageFormat10 = `
 DROP VIEW footprint;
+ALTER TABLE listing DROP ended;
 DROP TABLE baseline;
 DROP TABLE freed_owner;
 DROP INDEX header_file;
