@@ -89,7 +89,7 @@ test('the channel delivers the next hour into the same table, and the export of 
   const archivedRows = await rowsInTable(homes.at('table'));
   expect(archivedRows).toHaveLength(180);
   const times = Array.from({ length: 60 }, (_, minute) => timeAt(3, minute));
-  writeFileSync(homes.at('hall', 'c.csv'), `time,oil [°F]\n${times.map((time) => `${time.toISOString()},176\n`).join('')}`);
+  writeFileSync(homes.at('hall', 'b2.csv'), `time,oil [°F]\n${times.map((time) => `${time.toISOString()},176\n`).join('')}`);
   await homes.keepRunning('acme');
 
   const newRows = times.map((time) => expect.objectContaining({ time, machine: 'Acme/press1', temperature: 80 }));

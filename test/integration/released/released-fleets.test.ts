@@ -102,7 +102,7 @@ test("the link and the running share deliver the next hour into the fleet's tabl
   expect(archivedRows).toHaveLength(342);
   for (const press of [1, 2]) {
     const rows = [`${timeAt(4 + press).toISOString()},${press}.5,Good`, `${timeAt(4.5 + press).toISOString()},99.5,BadSensorFailure`];
-    writeFileSync(homes.at(`press-${press}`, 'b.csv'), `time,temperature [°C],quality\n${rows.join('\n')}\n`);
+    writeFileSync(homes.at(`press-${press}`, 'a2.csv'), `time,temperature [°C],quality\n${rows.join('\n')}\n`);
   }
   await Promise.all(['plant', 'maker'].map(homes.keepRunning));
   const newRows = [1, 2].map((press) => ({ time: timeAt(4 + press), machine: `SN-${press}`, temperature: press + 0.5 }));

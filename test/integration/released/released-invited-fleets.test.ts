@@ -94,7 +94,7 @@ test('the press delivers the next hour in °C into the same table, and the expor
   const archivedRows = await rowsInTable(homes.at('table'));
   expect(archivedRows).toHaveLength(180);
   const times = Array.from({ length: 60 }, (_, minute) => timeAt(3, minute));
-  writeFileSync(homes.at('hall', 'b.csv'), `time,oil [°F]\n${times.map((time) => `${time.toISOString()},176\n`).join('')}`);
+  writeFileSync(homes.at('hall', 'a2.csv'), `time,oil [°F]\n${times.map((time) => `${time.toISOString()},176\n`).join('')}`);
   await Promise.all(['acme', 'maker'].map(homes.keepRunning));
 
   const newRows = times.map((time) => expect.objectContaining({ time, machine: 'Acme/press1', temperature: 80 }));
