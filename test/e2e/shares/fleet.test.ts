@@ -208,9 +208,9 @@ test('a customer without coins sets up a gateway, which continues the machine wi
   const [port = 0] = await freePorts(1);
   const { token } = await gateway.cli('source', 'add', 'hall', `influx://127.0.0.1:${port}`);
   await sendHour({ port, token }, 2);
-  const signed = /fleet supply (\S+)/.exec(readFileSync(join(home, 'README.txt'), 'utf8'))?.[1] ?? '';
+  const supplyId = /fleet supply (\S+)/.exec(readFileSync(join(home, 'README.txt'), 'utf8'))?.[1] ?? '';
   const answers = ['--machine', 'press1', '--columns', 'press1.oil=Oil', '--unit', 'Oil=°C', '--past', '--yes'];
-  await gateway.cli('fleet', 'supply', join(home, signed), '--source', 'hall', ...answers);
+  await gateway.cli('fleet', 'supply', supplyId, '--source', 'hall', ...answers);
   await expect.poll(deliveries, patience).toBe(3);
   await says(customer, /^One machine has joined from a gateway\./);
   await customer.window.getByText('On a gateway', { exact: true }).filter({ visible: true }).first().waitFor();
