@@ -4,7 +4,7 @@
  * network's *judges*, who check the data and decide. Free data has no complaints.
  */
 
-import { AppError, isAppError } from '../../base/app-error.ts';
+import { AppError, fallBackTo, ignoreAppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { isFree } from '../../base/coins.ts';
 import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
@@ -81,9 +81,7 @@ export function resume(
 
 /** Warns if a failed step has left a bought offer unchecked. The step's own error matters more than one of this lookup. */
 async function warnIfUnchecked(call: Call, offerId: string, home: string): Promise<void> {
-  const purchase = await call('offer.get', { offerId, side: 'consumer' }).catch((error: unknown) => {
-    if (!isAppError(error)) throw error;
-  });
+  const purchase = await call('offer.get', { offerId, side: 'consumer' }).catch(ignoreAppError);
   if (purchase?.chainState !== 'sold' || isFree(purchase.price) || !['bought', 'opened'].includes(purchase.workState ?? '')) return;
   printMessage(
     `WARNING  The data is bought, but not checked. Check it within three days, or its owner is paid even for bad data: ${command(`purchase receive ${offerId}`, home)}`,
@@ -103,10 +101,8 @@ function describeComplaint({ offerId, record, sale }: OfferView, trust: TradeTru
 
 /** Shows an offer that is not bought yet, and returns its notes. Returns null for any other offer. */
 async function printOffer(call: Call, offerId: string, home: string): Promise<StatedView['notes']> {
-  const offer = await call('offer.get', { offerId, everybody: true }).catch((error: unknown) => {
-    // Ignore an unknown offer here, because the purchase step that follows reports it.
-    if (!isAppError(error, 'OFFER_UNKNOWN')) throw error;
-  });
+  // Ignore an unknown offer here, because the purchase step that follows reports it.
+  const offer = await call('offer.get', { offerId, everybody: true }).catch(fallBackTo(undefined, 'OFFER_UNKNOWN'));
   if (offer?.chainState !== 'open' || offer.words === null) return null;
   const stated = await call('market.stated', { offerId });
   const names = await partyNames(call, [offer.owner], { refresh: true });

@@ -539,9 +539,7 @@ export class Replica {
   }
 
   get #bodyBytes(): number {
-    let bytes = 0;
-    for (const body of this.#bodies.values()) bytes += body.bytes.length;
-    return bytes;
+    return this.#bodies.values().reduce((sum, body) => sum + body.bytes.length, 0);
   }
 
   /** Evicts one block body. Bodies that this member still needs, or has voted for, are kept. Returns false if no body can be evicted. */

@@ -51,9 +51,7 @@ export class StepOutput {
 
   send(to: MemberId, message: Message): void {
     if (to === this.#self) return;
-    const messages = this.#send.get(to);
-    if (messages === undefined) this.#send.set(to, [message]);
-    else messages.push(message);
+    this.#send.getOrInsert(to, []).push(message);
   }
 
   sendAll(to: Iterable<MemberId>, message: Message): void {

@@ -8,7 +8,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { AppError, isAppError } from '../../base/app-error.ts';
+import { AppError, fallBackTo, isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { say, verbatim } from '../../base/sentence.ts';
@@ -430,7 +430,7 @@ export class HomeTables extends HomeFolders {
     const root = await this.#rootOrZero(folder, { datasetId, seed: seed ?? '0x' }, options);
     if (original === null) return { root, fileSha256: null };
     const hashing = sha256OfKeyed(fileIn(folder, 'original'), options.signal);
-    return { root, fileSha256: await unlessDamaged(hashing, toHex(new Uint8Array(32))) };
+    return { root, fileSha256: await hashing.catch(fallBackTo(toHex(new Uint8Array(32)), 'STORED_DATA_DAMAGED')) };
   }
 
   /** Computes an imported table's commitment. The commitment is stored, because each proof needs it. */
@@ -456,7 +456,7 @@ export class HomeTables extends HomeFolders {
   }
 
   async #rootOrZero(folder: KeyedFolder, facts: TableFacts, options: TransferOptions): Promise<bigint> {
-    return (await unlessDamaged(this.#hashTable(folder, facts, options), null))?.root ?? 0n;
+    return (await this.#hashTable(folder, facts, options).catch(fallBackTo(null, 'STORED_DATA_DAMAGED')))?.root ?? 0n;
   }
 
   async #hashTable(folder: KeyedFolder, { datasetId, seed }: TableFacts, options: TransferOptions): Promise<Commitment> {
@@ -649,10 +649,6 @@ async function requireRecordedFile(path: string, stamp: string, { ciphertextHash
     consequence: 'The file was deleted, and its receipt was not confirmed.',
     remedy: 'Repeat the step: the file is downloaded again. If this happens again, check the disk.',
   });
-}
-
-function unlessDamaged<Result>(reading: Promise<Result>, otherwise: Result): Promise<Result> {
-  return reading.catch((error: unknown) => (isAppError(error, 'STORED_DATA_DAMAGED') ? otherwise : Promise.reject(error)));
 }
 
 /** Returns the temporary folder in which a payload is checked before it becomes `folder`. */

@@ -10,7 +10,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, rmdir, statfs } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { AppError, isAppError } from '../../base/app-error.ts';
+import { AppError, fallBackTo, isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { mapConcurrently } from '../../base/task-queue.ts';
@@ -214,9 +214,7 @@ export async function readBackupManifest(file: string, passphrase: string): Prom
     },
     file: async () => undefined,
   };
-  await readBackup(file, passphrase, sink).catch((error: unknown) => {
-    if (error !== stopReading) throw error;
-  });
+  await readBackup(file, passphrase, sink).catch(fallBackTo(undefined, (error) => error === stopReading));
   return manifest as BackupManifest;
 }
 

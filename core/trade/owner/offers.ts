@@ -4,7 +4,7 @@
  * repeat. The field `words` is the offer's published JSON description. The owner's policy (policy.ts) can refuse each step.
  */
 
-import { AppError } from '../../base/app-error.ts';
+import { AppError, fallBackTo } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import type { Commitment } from '../../dataset/table/commitment.ts';
@@ -109,9 +109,7 @@ export async function passingPart(
   const shorter = { ...part, ...period, whole: false };
   const positions = slots.map(({ position }) => position);
   const wanted = { ...published, requirement: withEnoughReadings(published.requirement) };
-  const trial = await tryRequest(openHome, wanted, datasetId, positions, shorter, options).catch((error: unknown) => {
-    if (!isNoPart(error)) throw error;
-  });
+  const trial = await tryRequest(openHome, wanted, datasetId, positions, shorter, options).catch(fallBackTo(undefined, isNoPart));
   if (trial === undefined || !isMet(trial.slots, true)) return null;
   return { cut: askedCut(published.requirement, columns, positions as number[], shorter), rows };
 }

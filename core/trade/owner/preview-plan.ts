@@ -24,7 +24,6 @@ import {
   type PreviewWithSources,
   plannedPreview,
 } from '../market/previews/previews.ts';
-import type { PreviewView } from '../operations/previews.ts';
 import type { Footprint } from '../rules/overlap.ts';
 import { tableOfDataset } from './converted-dataset.ts';
 
@@ -49,17 +48,13 @@ export async function planPreview(
   for (const each of existing) {
     const other = ownPreviewView(await ownPreview(openHome, each.datasetId, each.level, options.signal));
     const name = (await datasetNameOf(openHome, each.datasetId)) ?? '';
-    if (!isSame(other, preview)) others.push({ preview: other, sources: each.sources, name });
+    if (JSON.stringify(other) !== JSON.stringify(preview)) others.push({ preview: other, sources: each.sources, name });
   }
 
   const leftOut = sent.length - existing.length;
   if (others.length + leftOut === 0) return { preview, together: null };
   const earlier = others.map((other) => ({ name: other.name, level: other.preview.level }));
   return { preview, together: { earlier, leftOut, preview: joinPreviews({ preview, sources: footprint.columns }, others) } };
-}
-
-function isSame(left: PreviewView, right: PreviewView): boolean {
-  return JSON.stringify(left) === JSON.stringify(right);
 }
 
 interface SentPreview extends Pick<PreviewWithSources, 'sources'> {

@@ -65,10 +65,6 @@ export default function People() {
   );
 }
 
-function roleText(t: ReturnType<typeof useTexts>, role: string): string {
-  return hasText('people', `role.${role}`) ? t(`role.${role}`) : role;
-}
-
 function Person({ person }: { readonly person: PersonView }) {
   const t = useTexts('people');
   const who = usePerson()(person.address, onlyRole(person)).label;
@@ -97,7 +93,7 @@ function Person({ person }: { readonly person: PersonView }) {
       <div className={styles.roles}>
         {person.mine && <Badge>{t('mine')}</Badge>}
         {person.roles.map((role) => (
-          <Badge key={role}>{roleText(t, role)}</Badge>
+          <Badge key={role}>{hasText('people', `role.${role}`) ? t(`role.${role}`) : role}</Badge>
         ))}
       </div>
       <Text as="span" size="small" tone="quiet">

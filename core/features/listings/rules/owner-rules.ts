@@ -155,16 +155,16 @@ export function roomForOffers(open: number, hasPaid: boolean, limits = ownerLimi
  * `ofFeed` counts the open offers of that offer's feed. A paying buyer always has room for one offer of each feed.
  * Otherwise one subscription without budget would block all its others.
  */
-export function countedOffers(open: number, ofFeed: number, limits = ownerLimits): number {
-  return ofFeed === 0 ? Math.min(open, limits.open - 1) : open;
+export function countedOffers(open: number, ofFeed: number): number {
+  return ofFeed === 0 ? Math.min(open, ownerLimits.open - 1) : open;
 }
 
 /**
  * Returns how many more offers a share (data given to one invited partner) may get, regardless of that partner's other unsold offers (rule
  * O4). `open` and `unsold` count the share's offers to all accounts, so the partner gains nothing by using more accounts.
  */
-export function roomForShare(open: number, unsold: number, limits = ownerLimits): number {
-  return roomForOffers(open, false, limits, unsold);
+export function roomForShare(open: number, unsold: number): number {
+  return roomForOffers(open, false, ownerLimits, unsold);
 }
 
 /** How many more offers fit below the owner's limit of deposits. */

@@ -642,7 +642,6 @@ function changesOf(block: number, subjects: readonly Subjects[], events: readonl
     requests: new Set(all('requestId')),
     offers: new Set(all('offerId')),
     offersByRequest,
-    datasets: new Set(all('datasetId')),
     accounts: new Set([...all('owner'), ...all('buyer')]),
     events: events.map(indexedEvent),
   };

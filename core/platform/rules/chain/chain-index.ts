@@ -108,7 +108,6 @@ export interface ChainChanges {
   readonly offers: ReadonlySet<bigint>;
   /** The ids in `offers`, grouped by their request. */
   readonly offersByRequest: ReadonlyMap<Hex, readonly bigint[]>;
-  readonly datasets: ReadonlySet<Hex>;
   readonly accounts: ReadonlySet<Hex>;
   readonly events: readonly IndexedEvent[];
 }
