@@ -412,12 +412,17 @@ async function requireOwnFolder(folder: string): Promise<void> {
 
 export async function requireHome(folder: string): Promise<void> {
   if (await HomeStore.exists(folder)) return;
+  const isServer = await HomeStore.exists(join(folder, 'operator'));
   throw new AppError(
     'HOME_MISSING',
     {
-      what: say`There is no Vouchsafe home in ${folder}.`,
+      what: isServer
+        ? say`The folder ${folder} holds a node or a network, not a member's home.`
+        : say`There is no Vouchsafe home in ${folder}.`,
       consequence: 'Nothing was read or made.',
-      remedy: 'Check the path. If it is right, first create a home (a Vouchsafe folder for keys and data) there.',
+      remedy: isServer
+        ? 'Give the folder of your home as a member. To see the state of the node, run "vouchsafe node status" on this folder.'
+        : 'Check the path. If it is right, first create a home (a Vouchsafe folder for keys and data) there.',
     },
     { data: { folder } },
   );

@@ -70,6 +70,14 @@ describe('a home', () => {
     await store.close();
   });
 
+  test("says that a node's folder is not a member's home", async () => {
+    await (await HomeStore.create(join(folder, 'operator'), lock)).close();
+    await expect(HomeStore.open(folder, lock)).rejects.toMatchObject({
+      code: 'HOME_MISSING',
+      text: { remedy: expect.stringContaining('vouchsafe node status') },
+    });
+  });
+
   test('refuses to be created twice, opened twice, opened when missing, or given a short passphrase', async () => {
     await expect(HomeStore.open(folder, lock)).rejects.toMatchObject({ code: 'HOME_MISSING' });
     await expect(HomeStore.create(folder, { passphrase: 'short' })).rejects.toMatchObject({ code: 'PASSPHRASE_TOO_SHORT' });
