@@ -131,6 +131,8 @@ export async function list(options: HomeOptions): Promise<void> {
       print(`${requestId}  ${state.padEnd(9)}  ${requirementLine(requirement)}`);
       printMisread(requirement);
       if (marketClosed) print(`  ${marketClosedNotice}`);
+      const obstacle = items.find((item) => item.requestId === requestId)?.obstacle;
+      if (obstacle?.code === 'REQUEST_WITHOUT_KEY') print(`  ${english(obstacle.what)} ${english(obstacle.remedy)}`);
     }
   });
 }

@@ -106,6 +106,7 @@ test('the uploaded dataset is offered and sold without its original, so the buye
   // The offer would be a new, sealed part, and the old request names no key for it.
   await expect(homes.run('ada', 'offer', 'make', request, unsold)).rejects.toThrow('REQUEST_WITHOUT_KEY');
   expect(await homes.run('carl', 'request', 'offers', request)).toContain('Then close this request, and publish it again.');
+  expect(await homes.run('carl', 'request', 'list')).toContain('Then close this request, and publish it again.');
   const requests: { requestId: string; requirement: object }[] = await homes.json('carl', 'request', 'list');
   writeFileSync(homes.at('again.json'), JSON.stringify(requests.find(({ requestId }) => requestId === request)?.requirement));
   const again = await homes.json('carl', 'request', 'publish', '--file', homes.at('again.json'), '--price', '1', '--check-on-delivery');

@@ -96,8 +96,12 @@ async function ownRequestView(member: MemberContext, work: RequestWork, now: big
   const request = await whileOnline(() => orStoredIndex(openHome, () => openHome.trade.request(work.requestId)), null);
   if (request === null) return stored;
   const view = await publishedRequestView(member, { request, requirement: stored.words }, now);
-  const obstacle = stored.obstacle ?? (view.state === 'open' && recipientOf(work) === null ? viewOfError(withoutKey()) : null);
-  return { ...view, publishedInBlock: stored.publishedInBlock, obstacle };
+  return { ...view, publishedInBlock: stored.publishedInBlock, obstacle: obstacleOf(member, work, view.state) };
+}
+
+function obstacleOf(member: MemberContext, work: RequestWork, state: RequirementView['state']): RequirementView['obstacle'] {
+  const lacksKey = state === 'open' && recipientOf(work) === null;
+  return blockingErrorOf(member, requestJob(work.requestId)) ?? (lacksKey ? viewOfError(withoutKey()) : null);
 }
 
 function withoutKey(): AppError {
@@ -111,9 +115,10 @@ function withoutKey(): AppError {
 export function storedRequestView(member: MemberContext, work: RequestWork, now: bigint): RequirementView {
   const { requestId, buyer } = work;
   const { price, deadline, exclusiveUntil, everyReading } = work.terms;
+  const state = work.state !== 'published' ? work.state : work.isClosed || isPast(deadline, now) ? 'closed' : 'open';
   return {
     requestId,
-    state: work.state !== 'published' ? work.state : work.isClosed || isPast(deadline, now) ? 'closed' : 'open',
+    state,
     mine: true,
     closable: false,
     marketClosed: isMarketClosed(member.openHome, work),
@@ -123,7 +128,7 @@ export function storedRequestView(member: MemberContext, work: RequestWork, now:
     requirementHash: work.state === 'proved' ? (work.statement.publicSignals[1] ?? null) : null,
     publishedInBlock: work.state === 'published' ? work.publishedInBlock : null,
     offers: 0,
-    obstacle: blockingErrorOf(member, requestJob(requestId)),
+    obstacle: obstacleOf(member, work, state),
     ...(work.state !== 'published' && isQueued(member, requestJob(requestId)) && { isQueued: true }),
   };
 }
