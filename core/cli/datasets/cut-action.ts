@@ -13,7 +13,7 @@ import { titleWithoutUnit } from '../../dataset/units/titles.ts';
 import type { ColumnView, DatasetView } from '../../trade/operations/datasets.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, timeArgument, untilOrTo } from '../input/arguments.ts';
-import { publishCommand } from '../output/command-hints.ts';
+import { nextDatasetSteps } from '../output/command-hints.ts';
 import { addResult, print } from '../output/output.ts';
 import { currentId } from './dataset-actions.ts';
 import { requireWrittenTimes } from './dataset-zone.ts';
@@ -42,7 +42,7 @@ export async function cut(text: string, options: CutOptions): Promise<void> {
   printNew(part);
   addResult('dataset cut', { name, isNew, ...(part.part && { partOf: part.part.sourceId }) });
   print(isNew ? `The part is named "${name}".` : `This part exists already, under the name "${name}".`);
-  if (state !== 'ready') print(`Publish it with: ${publishCommand(part, options.home)}`);
+  if (state !== 'ready') print(...nextDatasetSteps(part, options.home));
 }
 
 function parseCutChoice({ columns, zone: zoneName, isZoneUnknown }: DatasetView, options: CutOptions): CutChoice {

@@ -9,7 +9,7 @@ import type { Progress } from '../../platform/member/work/progress.ts';
 import type { DatasetView } from '../../trade/operations/datasets.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { id32 } from '../input/arguments.ts';
-import { command, oldImportWarnings, publishCommand, zoneUnknownLine } from '../output/command-hints.ts';
+import { command, nextDatasetSteps, oldImportWarnings, zoneUnknownLine } from '../output/command-hints.ts';
 import { counted } from '../output/formats.ts';
 import { addEntries, addResult, formatMs, formatSeconds, print, printFields, printMessage, warn } from '../output/output.ts';
 import { printProgress } from '../output/progress.ts';
@@ -68,8 +68,8 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
     );
   if (dataset.obstacle !== null) print(`! ${english(dataset.obstacle.what)} ${english(dataset.obstacle.remedy)}`);
   if (state === 'ready' || dataset.sealed) return;
-  const begin = publishing || state !== 'imported' ? 'Publishing has begun. Continue it with' : 'Publish it with';
-  print(`${begin}: ${publishCommand(dataset, options.home)}`);
+  if (state === 'imported' && !publishing) print(...nextDatasetSteps(dataset, options.home));
+  else print(`Publishing has begun. Continue it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }
 
 function printColumns({ columns }: DatasetView): void {
@@ -156,7 +156,7 @@ export async function copy(text: string, options: HomeOptions & { readonly for: 
   addResult('dataset copy', dataset);
   print(`dataset ${datasetId}`);
   printColumns(dataset);
-  print(`The copy is named "${name}". Publish it with: ${publishCommand(dataset, options.home)}`);
+  print(`The copy is named "${name}".`, ...nextDatasetSteps(dataset, options.home));
 }
 
 /** Confirms that an old version has imported a dataset rightly, which removes the notice about it. */

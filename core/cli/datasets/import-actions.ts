@@ -16,7 +16,7 @@ import { type ImportRequest, presetName, type SimilarDataset } from '../../trade
 import { withStored } from '../homes/stored-handlers.ts';
 import { type HomeOptions, type PassphraseOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, id32, wholeNumber } from '../input/arguments.ts';
-import { command, publishCommand, zoneUnknownLine } from '../output/command-hints.ts';
+import { command, nextDatasetSteps, zoneUnknownLine } from '../output/command-hints.ts';
 import { counted } from '../output/formats.ts';
 import { addResult, print, printFields, printMessage, warnUnlessJson } from '../output/output.ts';
 import { describePrecision } from '../output/precision-text.ts';
@@ -90,7 +90,7 @@ export async function importFiles(paths: readonly string[], options: ImportComma
   const { datasetId, similar = [] } = dataset;
   printNew(dataset);
   if (similar[0] !== undefined) warnUnlessJson(...similarLines(similar[0], datasetId, options.home));
-  print(`It is imported. Publish it with: ${publishCommand(dataset, options.home)}`);
+  print('It is imported.', ...nextDatasetSteps(dataset, options.home));
 }
 
 /** Prepares the files of an import. `work` gets the options for its call, with which a stop signal cancels the import. */

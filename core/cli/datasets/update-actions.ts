@@ -11,7 +11,7 @@ import { withMember } from '../homes/unlock.ts';
 import { id32 } from '../input/arguments.ts';
 import { suspensionLines } from '../listings/listing-text.ts';
 import { looksStandalone } from '../member/standalone-home.ts';
-import { command, publishCommand, zoneUnknownLine } from '../output/command-hints.ts';
+import { command, nextDatasetSteps, zoneUnknownLine } from '../output/command-hints.ts';
 import { addResult, formatMs, print, printFields, printMessage, warn, warnUnlessJson } from '../output/output.ts';
 import { settleZone } from './dataset-zone.ts';
 import { buildImportRequest, type ImportCommandOptions, withImportFiles } from './import-actions.ts';
@@ -89,7 +89,7 @@ export async function update(mode: UpdateMode, text: string, paths: readonly str
       `The share ${shareId}${partner && ` with ${partner}`} is suspended, because you have corrected its readings before they were delivered.`,
       `Share the new version instead, and end this share with: ${command(`share end ${shareId}`, home)}`,
     );
-  print(`Publish it with: ${publishCommand(made, home)}`);
+  print(...nextDatasetSteps(made, home));
 }
 
 function printChanges({ before, after, readings, addedColumns, removedColumns, units }: Changes, timeOf: (ms: number) => string): void {

@@ -35,7 +35,7 @@ import {
   PUBLIC_OFFER,
   printWithoutTests,
 } from '../listings/listing-text.ts';
-import { command, shellWord, whileRunning } from '../output/command-hints.ts';
+import { command, nextDatasetSteps, shellWord, whileRunning } from '../output/command-hints.ts';
 import { coins, counted, iso } from '../output/formats.ts';
 import { describeFlow } from '../output/health-text.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output/output.ts';
@@ -279,7 +279,7 @@ export async function importTimeRange(
   print(`dataset ${datasetId}`, `"${name}" has ${counted(rows, 'row')} and ${columns.length} columns.`);
   warn(...warnings.map(english));
   for (const title of rounded) warn(`The column "${title}" was rounded, because a table cannot hold all its digits.`);
-  print(`Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
+  print(...nextDatasetSteps({ datasetId }, options.home));
 }
 
 const buyersOf = ({ subscribers }: FeedView) => subscribers.map(({ buyer }) => buyer);
@@ -303,7 +303,7 @@ async function report(call: Call, feed: FeedView, options: HomeOptions): Promise
     'First period': iso(feed.cadence.firstMs),
     Listing: `${feed.listingId}, version ${feed.version}`,
     Link: feed.partnersOnly ? 'none, only for partners (see share list)' : feed.link,
-    ...(feed.partnersOnly && {
+    ...((feed.partnersOnly || feed.readableByOperator) && {
       Sealed: feed.sealed ? 'yes' : 'not the periods that an earlier version uploaded, which the operator can read',
     }),
     ...(!roundsToZero(feed.earned) && { Earned: describeSum(feed.earned) }),

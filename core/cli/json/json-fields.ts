@@ -312,7 +312,7 @@ const source = {
 };
 const withToken = object({ ...source, token: textOrNull }, '`token` is shown only this once. Only a listener has one.');
 const feed = {
-  ...omit(feedView, 'everyReading', 'recent', 'isKeptGoing', 'needsConsent', 'hidesColumns'),
+  ...omit(feedView, 'everyReading', 'recent', 'isKeptGoing', 'needsConsent', 'hidesColumns', 'readableByOperator'),
   cadence: flat(cadenceView.extend({ firstMs: named('from', int) })),
   subscribers: list({ ...listingBuyerView.shape, isActive: named('active', flag), buyerName }),
   checkOnDelivery: flag,

@@ -22,8 +22,11 @@ export function shellWord(text: string): string {
 export const zoneUnknownLine =
   'The time zone is unknown, so the times stay as written. The dataset cannot be sent until you give the zone.';
 
-export function publishCommand({ datasetId, isZoneUnknown }: { datasetId: string; isZoneUnknown?: true }, home: string): string {
-  return command(`dataset publish ${datasetId}${isZoneUnknown ? ' --zone ZONE' : ''}`, home);
+/** Names the next steps for a dataset. `dataset publish` is not among them, because it uploads all columns. */
+export function nextDatasetSteps({ datasetId: id, isZoneUnknown }: { datasetId: string; isZoneUnknown?: true }, home: string): string[] {
+  const steps = [`offer make REQUEST ${id}`, `listing add ${id} --price COINS`, `share add ${id} --with NAME --out FILE`];
+  const lines = steps.map((step) => `  ${command(isZoneUnknown ? `${step} --zone ZONE` : step, home)}`);
+  return ['You can now offer, list or share it. Vouchsafe then uploads what is needed:', ...lines];
 }
 
 /** Returns a warning if an old version may have misread the dataset. */

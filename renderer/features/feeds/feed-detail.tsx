@@ -233,7 +233,7 @@ function Overview({ feed }: Shown) {
             label: usesCoins ? ofListings('admits') : t('recipients'),
             value: feed.partnersOnly ? t('partnersOnly') : ofListings(`admits.${admits}`),
           },
-          feed.partnersOnly && { label: t('sealed'), value: t(feed.sealed ? 'sealed.yes' : 'sealed.no') },
+          (feed.partnersOnly || feed.readableByOperator) && { label: t('sealed'), value: t(feed.sealed ? 'sealed.yes' : 'sealed.no') },
           state !== 'ended' && !feed.partnersOnly && { label: ofListings('link'), value: <ListingLink link={feed.link} /> },
           // The source of an ended feed may have been removed.
           { label: t('source'), value: state === 'ended' ? source : <Link to={sourceRoute(source)}>{source}</Link> },

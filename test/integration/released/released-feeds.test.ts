@@ -105,6 +105,7 @@ test('the source takes its old token, the journal keeps its readings, and the fe
   await homes.keepRunning('ada');
   const lines = Array.from({ length: 60 }, (_, minute) => `pump pressure=3 ${secondsAt(6) + 60 * minute}`);
   await sendLines(homes.contents.sources.pump, lines.join('\n'));
+  expect(await homes.run('ada', 'feed', 'show', 'Pump 3')).toContain('earlier version uploaded, which the operator can read');
   const periods = async () => (await homes.json('ada', 'feed', 'show', 'Pump 3')).periods.slice(5, 7);
   await expect.poll(periods, patiently).toMatchObject([
     { state: 'sold', sales: 2 },

@@ -221,6 +221,8 @@ export const feedView = z.strictObject({
   partnersOnly: z.boolean(),
   /** Whether the feed belongs to sealed shares, so that only the owner and its partners can read it. */
   sealed: z.boolean(),
+  /** Set if a release up to 0.7.0 has uploaded some of the feed's readings without a seal. */
+  readableByOperator: z.literal(true).exactOptional(),
   /** Set for the feed of free shares, whose offers name no columns. It cannot have a price. */
   hidesColumns: z.literal(true).exactOptional(),
   /** What the feed's public conditions would reveal. Set if sealing the feed needs the owner's consent to that (`publicConditions`). */

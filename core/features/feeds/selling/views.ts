@@ -9,6 +9,8 @@ import { viewOfError } from '../../../platform/hosting/link.ts';
 import type { Page } from '../../../platform/operations/page.ts';
 import type { RequestOf } from '../../../platform/operations/table.ts';
 import { licenceOf } from '../../../platform/rules/market/terms-of-use.ts';
+import { unsealedUploadsDocument } from '../../../trade/datasets/unsealed-uploads.ts';
+import { footprintOfSeries, haveSameReadings } from '../../../trade/rules/same-readings.ts';
 import { describeTests, rulesAndHours, unknownListing } from '../../listings/catalogue/read-listings.ts';
 import { newPublicConditions } from '../../listings/partners/public-conditions.ts';
 import { columnNotes } from '../../listings/rules/column-notes.ts';
@@ -25,7 +27,7 @@ import { feedSubject, readMachineState } from './health.ts';
 import { lostColumnError } from './listing.ts';
 import { chosenTests } from './period-tests.ts';
 import { PERIODS_SHOWN } from './plan.ts';
-import { gapWaitEndMs, periodsInRetention, settingsOf } from './records.ts';
+import { gapWaitEndMs, periodsInRetention, seriesOf, settingsOf } from './records.ts';
 import { shiftAdvice } from './shift-advice.ts';
 import { misfitWarnings } from './template-plan.ts';
 
@@ -42,6 +44,9 @@ export async function feedView(ports: FeedPorts, feed: Feed): Promise<FeedView> 
   const promise = promiseOf(ownListing.listing);
   const { testedConditions } = describeTests(ports.member.openHome, ownListing.listing);
   const shifts = shiftAdvice(ownListing.listing.feed?.hours, cadence, promise, ports.member.openHome.clock.nowMs());
+  const firstMs = periodRange(cadence, firstPeriod).fromMs;
+  const footprint = footprintOfSeries(source, seriesOf(columns), { fromMs: firstMs, untilMs: null });
+  const unsealed = await ports.member.openHome.record(unsealedUploadsDocument);
 
   return {
     name,
@@ -55,6 +60,7 @@ export async function feedView(ports: FeedPorts, feed: Feed): Promise<FeedView> 
     needsApproval: needsApproval(ownListing.listing),
     partnersOnly: ownListing.listing.partnersOnly === true,
     sealed: isSealedShare(ownListing.listing),
+    ...(unsealed?.footprints.some((other) => haveSameReadings(footprint, other)) && { readableByOperator: true }),
     ...(ownListing.listing.sealedData && { hidesColumns: true }),
     needsConsent: newPublicConditions(conditions),
     template: template?.name ?? null,
@@ -68,7 +74,7 @@ export async function feedView(ports: FeedPorts, feed: Feed): Promise<FeedView> 
     ...settingsOf(feed.stored),
     gapWaitSeconds: feed.stored.unpromised?.gapWaitSeconds ?? null,
     terms: terms && { hash: terms, licence: licenceOf(terms) },
-    cadence: { ...cadence, ...rulesAndHours(ownListing.listing), firstMs: periodRange(cadence, firstPeriod).fromMs },
+    cadence: { ...cadence, ...rulesAndHours(ownListing.listing), firstMs },
     recordWithinSeconds: feed.stored.recordWithinSeconds ?? null,
     subscribers,
     earned: String(subscribers.reduce((sum, { earned }) => sum + BigInt(earned), 0n)),
