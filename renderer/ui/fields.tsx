@@ -75,40 +75,26 @@ export interface TextFieldProps extends FieldProps {
 
 export function TextField({
   label,
-  value,
-  onChange,
   help,
   problem = null,
-  isRequired = false,
-  isDisabled = false,
   hideLabel = false,
   placeholder,
   multiline = false,
   suffix,
   mono = false,
-  autoFocus = false,
-  type = 'text',
-  maxLength,
-  onBlur,
   children,
+  ...input
 }: TextFieldProps) {
   const placed = placeholder === undefined ? {} : { placeholder };
   return (
     <AriaTextField
       className={styles.field ?? ''}
-      value={value}
-      onChange={onChange}
-      isRequired={isRequired}
-      isDisabled={isDisabled}
+      {...input}
       isInvalid={Boolean(problem)}
       validationBehavior="aria"
-      autoFocus={autoFocus}
-      type={type}
       autoComplete="off"
       spellCheck="false"
       {...(hideLabel ? { 'aria-label': label } : {})}
-      {...(maxLength === undefined ? {} : { maxLength })}
-      {...(onBlur === undefined ? {} : { onBlur: () => onBlur() })}
     >
       {labelOf(label, hideLabel)}
       {multiline ? (
@@ -188,18 +174,7 @@ export interface SelectProps extends FieldProps {
   readonly placeholder?: string;
 }
 
-export function Select({
-  label,
-  value,
-  onChange,
-  options,
-  help,
-  problem = null,
-  placeholder,
-  isRequired = false,
-  isDisabled = false,
-  hideLabel = false,
-}: SelectProps) {
+export function Select({ label, value, onChange, options, help, problem = null, placeholder, hideLabel = false, ...state }: SelectProps) {
   const t = useTexts('ui');
   return (
     <AriaSelect
@@ -208,8 +183,7 @@ export function Select({
       onChange={(key) => {
         if (key !== null) onChange(String(key));
       }}
-      isRequired={isRequired}
-      isDisabled={isDisabled}
+      {...state}
       isInvalid={Boolean(problem)}
       validationBehavior="aria"
       placeholder={placeholder ?? t('select.choose')}
@@ -338,17 +312,16 @@ export interface SearchFieldProps {
   readonly label: string;
   readonly value: string;
   readonly onChange: (value: string) => void;
-  readonly placeholder?: string;
   readonly autoFocus?: boolean;
 }
 
-export function SearchField({ label, value, onChange, placeholder, autoFocus = false }: SearchFieldProps) {
+export function SearchField({ label, value, onChange, autoFocus = false }: SearchFieldProps) {
   const t = useTexts('ui');
   return (
     <AriaSearchField className={styles.search ?? ''} aria-label={label} value={value} onChange={onChange} autoFocus={autoFocus}>
       <Group className={styles.box ?? ''}>
         <Search className={styles.searchIcon} />
-        <Input className={styles.bare ?? ''} placeholder={placeholder ?? label} />
+        <Input className={styles.bare ?? ''} placeholder={label} />
         <Button className={styles.step ?? ''} aria-label={t('search.clear')}>
           <X />
         </Button>

@@ -27,7 +27,7 @@ export function ListHeader<Filter extends string = never>({ title, lead, action,
       </div>
       {lead !== undefined && <Hint>{lead}</Hint>}
       <div className={styles.tools}>
-        <SearchField label={search.label} value={search.value} onChange={search.onChange} placeholder={search.label} />
+        <SearchField label={search.label} value={search.value} onChange={search.onChange} />
         {filter !== undefined && (
           <Select
             label={filter.label}

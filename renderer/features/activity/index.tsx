@@ -110,7 +110,7 @@ function Entries() {
   return (
     <>
       <div className={styles.filters}>
-        <SearchField label={t('search')} value={query} onChange={setQuery} placeholder={t('search')} />
+        <SearchField label={t('search')} value={query} onChange={setQuery} />
         <Select
           label={t('filter')}
           hideLabel

@@ -127,13 +127,9 @@ function TransactionEntry({
         {to !== null && (
           <span>
             {t('to')}{' '}
-            {call.contract === null ? (
-              <Copyable label={t('address')} text={to} />
-            ) : (
-              <Copyable text={to} label={t('address')}>
-                {t(`contract.${call.contract}`)}
-              </Copyable>
-            )}
+            <Copyable text={to} label={t('address')}>
+              {call.contract === null ? null : t(`contract.${call.contract}`)}
+            </Copyable>
           </span>
         )}
         <span>

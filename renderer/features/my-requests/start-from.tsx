@@ -95,7 +95,7 @@ function PublishedRequests({ onStart }: { readonly onStart: (start: Start) => vo
   const { result, pager } = usePage('market.requests', { search: query });
   return (
     <Stack gap={3}>
-      <SearchField label={t('start.search')} placeholder={t('start.search')} value={query} onChange={setQuery} autoFocus />
+      <SearchField label={t('start.search')} value={query} onChange={setQuery} autoFocus />
       <div className={styles.choices}>
         <Query result={result}>
           {({ items }) => (

@@ -42,7 +42,7 @@ export default function People() {
         <EmptyState icon={<Users />} title={t('emptyTitle')} text={t('emptyText')} />
       ) : (
         <Stack gap={4}>
-          <SearchField label={t('search')} value={query} onChange={setQuery} placeholder={t('search')} />
+          <SearchField label={t('search')} value={query} onChange={setQuery} />
           <Query result={result}>
             {({ items }) =>
               items.length === 0 ? (

@@ -3,10 +3,9 @@
  * It is for screens that have no room to show this explanation directly.
  */
 import { ShieldCheck } from 'lucide-react';
-import { useState } from 'react';
 import type { TradeRef } from '../../../core/program/operations/protection.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Dialog } from '../../ui/index.ts';
+import { Dialog, DialogButton } from '../../ui/index.ts';
 import { Protection } from './protection.tsx';
 
 interface ProtectionButtonProps {
@@ -18,15 +17,13 @@ interface ProtectionButtonProps {
 
 export function ProtectionButton({ trade, size = 'normal', number }: ProtectionButtonProps) {
   const t = useTexts('protection');
-  const [isOpen, setOpen] = useState(false);
   return (
-    <>
-      <Button size={size} icon={<ShieldCheck />} onPress={() => setOpen(true)}>
-        {number === undefined ? t('open') : t('openOne', { number })}
-      </Button>
-      <Dialog isOpen={isOpen} onClose={() => setOpen(false)} title={t('tab')} size="large">
-        <Protection trade={trade} />
-      </Dialog>
-    </>
+    <DialogButton label={number === undefined ? t('open') : t('openOne', { number })} size={size} icon={<ShieldCheck />}>
+      {(close) => (
+        <Dialog isOpen onClose={close} title={t('tab')} size="large">
+          <Protection trade={trade} />
+        </Dialog>
+      )}
+    </DialogButton>
   );
 }

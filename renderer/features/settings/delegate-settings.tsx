@@ -7,7 +7,7 @@ import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { DelegateView } from '../../../core/features/delegates/operations/delegates.ts';
 import { useAction, useCall } from '../../api/client.ts';
-import { useApp } from '../../app/state.tsx';
+import { useProfile } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Amount, Button, ConfirmButton, ErrorPanel, formatCoins, Stack, Text } from '../../ui/index.ts';
 import { AddGateway } from '../gateways/add-gateway.tsx';
@@ -17,8 +17,7 @@ import { Rows, SettingRow } from './rows.tsx';
 export function DelegateSettings({ canAdd }: { readonly canAdd: boolean }) {
   const t = useTexts('gateways');
   const [isAdding, setAdding] = useState(false);
-  const { profiles, activeProfile } = useApp();
-  const localDelegateAddress = profiles.find(({ id }) => id === activeProfile)?.delegate;
+  const localDelegateAddress = useProfile()?.delegate;
   const list = useCall('delegate.list', {});
   const shown = list.data?.filter(({ state, address }) => state !== 'ended' || address === localDelegateAddress) ?? [];
   if (shown.length === 0 && (!canAdd || list.error !== null)) return <ErrorPanel error={list.error} />;

@@ -12,7 +12,6 @@ import styles from './settings.module.css';
 export function ServiceSettings() {
   const t = useTexts('settings');
   const services = useCall('app.services', {});
-  const [chosen, setChosen] = useState('all');
   return (
     <>
       <Text tone="quiet">{t('services.lead')}</Text>
@@ -26,11 +25,7 @@ export function ServiceSettings() {
                 ))}
               </Rows>
             )}
-            <Logs
-              chosen={chosen}
-              onChoose={setChosen}
-              options={[{ id: 'all', label: t('logs.all') }, ...all.map(({ id }) => ({ id, label: id }))]}
-            />
+            <Logs services={all} />
           </>
         )}
       </Query>
@@ -78,15 +73,11 @@ function ServiceRow({ service }: { readonly service: ServiceView }) {
   );
 }
 
-interface LogsProps {
-  readonly chosen: string;
-  readonly onChoose: (id: string) => void;
-  readonly options: readonly { readonly id: string; readonly label: string }[];
-}
-
-function Logs({ chosen, onChoose, options }: LogsProps) {
+function Logs({ services }: { readonly services: readonly ServiceView[] }) {
   const t = useTexts('settings');
   const language = useLanguage();
+  const [chosen, setChosen] = useState('all');
+  const options = [{ id: 'all', label: t('logs.all') }, ...services.map(({ id }) => ({ id, label: id }))];
   const logs = useCall('app.logs', { service: chosen === 'all' ? null : chosen }, { keepPrevious: true });
   const clock = new Intl.DateTimeFormat(language, { timeStyle: 'medium' });
   return (
@@ -94,7 +85,7 @@ function Logs({ chosen, onChoose, options }: LogsProps) {
       title={t('logs')}
       actions={
         <Row>
-          <Select label={t('logs.of')} hideLabel value={chosen} onChange={onChoose} options={options} />
+          <Select label={t('logs.of')} hideLabel value={chosen} onChange={setChosen} options={options} />
           <IconButton label={t('logs.again')} icon={<RotateCw />} onPress={() => void logs.refetch()} />
         </Row>
       }

@@ -4,7 +4,6 @@
  */
 
 import { PenLine } from 'lucide-react';
-import { useState } from 'react';
 import {
   addressLengthMax,
   closingLengthMax,
@@ -14,7 +13,7 @@ import {
 import { useAction, useCall } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, ButtonRow, Dialog, ErrorPanel, Query, Stack, TextField } from '../../ui/index.ts';
+import { ButtonRow, Dialog, DialogButton, ErrorPanel, Query, Stack, TextField } from '../../ui/index.ts';
 
 interface LetterheadProps {
   readonly networkId: string;
@@ -24,20 +23,17 @@ interface LetterheadProps {
 
 export function LetterheadButton(props: LetterheadProps) {
   const t = useTexts('settlement');
-  const [isOpen, setOpen] = useState(false);
   const result = useCall('ownNetwork.letterhead', { networkId: props.networkId });
-  const close = () => setOpen(false);
   return (
-    <>
-      <Button icon={<PenLine />} onPress={() => setOpen(true)}>
-        {t('letterhead.open')}
-      </Button>
-      <Dialog isOpen={isOpen} onClose={close} title={t('letterhead.title')}>
-        <Query result={result}>
-          {(stored) => <LetterheadForm {...props} stored={stored} onSaved={() => result.refetch().then(close)} />}
-        </Query>
-      </Dialog>
-    </>
+    <DialogButton label={t('letterhead.open')} icon={<PenLine />}>
+      {(close) => (
+        <Dialog isOpen onClose={close} title={t('letterhead.title')}>
+          <Query result={result}>
+            {(stored) => <LetterheadForm {...props} stored={stored} onSaved={() => result.refetch().then(close)} />}
+          </Query>
+        </Dialog>
+      )}
+    </DialogButton>
   );
 }
 

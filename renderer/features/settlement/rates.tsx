@@ -14,10 +14,10 @@ import { useLanguage, useTexts } from '../../app/texts.ts';
 import { typedDate } from '../../model/figures.ts';
 import {
   Badge,
-  Button,
   ButtonRow,
   ConfirmDialog,
   Dialog,
+  DialogButton,
   ErrorPanel,
   Form,
   formatMoney,
@@ -43,26 +43,24 @@ interface RatesProps {
 export function RatesButton({ networkId }: { readonly networkId: string }) {
   const t = useTexts('settlement');
   const language = useLanguage();
-  const [isOpen, setOpen] = useState(false);
   const result = useCall('ownNetwork.rates', { networkId });
   const now = rateAt(result.data, Date.now() / 1000);
   const label = result.data && now ? t('rate.is', { worth: formatMoney(now.value, result.data.currency, language) }) : t('rate.open');
   return (
-    <>
-      <Button icon={<Banknote />} onPress={() => setOpen(true)}>
-        {label}
-      </Button>
-      <Dialog isOpen={isOpen} onClose={() => setOpen(false)} title={t('rate.title')} lead={t('rate.lead')}>
-        <Query result={result}>
-          {(rates) => (
-            <Stack gap={5}>
-              {rates !== null && <History networkId={networkId} rates={rates} />}
-              <RateForm networkId={networkId} rates={rates} onSaved={() => setOpen(false)} />
-            </Stack>
-          )}
-        </Query>
-      </Dialog>
-    </>
+    <DialogButton label={label} icon={<Banknote />}>
+      {(close) => (
+        <Dialog isOpen onClose={close} title={t('rate.title')} lead={t('rate.lead')}>
+          <Query result={result}>
+            {(rates) => (
+              <Stack gap={5}>
+                {rates !== null && <History networkId={networkId} rates={rates} />}
+                <RateForm networkId={networkId} rates={rates} onSaved={close} />
+              </Stack>
+            )}
+          </Query>
+        </Dialog>
+      )}
+    </DialogButton>
   );
 }
 

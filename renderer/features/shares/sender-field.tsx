@@ -8,14 +8,10 @@ import { TextField } from '../../ui/index.ts';
 /** Returns the field and its value. `from` is undefined if the field is empty, and the invitation then names no sender. */
 export function useSenderField(): { readonly field: ReactNode; readonly from: string | undefined } {
   const t = useTexts('shares');
-  const suggested = useSenderName();
+  // Suggest the name under which the member applied to the network. It is empty while loading, or if that name is not stored.
+  const suggested = useCall('person.me', {}).data?.appliedName ?? '';
   const [typed, setTyped] = useState<string | null>(null);
   const name = typed ?? suggested;
   const field = <TextField label={t('sender')} help={t('sender.help')} value={name} onChange={setTyped} maxLength={INVITEE_LENGTH_MAX} />;
   return { field, from: name.trim() || undefined };
-}
-
-/** Returns the name under which the member applied to the network. Returns an empty string while loading, or if that name is not stored. */
-function useSenderName(): string {
-  return useCall('person.me', {}).data?.appliedName ?? '';
 }

@@ -7,7 +7,7 @@ import { useLocation } from 'wouter';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { useTrader } from '../../app/trader.ts';
-import { Button, type ButtonKind, LinkButton, Menu } from '../../ui/index.ts';
+import { type ButtonKind, LinkButton, MenuButton } from '../../ui/index.ts';
 
 const ways = [
   { id: 'file', to: '/datasets/import/share', icon: <FileUp /> },
@@ -28,11 +28,6 @@ export function ShareData({ kind }: { readonly kind: ButtonKind }) {
         {t('offer')}
       </LinkButton>
     );
-  const trigger = (
-    <Button kind={kind} icon={<Share2 />}>
-      {t('offer')}
-    </Button>
-  );
   const items = ways.map(({ id, to, icon }) => ({
     id,
     icon,
@@ -40,5 +35,5 @@ export function ShareData({ kind }: { readonly kind: ButtonKind }) {
     detail: t(`offer.${id}.text`),
     onAction: () => navigate(to),
   }));
-  return <Menu label={t('offer')} trigger={trigger} items={items} />;
+  return <MenuButton label={t('offer')} kind={kind} icon={<Share2 />} items={items} />;
 }

@@ -19,7 +19,6 @@ import {
   ErrorPanel,
   KeyValueList,
   Notice,
-  Stack,
   TextField,
   Time,
   Total,
@@ -46,21 +45,19 @@ export function FoundDetail({ found: listed, onClose }: FoundProps) {
     </Button>
   );
   return (
-    <DetailPane title={title ?? t('found.unnamed')} badge={<Badge>{t('found')}</Badge>} actions={action} onClose={onClose}>
-      <Stack gap={4}>
-        <ErrorPanel error={reloading.error} compact />
-        <Notice>{t('found.text')}</Notice>
-        {problem !== null && <Notice kind="warning">{localize(problem)}</Notice>}
-        {listed.title === null && <TextField label={ofListings('link')} value={link} onChange={setLink} maxLength={400} />}
-        <KeyValueList
-          items={[
-            { label: t('deliveries'), value: <Count value={paid} /> },
-            { label: t('spent'), value: <Total wei={spent} side="consumer" of={listed.subscriptionId} /> },
-            { label: t('found.left'), value: <Amount wei={budgetLeft} at="now" /> },
-            nextMs !== null && { label: t('found.next'), value: <Time ms={nextMs} /> },
-          ]}
-        />
-      </Stack>
+    <DetailPane title={title ?? t('found.unnamed')} badge={<Badge>{t('found')}</Badge>} actions={action} onClose={onClose} gap={4}>
+      <ErrorPanel error={reloading.error} compact />
+      <Notice>{t('found.text')}</Notice>
+      {problem !== null && <Notice kind="warning">{localize(problem)}</Notice>}
+      {listed.title === null && <TextField label={ofListings('link')} value={link} onChange={setLink} maxLength={400} />}
+      <KeyValueList
+        items={[
+          { label: t('deliveries'), value: <Count value={paid} /> },
+          { label: t('spent'), value: <Total wei={spent} side="consumer" of={listed.subscriptionId} /> },
+          { label: t('found.left'), value: <Amount wei={budgetLeft} at="now" /> },
+          nextMs !== null && { label: t('found.next'), value: <Time ms={nextMs} /> },
+        ]}
+      />
       {entry?.priced.feed &&
         (delegate === null || delegate.isEnded ? (
           <SubscribeDialog entry={entry} cadence={entry.priced.feed} earlier={found} onClose={reloading.reset} />

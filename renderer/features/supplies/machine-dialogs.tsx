@@ -18,19 +18,7 @@ import type { SharePlanView } from '../../../core/features/shares/operations/sha
 import { call, useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { useIsSample } from '../../app/trader.ts';
-import {
-  Checkbox,
-  ErrorPanel,
-  KeyValueList,
-  LinesNotice,
-  LocalizedLines,
-  Notice,
-  RadioCards,
-  Skeleton,
-  Text,
-  TextField,
-  useSettled,
-} from '../../ui/index.ts';
+import { Checkbox, ErrorPanel, KeyValueList, LinesNotice, RadioCards, Skeleton, Text, TextField, useSettled } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { type FeedDraft, type Match, matchedColumns } from '../feeds/feed-draft.ts';
 import { Conversions, TemplateMatches, useSentSeriesFact } from '../feeds/template-fields.tsx';
@@ -177,9 +165,7 @@ export function AddMachineDialog({ supply, sources, onClose }: DialogProps & { r
       {isComplete && plan.isPending && <Skeleton lines={4} />}
       {changes.length > 0 && (
         <>
-          <Notice kind="warning" title={t('changes')}>
-            <LocalizedLines lines={changes} />
-          </Notice>
+          <LinesNotice kind="warning" title={t('changes')} lines={changes} />
           <Checkbox isSelected={acceptChanges} onChange={(isOn) => setAccepted(isOn ? JSON.stringify(changes) : null)}>
             {t('changes.accept')}
           </Checkbox>

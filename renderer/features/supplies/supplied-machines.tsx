@@ -122,13 +122,9 @@ function StepDialog({ step, cadence, unconfirmed, onClose, ...request }: StepPro
       onConfirm={confirm}
       onClose={onClose}
     >
-      {step !== 'resume' ? (
-        step === 'pause' ? (
-          localize(pauseNote(cadence, Date.now()))
-        ) : (
-          t(`${step}.text`)
-        )
-      ) : (
+      {step !== 'pause' && step !== 'resume' && t(`${step}.text`)}
+      {step === 'pause' && localize(pauseNote(cadence, Date.now()))}
+      {step === 'resume' && (
         <Checkbox isSelected={withPaused} onChange={setWithPaused} help={t('resume.paused.help')}>
           {t('resume.paused')}
         </Checkbox>

@@ -4,7 +4,7 @@ import type { RefObject } from 'react';
 import { type ExportFormat, exportFormats } from '../../../core/dataset/table/exported.ts';
 import { call, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Menu, type MenuEntry, toast, toastError } from '../../ui/index.ts';
+import { MenuButton, type MenuEntry, toast, toastError } from '../../ui/index.ts';
 import { ExportStatus } from '../subscriptions/export-dialog.tsx';
 import { type Line, machinesOf, panelOf } from './lines.ts';
 import { pictureOf } from './picture.ts';
@@ -61,10 +61,6 @@ export function useExport(view: View, viewer: RefObject<HTMLElement | null>, sub
     isDisabled: view.lines.length === 0 || view.isLoading,
     onAction: () => void savePicture().catch(toastError),
   });
-  const trigger = (
-    <Button icon={<FileDown />} busy={exporting.running}>
-      {t('export')}
-    </Button>
-  );
-  return { menu: <Menu label={t('export')} items={items} trigger={trigger} />, status: <ExportStatus exporting={exporting} /> };
+  const menu = <MenuButton label={t('export')} icon={<FileDown />} busy={exporting.running} items={items} />;
+  return { menu, status: <ExportStatus exporting={exporting} /> };
 }
