@@ -36,7 +36,7 @@ export function useReceivedActions(onDeleted?: () => void) {
     const notYet = received.state === 'ended' ? {} : { isDisabled: true, detail: t('received.not-yet') };
     const opener = (kind: keyof typeof dialogs) => () => setOpen({ kind, received });
     return [
-      { label: ofReceived('save'), icon: <FileDown />, onAction: opener('save') },
+      { id: 'save', label: ofReceived('save'), icon: <FileDown />, onAction: opener('save') },
       { label: t('rename'), icon: <Pencil />, onAction: opener('rename') },
       { label: ofLibrary('tags'), icon: <Tags />, onAction: opener('tags') },
       { label: t('received.delete'), icon: <Trash2 />, danger: true, ...notYet, onAction: opener('delete') },
