@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { Wallet } from 'ethers';
-import { isAppError } from '../base/app-error.ts';
+import { fallBackTo } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
 import { toHex } from '../base/bytes.ts';
 import type { Clock } from '../base/ports.ts';
@@ -183,8 +183,5 @@ export class DemoCompanies {
 
 /** Awaits `work`, which proposes an action. Returns whether that action still needs the signatures of other companies. */
 export function isWaiting(work: Promise<unknown>): Promise<boolean> {
-  return work.then(
-    () => false,
-    (error: unknown) => isAppError(error, 'AUTHORITIES_WAITING') || Promise.reject(error),
-  );
+  return work.then(() => false, fallBackTo(true, 'AUTHORITIES_WAITING'));
 }

@@ -5,7 +5,7 @@
 
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isAppError } from '../base/app-error.ts';
+import { fallBackTo } from '../base/app-error.ts';
 import { HomeStore } from '../platform/home/home-store.ts';
 import type { OpenHome } from '../platform/member/home/open-home.ts';
 import { entityRoles } from '../platform/rules/chain/chain-reader.ts';
@@ -76,14 +76,11 @@ export async function setUpMember(
 
 async function openOrCreateHome(home: string, { lock }: DemoFolder, networkFile: string): Promise<OpenHome> {
   if (await HomeStore.exists(home)) {
-    try {
-      return await unlockMemberHome({ home, lock });
-    } catch (error) {
-      // `HOME_NOT_A_PARTICIPANT` means that an earlier run was interrupted while it joined the network.
-      // The home then contains nothing of value, so delete it.
-      if (!isAppError(error, 'HOME_NOT_A_PARTICIPANT')) throw error;
-      await rm(home, { recursive: true });
-    }
+    const opened = await unlockMemberHome({ home, lock }).catch(fallBackTo(undefined, 'HOME_NOT_A_PARTICIPANT'));
+    if (opened !== undefined) return opened;
+    // `HOME_NOT_A_PARTICIPANT` means that an earlier run was interrupted while it joined the network.
+    // The home then contains nothing of value, so delete it.
+    await rm(home, { recursive: true });
   }
   return (await createMemberHome({ home, lock, networkFile })).openHome;
 }

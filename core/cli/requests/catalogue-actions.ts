@@ -5,7 +5,7 @@
  */
 
 import { z } from 'zod';
-import { isAppError } from '../../base/app-error.ts';
+import { fallBackTo, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { roundedCoins } from '../../base/coins.ts';
 import { type Licence, licences } from '../../base/licences.ts';
@@ -308,10 +308,7 @@ export async function setTerms(
 export async function showTerms(typed: string, options: HomeOptions): Promise<void> {
   const id = hexArgument(typed, 32, 'the hash of terms of use, or the id of a dataset');
   await withMember(options, async (call) => {
-    const hash = await call('terms.attached', { datasetId: id }).then(hashOf, (error: unknown) => {
-      if (isAppError(error, 'DATASET_UNKNOWN')) return id;
-      throw error;
-    });
+    const hash = await call('terms.attached', { datasetId: id }).then(hashOf, fallBackTo(id, 'DATASET_UNKNOWN'));
     const text = hash === null ? null : (await call('terms.text', { hash })).text;
     addResult('terms show', { terms: hash, text });
     print(...(text ?? describeTerms(null, options.home)).split('\n'));

@@ -4,7 +4,7 @@
  * delegate's computer is lost or stolen. Each step reads the chain first, so the whole procedure is safe to repeat.
  */
 
-import { isAppError } from '../../base/app-error.ts';
+import { fallBackTo, isAppError } from '../../base/app-error.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import type { OpenHome } from '../../platform/member/home/open-home.ts';
 import type { ReadingHome, TradingHome } from '../../platform/member/home/ports.ts';
@@ -75,10 +75,8 @@ async function endTrades(openHome: TradingHome, account: ChainAccount, signal: A
   const { index, outbox, trade } = openHome;
   if (openHome.network.markets.length === 0) return;
   const now = await trade.timeSeconds();
-  const ignoreRejection = (error: unknown) => {
-    // A rejection means that the other party or the deadline came first. The next round reads the new state.
-    if (!isAppError(error, 'CHAIN_TRANSACTION_REJECTED')) throw error;
-  };
+  // A rejection means that the other party or the deadline came first. The next round reads the new state.
+  const ignoreRejection = fallBackTo(undefined, 'CHAIN_TRANSACTION_REJECTED');
 
   for (const { requestId, market } of (await index.requests({ buyers: [account.address], openAt: now + 1n })).items) {
     const call = { contract: 'tradeMarket', address: market, method: 'close', arguments: [requestId] } as const;

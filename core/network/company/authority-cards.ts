@@ -63,6 +63,6 @@ function addressInvalid(what: Sentence): AppError {
 }
 
 /** Asks an authority whether it holds a current share of the network's master secret. @throws AppError `SERVICE_*` */
-export function shareStatusOf(service: Pick<AuthorityCard, 'name' | 'url' | 'authority'>, network: Network, signal: AbortSignal) {
+export async function shareStatusOf(service: Pick<AuthorityCard, 'name' | 'url' | 'authority'>, network: Network, signal: AbortSignal) {
   return authorityConnection(service, network).requestJson({ method: 'GET', path: '/v3/share', signal }, shareStatusSchema);
 }

@@ -4,7 +4,7 @@
  * hash on the chain. It can then wait until each founder's authority service has joined the network.
  */
 import { Wallet } from 'ethers';
-import { isAppError } from '../../base/app-error.ts';
+import { ignoreAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import type { RequestKey } from '../../crypto/request-key.ts';
@@ -63,15 +63,9 @@ export async function recordFile(
  * The validators stop when the founding ends. If an authority has not joined by then, it joins when the network is started again.
  */
 export async function waitUntilJoined(card: AuthorityCard, signal: AbortSignal | undefined): Promise<void> {
-  const joined = async () => {
-    try {
-      return (await infoAt(card, signal)).network ?? undefined;
-    } catch (error) {
-      // An authority is briefly unreachable while it joins.
-      if (!isAppError(error)) throw error;
-      return undefined;
-    }
-  };
+  const readNetwork = async () => (await infoAt(card, signal)).network ?? undefined;
+  // An authority is briefly unreachable while it joins.
+  const joined = () => readNetwork().catch(ignoreAppError);
   await poll(joined, { everyMs: JOIN_POLL_MS, forMs: JOIN_MS, awaited: `the authority of ${card.name} to join the network` });
 }
 

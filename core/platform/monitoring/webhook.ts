@@ -5,7 +5,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
-import { AppError } from '../../base/app-error.ts';
+import { AppError, fallBackTo } from '../../base/app-error.ts';
 import type { Clock } from '../../base/ports.ts';
 import { say, verbatim } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
@@ -127,11 +127,7 @@ export class Webhook {
    * The change is skipped only if the note is accepted and the change is refused a second time.
    */
   async #sendOrSkip(url: string, change: PostedChange, signal: AbortSignal): Promise<void> {
-    const isAccepted = () =>
-      this.#send(url, [change], signal).then(
-        () => true,
-        (error: unknown) => (isRefusal(error) ? false : Promise.reject(error)),
-      );
+    const isAccepted = () => this.#send(url, [change], signal).then(() => true, fallBackTo(false, isRefusal));
     if (await isAccepted()) return;
     const why = `The webhook refused a change to the state "${change.state}". If that change does not follow, the program's log has it.`;
     await delay(PAUSE_MS, undefined, { signal });

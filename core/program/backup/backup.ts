@@ -10,7 +10,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, rmdir, statfs } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { AppError, fallBackTo, isAppError } from '../../base/app-error.ts';
+import { AppError, fallBackTo, ignoreAppError, isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { mapConcurrently } from '../../base/task-queue.ts';
@@ -221,10 +221,8 @@ export async function readBackupManifest(file: string, passphrase: string): Prom
 /** Throws if a file exists at `path`, unless that file is an earlier backup of the same home. */
 async function requireReplaceable(path: string, passphrase: string, homeKey: Hex): Promise<void> {
   if (!existsSync(path)) return;
-  const known = await readBackupManifest(path, passphrase).catch((error: unknown) => {
-    if (error instanceof AppError) return undefined; // The file is not a backup, or has another passphrase.
-    throw error;
-  });
+  // Reading fails if the file is not a backup, or has another passphrase.
+  const known = await readBackupManifest(path, passphrase).catch(ignoreAppError);
   if (known?.homeKey === homeKey) return;
   throw new AppError(
     'BACKUP_PLACE_OCCUPIED',

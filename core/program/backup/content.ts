@@ -9,7 +9,7 @@ import { readdir, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { setImmediate as breathe, setTimeout as wait } from 'node:timers/promises';
 import { z } from 'zod';
-import { AppError, isAppError } from '../../base/app-error.ts';
+import { AppError, fallBackTo, isAppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { openDocument } from '../../crypto/sealed-document.ts';
@@ -323,13 +323,8 @@ async function filesIn(home: string, folder: string): Promise<Source[]> {
 
 /** Returns an empty list if the folder does not exist. */
 async function namesIn(folder: string): Promise<string[]> {
-  try {
-    return (await readdir(folder)).sort();
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT' || code === 'ENOTDIR') return [];
-    throw error;
-  }
+  const isMissing = (error: unknown) => ['ENOENT', 'ENOTDIR'].includes(String((error as NodeJS.ErrnoException).code));
+  return (await readdir(folder).catch(fallBackTo<string[]>([], isMissing))).sort();
 }
 
 function networkRunningError(folder: string): AppError {

@@ -6,7 +6,7 @@
  */
 import { mkdir, readdir } from 'node:fs/promises';
 import { basename, extname, join } from 'node:path';
-import { isAppError } from '../../base/app-error.ts';
+import { fallBackTo, isAppError } from '../../base/app-error.ts';
 import { utf8 } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { CustomerView } from '../../features/fleets/operations/invited-fleets.ts';
@@ -137,10 +137,7 @@ async function chooseFile(
 }
 
 async function invitationAt(path: string): Promise<FleetInvitation | null> {
-  try {
-    return fleetInvitationIn(await textFile(path, say`a file in the folder for the invitations`));
-  } catch (error) {
-    if (isAppError(error, 'INVITATION_FALSE') || isAppError(error, 'FILE_TOO_LARGE')) return null;
-    throw error;
-  }
+  const isOtherFile = (error: unknown) => isAppError(error, 'INVITATION_FALSE') || isAppError(error, 'FILE_TOO_LARGE');
+  const reading = textFile(path, say`a file in the folder for the invitations`);
+  return reading.then(fleetInvitationIn).catch(fallBackTo(null, isOtherFile));
 }

@@ -5,7 +5,7 @@
  * Each peer gets only a limited turn, because it may lie or stall.
  */
 
-import { isAppError } from '../../base/app-error.ts';
+import { fallBackTo, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { ErrorCode } from '../../base/error-codes/index.ts';
 import type { ChainIndex } from '../../platform/chain/index/chain-index.ts';
@@ -153,11 +153,7 @@ export class Copier {
     if (need !== 'missing') return need;
     // A deletion can be processed even if the peer is offline, because its inventory item already contains the owner's signature.
     if (item.kind !== 'deletion' && this.#failedRounds.has(peer.signingKey)) return 'away';
-    try {
-      return await kind.copy(item, peer);
-    } catch (error) {
-      if (isAppError(error) && absentCodes.includes(error.code)) return 'absent';
-      throw error;
-    }
+    const isAbsent = (error: unknown) => isAppError(error) && absentCodes.includes(error.code);
+    return kind.copy(item, peer).catch(fallBackTo('absent' as const, isAbsent));
   }
 }

@@ -4,7 +4,7 @@
  * customer offers its machines, and a background task polls these mailboxes (docs/spec/invited-fleets.md).
  */
 
-import { isAppError } from '../../../base/app-error.ts';
+import { fallBackTo, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { toHex, utf8 } from '../../../base/bytes.ts';
 import { invitationDefaults } from '../../../base/defaults.ts';
@@ -80,10 +80,8 @@ export class Customers implements Feature<'customer.'> {
     },
     'customer.list': ({ name }) => this.#describeAll(name),
     'customer.refresh': async ({ name }, caller) => {
-      await this.#round(this.#ofFleet(name), caller).catch((error: unknown) => {
-        // An expected error is not thrown, because the returned views already show it.
-        if (!isAppError(error) || caller.signal.aborted) throw error;
-      });
+      // An expected error is not thrown, because the returned views already show it.
+      await this.#round(this.#ofFleet(name), caller).catch(fallBackTo(undefined, (error) => isAppError(error) && !caller.signal.aborted));
       return this.#describeAll(name);
     },
     'customer.withdraw': async (request, caller) => {

@@ -6,7 +6,7 @@
  * maker's latest message to the customer.
  */
 
-import { isAppError } from '../../../base/app-error.ts';
+import { fallBackTo, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
@@ -278,9 +278,7 @@ export class Supplies implements Feature<'supply.'> {
   async #advance(supply: Supply, caller: CallContext) {
     await taskOf(supply)
       .runNow(() => supply.round(caller))
-      .catch((error: unknown) => {
-        if (!isAppError(error) || caller.signal.aborted) throw error;
-      });
+      .catch(fallBackTo(undefined, (error) => isAppError(error) && !caller.signal.aborted));
     return describeSupply(this.#context, supply);
   }
 

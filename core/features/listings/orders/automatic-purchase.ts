@@ -4,7 +4,7 @@
  * Each purchase runs as a job of the agenda, the member's queue of background jobs.
  */
 
-import { AppError, isAppError } from '../../../base/app-error.ts';
+import { AppError, fallBackTo } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { withChainErrors } from '../../../platform/chain/contracts/contract-events.ts';
@@ -73,9 +73,7 @@ async function finalNonce(index: ChainIndex, account: Hex, signal?: AbortSignal)
  * Swallows the refusal of a {@link signingGuard}, and rethrows any other error.
  * A refusal means that the chain has changed, so the next round decides again.
  */
-export function ignoreRefusal(error: unknown): void {
-  if (!isAppError(error, 'RULE_OBJECTS')) throw error;
-}
+export const ignoreRefusal = fallBackTo(undefined, 'RULE_OBJECTS');
 
 /** The agenda throws every error of an automatic purchase, and drops its failed job unless money is locked. */
 const automaticOptions: CallOptions = { throwsEveryError: true, decidesAlone: true, skipsBackgroundWork: true };

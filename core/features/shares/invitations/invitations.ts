@@ -5,7 +5,7 @@
  * computer (docs/spec/shares.md).
  */
 import { isDeepStrictEqual } from 'node:util';
-import { isAppError } from '../../../base/app-error.ts';
+import { fallBackTo, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { createQueue, mapConcurrently } from '../../../base/task-queue.ts';
@@ -137,12 +137,8 @@ export class Invitations implements Feature<'invitation.'> {
   async #advance(invitation: Invitation, caller: CallContext): Promise<InvitationView> {
     const { task } = invitation;
     if (this.#hasBegun) task.resume();
-    await task
-      .runNow(() => invitation.round(caller))
-      .catch((error: unknown) => {
-        // The invitation is stored and will be retried. Its view shows the error.
-        if (!isAppError(error) || caller.signal.aborted) throw error;
-      });
+    // After an error, the stored invitation is retried. Its view shows the error.
+    await task.runNow(() => invitation.round(caller)).catch(fallBackTo(undefined, (error) => isAppError(error) && !caller.signal.aborted));
     return invitation.view();
   }
 

@@ -3,7 +3,7 @@
  * member's share by limiting its pseudonyms (docs/spec/membership.md#admissions). Invariant: a member's limit never prevents a renewal.
  */
 import type { FastifyInstance } from 'fastify';
-import { AppError } from '../../../base/app-error.ts';
+import { AppError, fallBackTo } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import {
@@ -51,12 +51,8 @@ export async function limitsAtPeers(context: AuthorityContext) {
   const asked = peersOf(context).map(async (peer) => {
     const timeout = responseTimeout(PEER_WAIT_MS);
     const stopped = AbortSignal.any([context.stopped, timeout]);
-    try {
-      return (await askPeers({ ...context, stopped }, request, pseudonymLimitsSchema, [peer])).responses;
-    } catch (error) {
-      if (!timeout.aborted) throw error;
-      return [];
-    }
+    const asking = askPeers({ ...context, stopped }, request, pseudonymLimitsSchema, [peer]);
+    return (await asking.catch(fallBackTo(undefined, () => timeout.aborted)))?.responses ?? [];
   });
   const responses = (await Promise.all(asked)).flat();
   return {

@@ -1,6 +1,6 @@
 /** Chooses the fees of a transaction, and raises them if the chain's fees rise while the transaction waits. All prices are in wei per gas. */
 import { isError, type Transaction, type TransactionLike } from 'ethers';
-import { AppError } from '../../../base/app-error.ts';
+import { AppError, fallBackTo } from '../../../base/app-error.ts';
 import { formatCoins, parseCoins } from '../../../base/coins.ts';
 import { say } from '../../../base/sentence.ts';
 import type { ChainProvider } from '../connection/ethers-provider.ts';
@@ -33,14 +33,12 @@ export function defaultFeeLimit(): bigint {
 export async function gasPrices(provider: ChainProvider): Promise<GasPrices> {
   // A network's own chain charges no fees.
   if (provider.follower !== null) return { base: 0n, tip: 0n, isLegacy: false };
+  const isUnknownMethod = (error: unknown) => isError(error, 'UNKNOWN_ERROR') || isError(error, 'UNSUPPORTED_OPERATION');
   const [block, price, recommended] = await Promise.all([
     provider.getBlock('latest'),
     provider.quantityOf('eth_gasPrice'),
-    provider.quantityOf('eth_maxPriorityFeePerGas').catch((error: unknown) => {
-      // Not every node has this method. The gas price includes a tip too.
-      if (isError(error, 'UNKNOWN_ERROR') || isError(error, 'UNSUPPORTED_OPERATION')) return 0n;
-      throw error;
-    }),
+    // Not every node has this method. The gas price includes a tip too.
+    provider.quantityOf('eth_maxPriorityFeePerGas').catch(fallBackTo(0n, isUnknownMethod)),
   ]);
   const base = block?.baseFeePerGas ?? 0n;
   // If the base fee is 0, the whole gas price is a tip. Such chains refuse a transaction that offers less.

@@ -5,7 +5,7 @@
 import { statfs } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { Gauge, Registry } from '@prometheus-io/client';
-import { isAppError } from '../../../base/app-error.ts';
+import { fallBackTo, isAppError } from '../../../base/app-error.ts';
 import type { Call } from '../../../platform/member/work/member-context.ts';
 import { verificationGauges } from '../../../platform/network-file/verification-view.ts';
 import { connectionParts, connectionPartView } from '../../../platform/operations/connection.ts';
@@ -176,10 +176,7 @@ export async function memberMetrics(home: string, call: Call, withValues = false
   const timer = connection.chain.state === 'working' ? undefined : setResponseTimeout(() => timeout.resolve(false), OFFLINE_TIMEOUT_MS);
   const readings = Object.entries(collectors).map(async ([part, read]) => {
     setGauge('member_unreadable', false, { part });
-    const reading = read(call, setGauge, withValues).then(
-      () => true,
-      (error: unknown) => (isAppError(error) ? false : Promise.reject(error)),
-    );
+    const reading = read(call, setGauge, withValues).then(() => true, fallBackTo(false, isAppError));
     if (!(await Promise.race([reading, timeout.promise]))) setGauge('member_unreadable', true, { part });
   });
   await Promise.all(readings).finally(() => clearTimeout(timer));

@@ -8,7 +8,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Wallet } from 'ethers';
-import { AppError, isAppError } from '../../../base/app-error.ts';
+import { AppError, fallBackTo } from '../../../base/app-error.ts';
 import { fromHex, type Hex, utf8 } from '../../../base/bytes.ts';
 import { storageQuorum } from '../../../base/quorums.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
@@ -146,14 +146,9 @@ async function prepareProxies(home: string, lock: DocumentLock, network: Network
 
 /** Reads the account from the proxy's home. If the proxy is running or is on another machine, asks the proxy over HTTP instead. */
 async function accountOf(folder: string, lock: DocumentLock, { url, index, signingKey }: Network['proxies'][number]): Promise<Hex> {
-  const store = existsSync(folder) ? await HomeStore.open(folder, lock).catch(ignoreHomeInUse) : undefined;
+  const store = existsSync(folder) ? await HomeStore.open(folder, lock).catch(fallBackTo(undefined, 'HOME_IN_USE')) : undefined;
   if (store !== undefined) return (await closing(store, () => listedProxyKeys(homeDocuments(store)))).account;
   return new ProxyClient({ url, index, signingKey, clock: systemClock, random: systemRandom }).account();
-}
-
-/** Ignores the error `HOME_IN_USE`, which means that a running service has locked the home. Rethrows all other errors. */
-function ignoreHomeInUse(error: unknown): undefined {
-  if (!isAppError(error, 'HOME_IN_USE')) throw error;
 }
 
 /** Creates the home of an additional proxy on the same host as the first proxy. */

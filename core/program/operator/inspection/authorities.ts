@@ -84,10 +84,5 @@ async function statusOf(
   late: AbortSignal,
 ): Promise<{ account: Hex; hasShare: boolean } | null> {
   const signal = AbortSignal.any([late, responseTimeout(RESPONSE_TIMEOUT_MS)]);
-  try {
-    return await shareStatusOf(service, network, signal);
-  } catch (error) {
-    if (isAppError(error) || signal.aborted) return null;
-    throw error;
-  }
+  return shareStatusOf(service, network, signal).catch(fallBackTo(null, (error) => isAppError(error) || signal.aborted));
 }

@@ -7,7 +7,7 @@
 import { lstat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
-import { AppError, cancelled, isAppError } from '../../../base/app-error.ts';
+import { AppError, cancelled, fallBackTo, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { hexOfLength } from '../../../base/hex-shapes.ts';
 import { say } from '../../../base/sentence.ts';
@@ -373,12 +373,8 @@ const newFile = { state: 'changing', datasetId: null, repeats: null, error: null
 
 /** Returns a file's SHA-256, or undefined if `signal` aborts or the file cannot be read. A logger may have locked the file. */
 async function hashOfContent(path: string, signal: AbortSignal): Promise<Hex | undefined> {
-  try {
-    return (await hashesOfFile(path, [], signal)).sha256;
-  } catch (error) {
-    if (signal.aborted || isAppError(error, 'DATASET_SOURCE_UNREADABLE')) return undefined;
-    throw error;
-  }
+  const isExpected = (error: unknown) => signal.aborted || isAppError(error, 'DATASET_SOURCE_UNREADABLE');
+  return (await hashesOfFile(path, [], signal).catch(fallBackTo(undefined, isExpected)))?.sha256;
 }
 
 /** Lists the data files in a folder, with their sizes and times. @throws AppError `FOLDER_UNREADABLE` */
