@@ -74,8 +74,7 @@ export async function withFiles<Result>(
   try {
     // Handle signals from the start, because `vouchsafe run` does the long steps and must be notified of a cancellation.
     if (isServed) cleanUpOnStop();
-    const files: (string | InputFile)[] = [];
-    for (const path of paths) files.push((await isPipe(path)) ? await copied(path) : path);
+    const files = await Array.fromAsync(paths, async (path) => ((await isPipe(path)) ? await copied(path) : path));
     return await work(files, stopped.signal, cleanUpOnStop);
   } finally {
     for (const handle of handles) await handle.close();

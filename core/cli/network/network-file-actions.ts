@@ -3,18 +3,16 @@
  * Other commands that change that file also use `waitForServices`, which reports the services that lack the new version.
  */
 
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { english } from '../../base/sentence.ts';
 import { readNumber } from '../../dataset/typed/numbers.ts';
-import { networkIn, renewedNetwork } from '../../platform/network-file/renewal.ts';
+import { networkIn } from '../../platform/network-file/renewal.ts';
 import type { ProgressView } from '../../platform/operations/shapes.ts';
 import { currencyCode, dayText, type RateChange, type Rates, rateFrom } from '../../platform/rules/accounting/rates.ts';
 import { describeFinality } from '../../platform/rules/authorities/call-text.ts';
 import { confirmationsSchema } from '../../platform/rules/network/confirmations.ts';
 import type { Confirmations, Network } from '../../platform/rules/network/network-file.ts';
 import type { QualityKeyState } from '../../platform/rules/network/quality-keys.ts';
-import { changeNodes, listNodes } from '../../program/operator/changes/chain-node-change.ts';
+import { changeNodes, currentNetwork } from '../../program/operator/changes/chain-node-change.ts';
 import { waitForServiceUpdates } from '../../program/operator/changes/proxies.ts';
 import { type HomeOptions, lockOf } from '../homes/unlock.ts';
 import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
@@ -40,7 +38,7 @@ export async function nodes(options: NodeOptions): Promise<void> {
   const { home, add = [], remove = [] } = options;
   const agreement = options.agreement === undefined ? undefined : wholeNumber(options.agreement, '--agreement');
   const confirmations = parseConfirmations(options.confirmations);
-  if (add.length + remove.length === 0 && (agreement ?? confirmations) === undefined) return printNodes(await listNodes(home));
+  if (add.length + remove.length === 0 && (agreement ?? confirmations) === undefined) return printNodes(await currentNetwork(home));
   const { network, isNew } = await changeNodes(home, await lockOf(options), { add, remove, agreement, confirmations });
   addResult('network chain-nodes', { changed: isNew });
   print(isNew ? 'The network file now lists these chain nodes:' : 'Nothing was changed. The network file lists these chain nodes:');
@@ -121,8 +119,7 @@ interface RateOptions extends HomeOptions {
 export async function rate(options: RateOptions): Promise<void> {
   const { home } = options;
   const change = parseRateChange(options);
-  // Fetch the latest network file only for an operator. Updating a member's copy would need the member's passphrase.
-  if (change === null) return printRates((await (existsSync(join(home, 'operator')) ? renewedNetwork : networkIn)(home)).network.rates);
+  if (change === null) return printRates((await currentNetwork(home)).rates);
   const { isNew } = await withOperator(options, (call) => call('ownNetwork.changeRate', { change }));
   const { network } = await networkIn(home);
   addResult('network rate', { changed: isNew });

@@ -12,6 +12,7 @@ import { gridsOf, meanCell, type PreviewRun, type PreviewView } from '../../trad
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { offerIdArgument } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
+import { counted } from '../output/formats.ts';
 import { addResult, alignedRows, print } from '../output/output.ts';
 import { describePrecision } from '../output/precision-text.ts';
 
@@ -57,10 +58,7 @@ export function previewLine(offerId: string, level: string, home: string): strin
 
 export function previewLines(preview: PreviewView): string[] {
   const { rows, first, last, width } = preview;
-  return [
-    `${rows} ${rows === 1 ? 'row' : 'rows'} of ${width} columns${first === null ? '' : `, from ${first} to ${last}`}`,
-    ...readingLines(preview),
-  ];
+  return [`${counted(rows, 'row')} of ${width} columns${first === null ? '' : `, from ${first} to ${last}`}`, ...readingLines(preview)];
 }
 
 function readingLines({ width, columns, sample, shown }: PreviewView): string[] {

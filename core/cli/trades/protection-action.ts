@@ -36,13 +36,11 @@ export function showProtection(side: RoleName, offer: string, options: HomeOptio
   });
 }
 
-async function withCertificates(call: Call, { steps, isOffline }: ProtectionView): Promise<CertifiedStep[]> {
-  const certified: CertifiedStep[] = [];
-  for (const step of steps) {
+function withCertificates(call: Call, { steps, isOffline }: ProtectionView): Promise<CertifiedStep[]> {
+  return Array.fromAsync(steps, async (step) => {
     const certificate = step.block === null || isOffline ? null : await call('protection.block', { number: step.block.number });
-    certified.push({ ...step, certificate });
-  }
-  return certified;
+    return { ...step, certificate };
+  });
 }
 
 function printStep(number: number, { title, technique, state, summary, details, block, certificate }: CertifiedStep): void {

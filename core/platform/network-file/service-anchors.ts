@@ -28,8 +28,7 @@ export async function serviceHomesIn(folder: string): Promise<string[]> {
  */
 export async function serviceAnchors(folder: string, lock: DocumentLock, reset?: { readonly dropCheckpoint: boolean }) {
   await using opened = new AsyncDisposableStack();
-  const stores: HomeStore[] = [];
-  for (const home of await serviceHomesIn(folder)) stores.push(opened.use(await HomeStore.open(home, lock)));
+  const stores = await Array.fromAsync(await serviceHomesIn(folder), async (home) => opened.use(await HomeStore.open(home, lock)));
   const views = new Map<string, VerificationView>();
   for (const { folder: home } of stores) {
     const { network } = await networkIn(existsSync(join(home, 'network.json')) ? home : folder);

@@ -606,12 +606,11 @@ export class HomeTables extends HomeFolders {
     target: ExportFile,
     options: TransferOptions,
   ): Promise<Exported> {
-    const purchases = [];
-    for (const offer of offers) {
+    const purchases = await Array.fromAsync(offers, async (offer) => {
       const folder = this.receivedFiles(offer.offerId);
       const { columns, rows } = await readTableDocument(folder);
-      purchases.push({ ...offer, columns, rows, open: () => openCells(folder, { columns, rows }, options.signal) });
-    }
+      return { ...offer, columns, rows, open: () => openCells(folder, { columns, rows }, options.signal) };
+    });
     return exportJoined(requirement, purchases, target, options);
   }
 

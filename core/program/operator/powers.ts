@@ -113,13 +113,12 @@ export class OperatorPowers {
   async revoke(applicationId: Hex): Promise<void> {
     const { provider, network, authority, pkg } = this.#parts;
     const registry = network.contracts.entityRegistry;
-    const isRevoked = (pseudonym: Hex) => isRevokedIn(provider, registry, pseudonym);
     const majority = await openMajority(provider, network, authority);
     if (majority === null) {
       for (const { pseudonym, signature } of await pkg.revocations(authority.signer)) {
         const data = encodeCall('entityRegistry', 'revoke(address,bytes)', [pseudonym, signature]);
         const send = () => sendAndWait(provider, this.#wallet, { to: registry, data }, network.chain.confirmations);
-        if (!(await isRevoked(pseudonym))) await this.mutex(send);
+        if (!(await isRevokedIn(provider, registry, pseudonym))) await this.mutex(send);
       }
       return;
     }

@@ -19,9 +19,7 @@ export interface Sample {
 
 /** Computes the statistics (facts) of each column. Does not compute a commitment. */
 export async function sampleColumns(table: Table, watch: Interruptible = {}): Promise<KnownColumn[]> {
-  const columns: KnownColumn[] = [];
-  for (const [position, column] of table.columns.entries()) columns.push({ ...column, facts: await columnFacts(table, position, watch) });
-  return columns;
+  return Array.fromAsync(table.columns, async (column, position) => ({ ...column, facts: await columnFacts(table, position, watch) }));
 }
 
 export async function columnFacts(table: Table, position: number, watch: Interruptible = {}): Promise<readonly bigint[]> {

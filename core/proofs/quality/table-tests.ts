@@ -16,9 +16,7 @@ export async function evaluateTests(
   requirement: Pick<Requirement, 'slots'>,
   positions: readonly (number | null)[],
 ): Promise<(TestResult | null)[]> {
-  const results: (TestResult | null)[] = [];
-  for (const asked of columnTests(table, requirement, positions)) results.push(asked && (await testColumn(table, asked)));
-  return results;
+  return Array.fromAsync(columnTests(table, requirement, positions), async (asked) => asked && testColumn(table, asked));
 }
 
 /** Finds the table's columns for each entry of `testsAsked`. */

@@ -55,7 +55,7 @@ import { systemRandom } from '../../../core/platform/system/system-random.ts';
 import { createMemberHome, unlockMemberHome } from '../../../core/program/home/home-opening.ts';
 import { type Running, startService } from '../../../core/program/launch/service-home.ts';
 import { changeAuthorities } from '../../../core/program/operator/changes/authorities.ts';
-import { changeNodes, listNodes } from '../../../core/program/operator/changes/chain-node-change.ts';
+import { changeNodes, currentNetwork } from '../../../core/program/operator/changes/chain-node-change.ts';
 import { publishCheckpoint } from '../../../core/program/operator/changes/checkpoint-change.ts';
 import { changeProxies, waitForServiceUpdates } from '../../../core/program/operator/changes/proxies.ts';
 import { createNetwork } from '../../../core/program/operator/founding/creation.ts';
@@ -374,9 +374,9 @@ describe('three authorities', { timeout: 300_000 }, () => {
     const move = () => changeNodes(cedar, lock, { add: [url], remove: network.chain.rpcUrls });
     expect(await codeOf(move())).toBe('AUTHORITIES_WAITING');
     await decide(birch, `Add the chain node at ${url}/.`);
-    await expect.poll(async () => (await listNodes(cedar)).chain.rpcUrls, patient).toEqual([url]);
+    await expect.poll(async () => (await currentNetwork(cedar)).chain.rpcUrls, patient).toEqual([url]);
     const { network: next, isNew } = await move();
-    expect([isNew, await waitForServiceUpdates(next), (await listNodes(alder)).chain.rpcUrls]).toEqual([false, [], [url]]);
+    expect([isNew, await waitForServiceUpdates(next), (await currentNetwork(alder)).chain.rpcUrls]).toEqual([false, [], [url]]);
     // Alder's authority must read the chain before it signs. So its signature shows that it switched to the new node without a restart.
     expect(await codeOf(fund(cedar, repeated('a4', 20)))).toBe('AUTHORITIES_WAITING');
     expect(await decide(alder, repeated('a4', 20))).toMatchObject({ state: 'done' });

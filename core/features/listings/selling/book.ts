@@ -196,10 +196,8 @@ function* allItems<Item>(read: (page: { offset: number; limit: number }) => { it
 }
 
 export function ensureAccount({ listings }: BookState, listingId: Hex, buyer: Hex): BuyerAccount | undefined {
-  const accounts = listings.get(listingId)?.accounts;
-  if (accounts?.has(buyer) === false)
-    accounts.set(buyer, { requests: [], history: new Map(), bought: new ItemSet(), paidFor: new ItemSet(), paid: 0, earned: 0n });
-  return accounts?.get(buyer);
+  const emptyAccount = () => ({ requests: [], history: new Map(), bought: new ItemSet(), paidFor: new ItemSet(), paid: 0, earned: 0n });
+  return listings.get(listingId)?.accounts.getOrInsertComputed(buyer, emptyAccount);
 }
 
 function noteRequest(book: BookState, { words, ...request }: IndexedRequest): void {

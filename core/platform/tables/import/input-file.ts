@@ -61,11 +61,10 @@ export async function listInputs(inputs: Inputs): Promise<Listing> {
 export async function loadInputs(inputs: Inputs, signal: AbortSignal | undefined): Promise<Listing> {
   const listed = await listInputs(inputs);
   if (listed.files.length === 1) return listed;
-  const files: InputFile[] = [];
-  for (const file of listed.files) {
+  const files = await Array.fromAsync(listed.files, (file) => {
     signal?.throwIfAborted();
-    files.push(await withContent(file).catch((error: unknown) => Promise.reject(unreadable(file.path, error))));
-  }
+    return withContent(file).catch((error: unknown) => Promise.reject(unreadable(file.path, error)));
+  });
   return { ...listed, files };
 }
 

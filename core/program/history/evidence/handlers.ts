@@ -60,8 +60,7 @@ async function saveEvidence(member: MemberContext, request: RequestOf<'evidence.
   const timeline = await trade.timeline(offer);
   const everyReading = (await trade.request(offer.requestId))?.everyReading ?? false;
   const events = eventsOfSteps(await readTimeline(member, view));
-  const summaries =
-    everyReading && events.verified?.event === 'Offered' ? events.verified.args.summaries.filter((summary) => summary !== 0n) : [];
+  const summaries = everyReading && events.verified !== undefined ? events.verified.args.summaries.filter((summary) => summary !== 0n) : [];
   const tests = await readTradeTests(events, network);
   const collected = await collectEvidence(index.provider, { market: offer.market, timeline, summaries, tests }, signal);
   const failed = included && tests && (await failedTestsInHome(member.openHome, view, tests, signal));

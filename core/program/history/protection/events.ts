@@ -16,7 +16,7 @@ export function readTimeline({ openHome: { index } }: MemberContext, offer: Offe
 
 /** Picks the event of each step. An unsold offer can be made again under the same id, so only its last round counts. */
 export function eventsOfSteps(timeline: readonly StoredEvent[]) {
-  const start = timeline.findLastIndex(({ event }) => event === 'Offered' || event === 'OfferMade');
+  const start = timeline.findLastIndex(({ event }) => event === 'Offered');
   const round = start < 0 ? [] : timeline.slice(start);
   const earlier = start < 0 ? timeline : timeline.slice(0, start);
   return {
@@ -30,6 +30,6 @@ export function eventsOfSteps(timeline: readonly StoredEvent[]) {
   };
 }
 
-function lastOf<Name extends EventName>(events: readonly StoredEvent[], ...names: Name[]) {
-  return events.findLast((each): each is Extract<StoredEvent, { event: Name }> => names.includes(each.event as Name));
+function lastOf<Name extends EventName>(events: readonly StoredEvent[], name: Name) {
+  return events.findLast((each): each is Extract<StoredEvent, { event: Name }> => each.event === name);
 }

@@ -61,10 +61,9 @@ export async function collectFacts(member: MemberContext, offer: OfferView): Pro
   const { index, network } = openHome;
   const events = eventsOfSteps(await whileOnline(() => readTimeline(member, offer), []));
   const market = network.markets.find(({ address }) => address === events.published?.address);
-  const offered = events.verified?.event === 'Offered' ? events.verified : undefined;
   const paid = offer.outcome === 'paid' ? events.ended : undefined;
 
-  const readCalls = () => Promise.all([callDataOf(member, offered), callDataOf(member, paid)]);
+  const readCalls = () => Promise.all([callDataOf(member, events.verified), callDataOf(member, paid)]);
   const calls = index.status().isCurrent ? await whileOnline(readCalls, null) : null;
   const [offerData, paymentData] = calls ?? [];
   const call = offerData === undefined ? null : decodeOfferCall(offerData);
@@ -78,7 +77,7 @@ export async function collectFacts(member: MemberContext, offer: OfferView): Pro
     isOffline: calls === null,
     events,
     market,
-    sealedBy: await sealedBy(member, offer, { dataset, purchase }, offered?.args.words ?? ''),
+    sealedBy: await sealedBy(member, offer, { dataset, purchase }, events.verified?.args.words ?? ''),
     isMarkedReadable:
       dataset !== undefined &&
       (await readableDatasetFinder(openHome.documents, await datasets(openHome)).then((isReadable) => isReadable(dataset))),
@@ -86,7 +85,7 @@ export async function collectFacts(member: MemberContext, offer: OfferView): Pro
       offer.outcome === 'at-fault' ||
       offer.record?.complaint !== undefined ||
       (purchase?.state === 'ended' && purchase.hadComplaint === true),
-    hasPreview: offered !== undefined && claimIn(offered.args.words) !== null,
+    hasPreview: events.verified !== undefined && claimIn(events.verified.args.words) !== null,
     signals: publicSignals(events),
     proof: call?.statement.proof ?? null,
     promisedBy: signers?.map((proxy) => proxy.index) ?? null,
@@ -97,7 +96,7 @@ export async function collectFacts(member: MemberContext, offer: OfferView): Pro
 }
 
 function publicSignals({ published, recorded, verified }: TradeEvents): bigint[] | null {
-  if (published?.event !== 'Published' || verified?.event !== 'Offered' || recorded === undefined) return null;
+  if (published === undefined || verified === undefined || recorded === undefined) return null;
   const { requestId, datasetId, answer, summaries } = verified.args;
   const offer = { requestId, datasetId, statement: { answer, summaries } };
   return offerSignals(offer, published.args.requirementHash, recorded.args.datasetRoot);

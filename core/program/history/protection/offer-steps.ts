@@ -15,15 +15,14 @@ import type { TradeTests } from './tests.ts';
 export function describeRequest(facts: TradeFacts): StepReport {
   const event = facts.events.published;
   if (event === undefined) return notRecorded(facts);
-  const details = [valueDetail(say`Buyer's pseudonym`, facts.offer.consumer)];
-  if (event.event === 'Published')
-    details.push(
-      valueDetail(say`Hash of the conditions (h′)`, event.args.requirementHash),
-      textDetail(
-        say`Buyer's proof (π′)`,
-        withProofScope(facts.offer.words, say`The buyer proved with made-up data that the conditions can be met (R′ = 1).`),
-      ),
-    );
+  const details = [
+    valueDetail(say`Buyer's pseudonym`, facts.offer.consumer),
+    valueDetail(say`Hash of the conditions (h′)`, event.args.requirementHash),
+    textDetail(
+      say`Buyer's proof (π′)`,
+      withProofScope(facts.offer.words, say`The buyer proved with made-up data that the conditions can be met (R′ = 1).`),
+    ),
+  ];
   const summary = isFree(facts.offer.price)
     ? say`The buyer asked for the data with conditions that all members can read.`
     : say`The buyer published its conditions under a pseudonym, and all members can read them.`;
@@ -174,7 +173,7 @@ export function hasUnprovedConditions({ offer }: TradeFacts): boolean {
  * A request with only text columns gets no such proofs, even if it demands them.
  */
 export function provesEveryReading({ offer, events: { verified } }: TradeFacts): boolean {
-  return offer.checkOnDelivery === false && verified?.event === 'Offered' && verified.args.summaries.some((summary) => summary !== 0n);
+  return offer.checkOnDelivery === false && verified !== undefined && verified.args.summaries.some((summary) => summary !== 0n);
 }
 
 function describeKeys(hasCeremony: boolean): Sentence {

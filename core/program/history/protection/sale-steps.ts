@@ -123,8 +123,7 @@ export function describePayment(facts: TradeFacts): StepReport {
       : say`The contract holds the price until the sale has ended, and all members can see the amount.`;
     return { state: 'waiting', summary, event: bought, details };
   }
-  const isPaid =
-    ended.event === 'Ended' ? saleStates[Number(ended.args.state)] === 'paid' : ['OfferConfirmed', 'OfferClaimed'].includes(ended.event);
+  const isPaid = saleStates[Number(ended.args.state)] === 'paid';
   if (!isPaid) return { state: 'skipped', summary: describeRefund(facts), event: ended, details };
   if (paidBy === null) details.push(textDetail(say`Who ended the trade`, whyUnread(facts)));
   return { state: 'done', summary: describePaid(facts), event: ended, details };

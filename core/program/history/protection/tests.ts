@@ -25,7 +25,7 @@ export interface TradeTests extends TestGuarantee {
 
 /** Reads a recorded offer that needs a promise. Returns null if it needs none, or if the request or the offer is malformed. */
 export async function readPromisedOffer({ published, verified }: TradeEvents) {
-  if (published?.event !== 'Published' || verified?.event !== 'Offered') return null;
+  if (published === undefined || verified === undefined) return null;
   const requestText = published.args.words;
   const requirement = parsePublished(requestText);
   if (requirement === null || !hasTests(requirement)) return null;

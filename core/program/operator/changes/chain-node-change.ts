@@ -15,7 +15,7 @@ import { requireUpgraded } from '../../../platform/network-file/upgraded.ts';
 import type { Network } from '../../../platform/rules/network/network-file.ts';
 import { changeNetworkFile } from './publishing.ts';
 
-export async function listNodes(home: string): Promise<Network> {
+export async function currentNetwork(home: string): Promise<Network> {
   // Fetch a newer network file only for an operator. A member's home stores the hash of its network file in an encrypted document.
   // Replacing a member's file would therefore need the home to be unlocked, and this function does not unlock it.
   const { network } = existsSync(join(home, 'operator')) ? await renewedNetwork(home) : await networkIn(home);

@@ -458,8 +458,7 @@ export async function withServices<Result>(
  */
 async function fundFromUnlockedAccount(provider: ChainProvider, treasury: Hex): Promise<void> {
   if ((await provider.getBalance(treasury)) > 0n) return;
-  const accounts = (await provider.send('eth_accounts', []).catch(() => [])) as string[];
-  const [unlocked] = accounts;
+  const [unlocked] = (await provider.send('eth_accounts', []).catch(() => [])) as string[];
   if (unlocked !== undefined) {
     const value = `0x${EXTERNAL_FUNDING_WEI.toString(16)}`;
     const hash = (await provider.send('eth_sendTransaction', [{ from: unlocked, to: treasury, value }])) as string;

@@ -109,9 +109,7 @@ async function requestNames(openHome: OpenHome, request: RequestOf<'naming.reque
   // The second also sees the names that another computer has published.
   await planNames(openHome, request);
   await restoreNames(openHome);
-  const records = [];
-  for (const record of await planNames(openHome, request)) records.push(await advanceName(openHome, record, 'request'));
-  return records;
+  return Array.fromAsync(await planNames(openHome, request), (record) => advanceName(openHome, record, 'request'));
 }
 
 /**
