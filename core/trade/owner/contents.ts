@@ -29,7 +29,7 @@ import { tableColumnView } from '../operations/datasets.ts';
 import type { ContentsView, OfferContentsView } from '../operations/parts.ts';
 import { requirePlainDataset } from '../rules/datasets/dataset-record.ts';
 import { tableOfDataset } from './converted-dataset.ts';
-import { blockerAmong, mayBeInFeed, overlapping, requireNoLastingConflict } from './exclusive-offers.ts';
+import { blockerAmong, delegateMaySend, overlapping, requireNoLastingConflict } from './exclusive-offers.ts';
 import { isOfferSent, requireCoins, requireNotRevoked, requireOpenRequest } from './offer-checks.ts';
 import { offeredData } from './offered-data.ts';
 import { loadActiveSale } from './offers.ts';
@@ -87,7 +87,7 @@ export async function offerContents(
   const { yes, unknown } = await overlapping(openHome, planned.footprint, request);
   const among = { yes: existing === undefined ? yes : [existing.datasetId, ...yes], unknown };
   const blocker = existingOffer ? null : await whileOnline(() => blockerAmong(openHome, request, among), null);
-  const isInDoubt = blocker !== null || (!existingOffer && (await mayBeInFeed(openHome, request, planned.footprint)));
+  const isInDoubt = blocker !== null || (!existingOffer && (await delegateMaySend(openHome, request, planned.footprint)));
 
   const titles = positions.map((position) => contents.columns[position]?.title ?? '');
   const hasTerms = (await termsOfDataset(openHome, (existing ?? source).datasetId)) !== null;

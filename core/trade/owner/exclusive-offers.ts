@@ -65,10 +65,10 @@ async function offersOfDelegates({ documents, index }: ReadingHome) {
 }
 
 /**
- * Whether a delegate's feed may send the readings of an exclusive offer. A dataset without a known file may come from a source,
- * and the member's home knows neither the feeds of its delegates nor what their channels have sent.
+ * Whether a delegate may send the readings of an exclusive offer. A dataset without a known file may hold a machine's running readings,
+ * and the member's home does not know which of those its delegates send.
  */
-export async function mayBeInFeed({ documents }: LocalHome, request: Terms, { files }: Footprint): Promise<boolean> {
+export async function delegateMaySend({ documents }: LocalHome, request: Terms, { files }: Footprint): Promise<boolean> {
   return request.exclusiveUntil !== 0n && files.length === 0 && (await delegatesIn(documents)).length > 0;
 }
 
@@ -134,14 +134,16 @@ export async function requireNoExclusiveConflict(
   if (request.exclusiveUntil !== 0n && unknown.length > 0) await requireNoBacklog(openHome.documents);
   const sure = datasetId === null ? yes : [...new Set([datasetId, ...yes])];
   await requireNoBlocker(openHome, request, datasetId, { yes: sure, unknown: acceptOverlap ? [] : unknown });
-  if (!acceptOverlap && (await mayBeInFeed(openHome, request, footprint))) throw unknownOverlapError(doubtAboutFeeds, { datasetId });
+  if (!acceptOverlap && (await delegateMaySend(openHome, request, footprint)))
+    throw unknownOverlapError(doubtAboutDelegates, { datasetId });
 }
 
 /** Like {@link requireNoExclusiveConflict}, but sends nothing. It ignores a conflict that ends when expired offers are settled. */
 export async function requireNoLastingConflict(openHome: ReadingHome, request: Terms, { datasetId, footprint }: OfferedReadings) {
   const { yes, unknown } = await overlapping(openHome, footprint, request);
   const blocker = await blockerAmong(openHome, request, { yes: datasetId === null ? yes : [datasetId, ...yes], unknown });
-  if (!blocker?.isSure && (await mayBeInFeed(openHome, request, footprint))) throw unknownOverlapError(doubtAboutFeeds, { datasetId });
+  if (!blocker?.isSure && (await delegateMaySend(openHome, request, footprint)))
+    throw unknownOverlapError(doubtAboutDelegates, { datasetId });
   if (blocker === null) return;
   const { items: running } = await openHome.index.offers({ datasetId: blocker.datasetId, states: ['open', 'sold'] });
   const now = await openHome.trade.timeSeconds();
@@ -221,7 +223,7 @@ function doubtAbout(name: string): Sentence {
   return say`Vouchsafe cannot tell whether this data has readings in common with the dataset "${name}". One of the two trades is exclusive.`;
 }
 
-const doubtAboutFeeds = say`This request is exclusive, and Vouchsafe cannot tell whether one of your feeds sends the same readings.`;
+const doubtAboutDelegates = say`This request is exclusive, and Vouchsafe cannot tell whether you already send the same readings from your machine.`;
 const consequence = say`Nothing was offered and no deposit was locked.`;
 
 function unknownOverlapError(what: Sentence, data: { datasetId: Hex | null; overlaps?: Hex }): AppError {

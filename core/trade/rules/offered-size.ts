@@ -13,6 +13,6 @@ import { statedIn } from './offer-description.ts';
 export function offeredBound(offerText: string): SizeBound {
   const rows = statedIn(offerText).extent?.rows;
   if (deliveryIn(offerText) === null) return { rowsMax: rows ?? ROWS_MAX, bytesMax: Number.MAX_SAFE_INTEGER };
-  // A subscription checks the stated rows before it pays, so an owner must not gain by leaving them out.
+  // A period's buyer checks the stated rows before paying, so an owner must not gain by leaving them out.
   return { rowsMax: rows ?? 0, bytesMax: DELIVERY_BYTES_MAX };
 }

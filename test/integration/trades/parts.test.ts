@@ -344,7 +344,7 @@ describe("a delegate's copy", () => {
     const footprint = { ...ofFile, files: [] };
     await saveLineage(owner, footprint);
     expect((await call('offer.contents', offer)).conflict).toBe('unknown');
-    expect(inspect(await call('offer.blockingErrors', offer), { depth: null })).toContain('one of your feeds');
+    expect(inspect(await call('offer.blockingErrors', offer), { depth: null })).toContain('send the same readings from your machine');
     expect(await codeOf(call('offer.make', offer))).toBe('OFFER_OVERLAP_UNKNOWN');
     await requireNoExclusiveConflict(owner, { exclusiveUntil: 2n ** 40n }, { datasetId, footprint }, true);
     await saveLineage(owner, ofFile);

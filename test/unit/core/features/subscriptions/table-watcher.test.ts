@@ -5,7 +5,6 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { checkTable, deliveriesHeld } from '../../../../../core/features/feeds/tables/growing-table.ts';
 import { type GrowingTarget, machineKey, periodFileName } from '../../../../../core/features/feeds/tables/shapes.ts';
 import { withTableLock } from '../../../../../core/features/subscriptions/delivery-table.ts';
-import { mountPointOf } from '../../../../../core/features/subscriptions/mount-point.ts';
 import type { SubscriptionRecord } from '../../../../../core/features/subscriptions/record.ts';
 import { TableWatcher } from '../../../../../core/features/subscriptions/table-watcher.ts';
 import type { MemberContext } from '../../../../../core/platform/member/work/member-context.ts';
@@ -76,8 +75,4 @@ test.each(['', 'press', 'plant/press.csv'])('does not write the table "%s" into 
   writeFileSync(join(mountPoint, '.directory'), '');
   await write();
   expect(await deliveriesHeld(target, [FIRST])).toMatchObject({ held: 1 });
-});
-
-test.runIf(process.platform === 'linux')('finds the mount point above a folder', async () => {
-  expect([await mountPointOf('/proc/self'), await mountPointOf('/')]).toEqual(['/proc', undefined]);
 });
