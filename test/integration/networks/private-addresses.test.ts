@@ -3,10 +3,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { hostAndPort } from '../../../core/base/hosts.ts';
 import { createPhrase } from '../../../core/crypto/key-derivation.ts';
+import { homeDocuments } from '../../../core/platform/home/home-documents.ts';
 import { HomeStore } from '../../../core/platform/home/home-store.ts';
 import { HOME_FORMAT } from '../../../core/platform/member/home/home-format.ts';
 import { initializeHome } from '../../../core/platform/member/home/person-home.ts';
+import { addressesDocument, endpointOf, firstRecord, urlsOf } from '../../../core/platform/rules/network/network-addresses.ts';
 import { readNetworkFile, signNetworkFile } from '../../../core/platform/rules/network/network-file.ts';
 import { systemRandom } from '../../../core/platform/system/system-random.ts';
 import { runMember } from '../../../core/program/member/run/server.ts';
@@ -45,11 +48,13 @@ function saved(text: string): string {
   return path;
 }
 
-/** Makes a home that has no record of addresses, as version 0.4.0 does. */
+/** Makes a home that has allowed the test network's real services, because they use plain HTTP on this computer. */
 async function homeWith(file: string): Promise<string> {
   const store = await HomeStore.openOrCreate(mkdtempSync(join(folder, 'member-')), lock);
   const identity = { phrase: createPhrase(systemRandom), networkSigner: readNetworkFile(file).signer };
   await initializeHome(store, file, { ...identity, version: HOME_FORMAT, applicationId: null, roles: 0, pseudonyms: [] });
+  const allowed = urlsOf(readNetworkFile(net.networkFile).network).map((url) => hostAndPort(endpointOf(url)));
+  await homeDocuments(store).save(addressesDocument, { ...firstRecord(readNetworkFile(file).network), allowed });
   await store.close();
   return store.folder;
 }
