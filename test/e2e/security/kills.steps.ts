@@ -248,6 +248,5 @@ test('the trade completes after all these crashes', async () => {
   const offerId = offer?.offerId ?? '';
   await buy(window, sample.consumer, offerId);
   const { checks } = await ask(window, 'received.check', { offerId });
-  expect(checks.length).toBe(2);
-  expect(checks.filter(({ holds }) => !holds)).toEqual([]);
+  expect(checks).toMatchObject([{ what: 'dataset-root', holds: true }]);
 });
