@@ -164,7 +164,7 @@ test("the owner of free shares sees no text about money, and sees the partner's 
 test('the partner sees the sender as unconfirmed, and its own name for it afterwards', async () => {
   const { partner } = scene;
   const { open, choose, press, row } = handsAt(partner.window);
-  const sender = '“Ada Pumps Ltd” (unconfirmed)';
+  const sender = '"Ada Pumps Ltd" (unconfirmed)';
   await expectNoMoneyAnywhere(partner, 'partner');
   await open('Shares');
   await choose(/Readings/);

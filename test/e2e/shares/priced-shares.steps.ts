@@ -1,4 +1,4 @@
-/** The owner asks a price, so its readings are sent without a seal. */
+/** The owner asks a price for a share. */
 
 import { expect, test } from 'vitest';
 import { ask } from '../kit/bridge.ts';
@@ -24,7 +24,7 @@ test('a share with a price needs the partner’s consent and coins, and My data 
   await openOutside(partner, fileOf('priced'));
   await handsAt(partner.window).agree('Accept');
   await says(partner, 'This share costs 2 coins');
-  await says(partner, /^The invitation says that this share is sealed/);
+  await says(partner, 'This share is sealed. Only a partner whom the owner confirms gets its key.');
   expect((await ask(partner.window, 'order.list', { withoutData: true })).items).toEqual([]);
   await expectGoodLayout(partner, 'share-consent');
   await handsAt(partner.window).press('Accept the price');

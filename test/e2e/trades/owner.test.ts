@@ -211,7 +211,8 @@ test('one click copies a dataset and adds the missing unit, and a buyer receives
   const [copy, ...others] = (await ask(window, 'dataset.list', {})).items;
   expect(others).toContainEqual(source);
   expect(copy?.name).toBe(`${source?.name} (°F)`);
-  const offerId = (await ask(window, 'offer.list', {})).items.find(({ datasetId }) => datasetId === copy?.datasetId)?.offerId ?? '';
+  await window.waitForURL(/\/grants\/\d+/);
+  const offerId = /\/grants\/(\d+)/.exec(window.url())?.[1] ?? '';
   await hands.become('Carl');
   // The buyer can learn of the offer a moment later than the owner.
   const stated = await until(
