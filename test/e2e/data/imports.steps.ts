@@ -238,7 +238,7 @@ test('files with the same columns become one dataset, to which a later file is a
   await window.getByRole('button', { name: 'Import 4 rows' }).waitFor();
   expect(await checkWindow(running, 'import-together')).toEqual([]);
   await window.getByRole('button', { name: 'Import 4 rows' }).click();
-  await window.getByRole('heading', { name: 'day 1' }).waitFor();
+  await window.getByRole('heading', { name: 'day', exact: true }).waitFor();
   const [dataset] = (await ask(window, 'dataset.list', {})).items;
   expect(dataset).toMatchObject({ rows: 4, fileName: 'day 1 (2 files).zip' });
   await openImport();
@@ -248,11 +248,11 @@ test('files with the same columns become one dataset, to which a later file is a
   await window.getByRole('listitem').filter({ hasText: 'day 1.csv' }).getByText('Imported already').waitFor();
   await window.getByRole('button', { name: 'Import 1 dataset' }).click();
   await window.getByText('“other” is imported: 1 row.').waitFor();
-  await window.getByText('The dataset “day 1” has the same columns.').waitFor();
+  await window.getByText('The dataset “day” has the same columns.').waitFor();
   await window.getByRole('button', { name: 'Update', exact: true }).click();
   await window.getByText('Before: 4', { exact: true }).waitFor();
   await window.getByRole('button', { name: 'Add readings' }).click();
-  await window.getByText('“day 1” now has version 2: 5 rows.').waitFor();
+  await window.getByText('“day” now has version 2: 5 rows.').waitFor();
 });
 
 test('October is corrected beside November, the correction is undone, and a renamed column is matched', async () => {

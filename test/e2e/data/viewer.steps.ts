@@ -107,7 +107,7 @@ test('the distribution, the filter and the jump to the maximum each find the spi
 
 test('the tab Quality finds the missing half of a day, and zooms to it', async () => {
   await window.getByRole('tab', { name: 'Quality' }).click();
-  await see(/^Findings in \d+ columns of 38$/);
+  await see('Several columns lack readings at the same time');
   await check('quality');
   await hands.press('Show in the chart');
   await hands.button('Time range: All data').waitFor({ state: 'detached' });
