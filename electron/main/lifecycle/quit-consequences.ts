@@ -12,7 +12,7 @@ export interface Running extends Pick<AppView, 'collecting' | 'lock'> {
   readonly unsafePurchases: number;
 }
 
-/** Returns the warning about purchases that still need their check or their complaint. It also applies to locking. */
+/** Returns the warning about purchases that still need their check or their complaint. */
 function aboutUnsafePurchases(count: number): Sentence {
   return say`Purchases that are not checked yet, or whose complaint has not arrived: ${count}. Three days after a purchase, its owner is paid even for bad data.`;
 }
